@@ -13,10 +13,11 @@ export interface Annotation {
   /** A longer description that is shown on demand. */
   readonly details?: string;
   /**
-   * A CSS colour such as `#efaefc`, `rgb(0 0 0 / 50%)` or `teal`. Default: chosen by the viewer.
+   * The colour of the label, as a CSS colour such as `#efaefc`, `rgb(0 0 0 / 50%)` or `teal`.
+   * Default: chosen by the viewer.
    */
   readonly textColor?: string;
-  /** A CSS colour. Default: chosen by the viewer. */
+  /** The colour behind the label, as a CSS colour. Default: chosen by the viewer. */
   readonly backgroundColor?: string;
 }
 

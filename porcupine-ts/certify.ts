@@ -1,4 +1,4 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// Verifies the linearization that was found for one part of a history, such as one key.
 
 import type { Operation, OperationList } from './history/operation.ts';
 import { NEVER, type Timeline } from './history/timeline.ts';
@@ -24,7 +24,8 @@ export function certify<S, I, O>(
   if (problem !== undefined) {
     throw new ModelError(model.name, `decide returned an order that ${problem}`);
   }
-  // If the fast verification fails, `replay` finds the illegal step and reports it.
+  // The model's `isLegalSequence` only returns true or false. If it is missing or returns false,
+  // `replay` runs the model step by step and reports the illegal step.
   const sequence = (): Operation<I, O>[] =>
     Array.from(order, (index) => part.operations.at(index)!);
   if (model.isLegalSequence?.(sequence()) !== true) replay(model, part.operations, order);

@@ -1,4 +1,5 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// The main loop of a linearizability check. It splits the history into independent parts, such as
+// one per key, and checks each with an exact algorithm or with the general search.
 
 import type { CheckOptions } from './check-options.ts';
 import type { CheckResult, UnknownReason } from './check-result.ts';
@@ -15,8 +16,9 @@ import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
 
 /**
- * A check that yields between turns, with its step count if it is searching. Pass a reason to
- * `next` to stop it early.
+ * A linearizability check that pauses regularly, so that its caller can enforce a time limit. It
+ * yields the number of search steps so far, if it is searching. Pass a reason to `next` to stop the
+ * check early.
  */
 export type CheckInTurns<I, O> = Generator<
   number | undefined,
@@ -24,7 +26,7 @@ export type CheckInTurns<I, O> = Generator<
   UnknownReason | undefined
 >;
 
-/** Checks a history in turns of a bounded number of steps, and yields after each turn. */
+/** Checks a history, and yields after every few thousand steps so that the caller can stop it. */
 export function* checkInTurns<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -43,7 +45,8 @@ export function* checkInTurns<S, I, O>(
     if (decision !== undefined) stopped = yield;
     if (findings.settled || stopped !== undefined) break;
   }
-  // Update the array in place, because `findings` shares it and must use the same indices.
+  // Replace the parts in place, because `findings` holds the same array and must see the simplified
+  // parts.
   for (const number of undecided) parts[number] = simplifyPart(model, parts[number]!);
   let steps = 0;
   if (!findings.settled && stopped === undefined) {

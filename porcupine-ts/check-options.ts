@@ -1,5 +1,3 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { UnknownReason } from './check-result.ts';
 import { now } from './host.ts';
 
@@ -11,9 +9,9 @@ export interface CancelSignal {
 /** Options for a linearizability check. */
 export interface CheckOptions {
   /**
-   * Maximum number of search steps over all parts. If it is exceeded, the verdict is `unknown`. A
-   * step applies the model once and takes roughly 0.1 µs. The limit may be overrun by less than the
-   * number of operations. Default: unlimited.
+   * Maximum number of search steps for the whole history. If it is exceeded, the verdict is
+   * `unknown`. A step applies the model once and takes roughly 0.1 µs. The limit may be overrun by
+   * less than the number of operations. Default: unlimited.
    */
   readonly maxSteps?: number | undefined;
   /**
@@ -36,8 +34,9 @@ export interface CheckOptions {
    */
   readonly algorithm?: 'auto' | 'search' | undefined;
   /**
-   * If true, checks every part even after one is illegal, and reports in the result's `parts` how
-   * far each could be linearized. Default: false.
+   * If true, the check continues after the first violation until it has examined every partition
+   * (such as every key). The result's `parts` then shows how far each could be linearized. Default:
+   * false.
    */
   readonly verbose?: boolean | undefined;
 }

@@ -1,4 +1,5 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// The result of a linearizability check. A history is checked in independent parts (partitions),
+// such as one per key.
 
 import type { Operation } from './history/operation.ts';
 
@@ -100,18 +101,22 @@ export interface Violation<I, O> {
 }
 
 /**
- * The point at which the search gets stuck. The operations that returned up to and including the
- * violation's `operation` cannot be linearized, whatever happens to those still in progress.
- * Without that operation they can be, unless the model prunes dead states. Start by looking at that
- * operation and those concurrent with it.
+ * The point at which the search for a linearization got stuck. No legal order exists for the
+ * operations that returned up to and including the violation's `operation`, whatever the operations
+ * still in progress did. Without that operation a legal order exists, unless the model uses
+ * `deadStates`. Start by looking at that operation and those concurrent with it.
  */
 export interface Attempt {
-  /** Operation indices of the longest legal prefix found, which does not include the operation. */
+  /**
+   * The longest legal order that the search found, as operation indices. It does not include the
+   * violation's `operation`.
+   */
   readonly prefix: readonly number[];
-  /** A description of the state after that prefix. */
+  /** A description of the model's state after the operations in `prefix`. */
   readonly state: string;
   /**
-   * Indices of the completed operations that could come next but are illegal there, by return time.
+   * Indices of the completed operations that real-time order allows after `prefix`, but that the
+   * model rejects there. They are sorted by return time.
    */
   readonly candidates: readonly number[];
 }

@@ -159,7 +159,7 @@ describe('the step budget', () => {
     for (const budget of [-1, Number.NaN]) {
       for (const options of [{ maxSteps: budget }, { timeoutMs: budget }]) {
         expect(() => checkOperations(registerModel, [], options)).toThrow(RangeError);
-        // oxlint-disable-next-line no-await-in-loop -- each by itself
+        // oxlint-disable-next-line no-await-in-loop -- the checks must not run concurrently
         await expect(checkOperationsAsync(registerModel, [], options)).rejects.toThrow(RangeError);
       }
     }

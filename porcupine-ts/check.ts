@@ -54,7 +54,7 @@ export async function checkOperationsAsync<S, I, O>(
   let turn = check.next();
   while (turn.done !== true) {
     if (now() - since >= THREAD_MS) {
-      // oxlint-disable-next-line no-await-in-loop -- one turn after the other is the purpose
+      // oxlint-disable-next-line no-await-in-loop -- the pauses must happen one after another
       await nextTurn();
       since = now();
     }

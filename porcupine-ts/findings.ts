@@ -1,5 +1,5 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-// A prefix is the start of an order of the operations, as far as the search has built it.
+// Collects the verdicts for the independent parts of a history, such as its keys, and builds the
+// result of the check.
 
 import { certify } from './certify.ts';
 import type {
@@ -19,8 +19,8 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
 
 /**
- * Search steps (about 10 ms) that a verbose check spends on finding the longest legal prefixes of a
- * part that an exact algorithm has already found illegal.
+ * A verbose check shows how far an illegal part can be linearized. If an exact algorithm gave the
+ * verdict, the general search runs for this many steps (about 10 ms) to find that out.
  */
 const STEPS_TO_SHOW = 200_000;
 
@@ -83,7 +83,10 @@ export class Findings<S, I, O> {
     this.found[number] = { verdict: 'unknown', partialLinearizations: partials };
   }
 
-  /** Searches for the longest legal prefixes of the parts that an exact algorithm found illegal. */
+  /**
+   * Searches for the longest legal orders in the parts that an exact algorithm found illegal, so
+   * that a verbose result can show them.
+   */
   *explore(): Generator<undefined, void, UnknownReason | undefined> {
     for (const number of this.proved) {
       if ((yield) !== undefined) return;

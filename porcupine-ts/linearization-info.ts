@@ -1,4 +1,5 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// Converts the result of a check to plain data for a viewer. The result has one part for each
+// partition of the history, such as each key.
 
 import { type Annotation, validAnnotations } from './annotation.ts';
 import type { CheckResult, CheckVerdict, PartResult, UnknownReason } from './check-result.ts';
@@ -47,7 +48,10 @@ export interface DescribedPart {
   readonly violation?: DescribedViolation;
   /** The distinct states that the linearizations pass through, starting with the initial state. */
   readonly states: readonly string[];
-  /** See {@link PartResult}. An illegal part has at least one, which may be empty. */
+  /**
+   * The longest legal orders that were found for this part (see {@link PartResult}). An illegal
+   * part has at least one, which may be empty.
+   */
   readonly partialLinearizations: readonly DescribedLinearization[];
 }
 
@@ -183,7 +187,10 @@ function describePart<S, I, O>(
   };
 }
 
-/** Returns the longest prefixes that fit in the limit. An illegal part gets at least one. */
+/**
+ * Returns a part's longest partial linearizations, as many as fit within the limit on their total
+ * length. For an illegal part, it returns at least one.
+ */
 function ordersOf<I, O>(
   { verdict, partialLinearizations }: PartResult<I, O>,
   { places = Infinity }: InfoLimits,
@@ -219,7 +226,7 @@ class StateTexts<S> {
   numberOf(state: S): number {
     if (this.left < 0) return -1;
     const text = describeState(this.model, state);
-    // Count repeated states too, because describing them takes time.
+    // Charge a repeated state to the limit too, because formatting it also takes time.
     this.left -= text.length;
     const number = this.numbers.get(text) ?? this.numbers.size;
     this.numbers.set(text, number);

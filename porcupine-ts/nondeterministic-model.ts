@@ -1,5 +1,3 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import { contentKey, stateContentKey } from './search/content-key.ts';
 import { describeState } from './explain/describe.ts';
 import { ModelError } from './model/model-error.ts';
@@ -21,7 +19,10 @@ export interface NondeterministicModel<S, I, O> extends Pick<
   | 'describeOperationMetadata'
   | 'describeState'
 > {
-  /** Returns the possible initial states of one part. There must be at least one. */
+  /**
+   * Returns the possible initial states of one partition, such as one key. There must be at least
+   * one.
+   */
   init(): readonly S[];
   /**
    * Returns the possible states after the operation, or none if it cannot return `output` in

@@ -265,7 +265,7 @@ describe('lists', () => {
     ];
     expect(reasonOf(appendListModel, history)).toBe(
       'client 1 had appended 1 (returned at 1) before client 2 appended 2 (called at 2), ' +
-        'but client 3 read [2, 1], which has them in the opposite order',
+        'but client 3 read [2, 1], which shows the opposite order',
     );
   });
 
@@ -292,14 +292,14 @@ describe('strings with append', () => {
         'characters',
     ],
     [
-      'a text that ends too early',
+      'a string that ends too early',
       [done(4, 1, 2, get, { value: 'abc' }), done(5, 1, 2, get, { value: 'a' })],
-      'key "k": client 5 read "a", which begins with nothing that was put or appended',
+      'key "k": client 5 read "a", but no put or append wrote the start of that string',
     ],
     [
       'a read that repeats an append',
       [done(4, 1, 2, get, { value: 'abab' })],
-      'key "k": client 4 read "abab", but "ab" was appended only once and appears more often',
+      'key "k": client 4 read "abab", which contains "ab" more than once, but it was appended only once',
     ],
     [
       'two reads of which neither is a prefix of the other',
@@ -354,7 +354,7 @@ describe('strings with append', () => {
       done(1, 6, 7, get, { value: 'p' }),
     ];
     expect(reasonOf(appendModel, history)).toContain(
-      'client 1 read "p", but what it begins with had not been put yet, or had been replaced',
+      'client 1 read "p", but the put that it starts with had not happened yet, or was overwritten',
     );
   });
 

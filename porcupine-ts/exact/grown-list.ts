@@ -1,6 +1,3 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK, NONE } from './blocks/blocks.ts';
@@ -16,9 +13,10 @@ export type ListEffect =
   | { readonly kind: 'nothing' };
 
 /**
- * Decides a history of an initially empty, append-only list, using blocks (see `placeBlocks`).
- * Every list that was read must be a prefix of the longest one, so all reads and all observed
- * appends form the initial block. Each append that was never read is its own, later block.
+ * Decides a history of an initially empty, append-only list. It groups the operations into blocks,
+ * which must be contiguous in any linearization (see `placeBlocks`). Every list that was read must
+ * be a prefix of the longest one, so all reads and all observed appends form the initial block.
+ * Each append that was never read is its own, later block.
  *
  * Returns undefined if an element that was read could come from more than one append.
  *

@@ -1,12 +1,15 @@
-/** The states and moves of the beam search in `repeated-values.ts`. */
+/**
+ * The partial orders that the beam search in `repeated-values.ts` keeps, and the ways in which it
+ * extends them.
+ */
 import { NEVER, type Timeline } from '../history/timeline.ts';
 import type { ValueEffect } from './unique-values.ts';
 
 /** A write, followed by the operations up to the next write. Times are timeline positions. */
 interface Block {
   /**
-   * The sort key of the block: twice the time of its write, plus 1 for a normal write. A write that
-   * was inserted before an already placed one gets no 1, so that it sorts first.
+   * The key by which blocks are sorted. It is twice the time of the write, plus 1 unless the write
+   * was inserted before an already placed one, so that an inserted write sorts first.
    */
   readonly rank: number;
   /** Index of the write that starts this block, or -1 if the block holds the initial value. */
@@ -18,7 +21,10 @@ interface Block {
   readonly value: unknown;
 }
 
-/** A list of the placed operations, newest first. Candidates share their common history. */
+/**
+ * A linked list of the operations that have been ordered so far, newest first. Candidate orders
+ * share the older part of the list.
+ */
 interface Placement {
   readonly operation: number;
   readonly block: Block;
@@ -27,19 +33,22 @@ interface Placement {
 
 /** A legal order of all operations that have returned, and of some that are in progress. */
 export interface Candidate {
-  /** The operations that were called and are not placed. */
+  /** The operations that have been called but are not in the order yet. */
   readonly unplaced: readonly number[];
   readonly current: Block;
-  /** The earlier writes after which an unplaced compare-and-set may still be inserted. */
+  /**
+   * The earlier blocks to which a compare-and-set that is not in the order yet may still be added.
+   */
   readonly recent: readonly Block[];
   readonly placed: Placement | undefined;
   /**
-   * Estimates how easy the candidate is to extend. Unplaced writes help, and unplaced reads hurt.
+   * An estimate of how easy this order is to extend. Writes that are not in the order yet raise it,
+   * because they can supply values, and such reads lower it.
    */
   readonly score: number;
   /**
-   * The sum, over the unplaced compare-and-sets, of the latest time at which each could still be
-   * added to an earlier block.
+   * A measure of the remaining freedom, used to break ties. For each compare-and-set that is not in
+   * the order yet, it adds the latest time at which that operation can still join an earlier block.
    */
   readonly lateness: number;
   /**
@@ -49,7 +58,10 @@ export interface Candidate {
   readonly hash: number;
 }
 
-/** The maximum number of compare-and-sets that one move uses to produce a value. */
+/**
+ * The maximum number of consecutive compare-and-sets that the search uses to produce a value that
+ * another operation needs.
+ */
 const MAX_CHAIN = 3;
 
 /** The maximum number of earlier writes that a candidate remembers for later insertions. */
@@ -86,7 +98,8 @@ export class RegisterMoves {
     if (effect.kind === 'read') return this.supply(candidate, effect.value, [due], now);
     if (effect.kind === 'cas' && effect.held === true)
       return this.supply(candidate, effect.from, [due], now);
-    // A failed compare-and-set is still unplaced, so any change of the value will place it.
+    // The operation is a failed compare-and-set that expected the current value. It becomes legal
+    // after any operation that changes the value.
     const changes = candidate.unplaced.flatMap((operation) => {
       const other = this.effects[operation]!;
       if (other.kind === 'write') return this.startBlock(candidate, [operation], now);
@@ -106,7 +119,10 @@ export class RegisterMoves {
       .map(({ operation }) => operation);
   }
 
-  /** Returns the ways to place a chain of operations whose first one needs the given value. */
+  /**
+   * Returns the ways to add `chain` to the order. The chain's first operation needs the register to
+   * hold the given value, so a write of that value may have to be added first.
+   */
   private supply(
     candidate: Candidate,
     value: unknown,

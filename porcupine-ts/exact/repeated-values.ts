@@ -12,7 +12,10 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { type Candidate, RegisterMoves } from './register-moves.ts';
 import { expectedValueOf, type ValueEffect } from './unique-values.ts';
 
-/** The number of candidates to keep. It grows by `WIDTH_FACTOR` after each failure. */
+/**
+ * The initial number of candidate orders that the beam search keeps. It is multiplied by
+ * `WIDTH_FACTOR` each time that all of them fail.
+ */
 const MIN_WIDTH = 2;
 const MAX_WIDTH = 2048;
 const WIDTH_FACTOR = 4;
@@ -21,12 +24,16 @@ const WIDTH_FACTOR = 4;
  * times that it has failed at that point.
  */
 const REWIND_RETURNS = 64;
-/** The search gives up after examining this many unplaced operations, plus some per operation. */
+/**
+ * The search gives up after examining this many operations, plus an allowance per operation in the
+ * history.
+ */
 const MIN_WORK = 50_000_000;
 const WORK_PER_OPERATION = 4000;
 
 /**
- * Returns undefined if the search finds no linearization, which does not prove that none exists.
+ * Returns a linearization, or undefined if the search finds none. The search is incomplete, so
+ * undefined does not prove that the history is illegal.
  */
 export function orderRepeatedValues<I, O>(
   { operations, timeline }: Part<I, O>,
@@ -49,14 +56,18 @@ export function orderRepeatedValues<I, O>(
   return found && moves.linearizationOf(found);
 }
 
-/** Returns, for each return, the useful operations that were called since the previous return. */
+/**
+ * Returns, for each return, the operations that were called since the previous return. Pending
+ * operations that no result can depend on are omitted.
+ */
 function callsBeforeEachReturn(
   { entries, returnAt, operationCount }: Timeline,
   effects: readonly ValueEffect[],
 ): number[][] {
   const observed = new Set(effects.map((effect) => expectedValueOf(effect)?.found));
   for (const effect of effects) if (effect.kind === 'cas') observed.add(effect.from);
-  // Any write may be the reason why a compare-and-set failed.
+  // If a compare-and-set failed, no pending write can be omitted, because any of them may have
+  // caused the failure.
   const hasFailedCas = effects.some((effect) => effect.kind === 'cas' && effect.held === false);
   const isUsefulIfPending = (effect: ValueEffect): boolean =>
     effect.kind === 'cas' ||

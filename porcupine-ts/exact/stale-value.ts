@@ -12,8 +12,9 @@ interface Observation {
 }
 
 /**
- * Stands for the value that a successful compare-and-set observed. That operation saw both the old
- * and the new value, so at least one of them differs from any value that it is compared with.
+ * A placeholder that differs from every value. It is recorded as the value that a successful
+ * compare-and-set observed: that operation saw both its old and its new value, so at least one of
+ * the two differs from any given value.
  */
 const ANOTHER = Symbol('another value');
 
@@ -66,7 +67,10 @@ function observedValueOf(effect: ValueEffect): unknown {
   return effect.kind === 'nothing' ? undefined : effect.value;
 }
 
-/** Tracks the latest-called observation, and the latest-called one with a different value. */
+/**
+ * Tracks two of the operations that have observed the register: the one that was called last, and
+ * the last one among those that observed a different value.
+ */
 class LatestObservations {
   private last: Observation | undefined;
   private other: Observation | undefined;

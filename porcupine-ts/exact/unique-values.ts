@@ -1,6 +1,3 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { INITIAL_BLOCK } from './blocks/blocks.ts';
@@ -24,7 +21,8 @@ export type ValueEffect =
   | { readonly kind: 'nothing' };
 
 /**
- * Decides a register history with unique values, using blocks (see `placeBlocks`). A write and its
+ * Decides a register history in which each value is written only once. It groups the operations
+ * into blocks, which must be contiguous in any linearization (see `placeBlocks`). A write and its
  * reads form one block, and a successful compare-and-set joins the blocks of its old and new
  * values.
  *
@@ -54,7 +52,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
   private readonly found = new Map<unknown, number>();
   /** For each value, the compare-and-set that replaced it. */
   private readonly replacedBy = new Map<unknown, number>();
-  /** For each block, its first value. */
+  /** For each block, the register's value at its start. */
   private readonly firstValues: unknown[];
 
   constructor(part: Part<unknown, unknown>, initial: unknown, effects: readonly ValueEffect[]) {
@@ -106,7 +104,10 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return effects.some(looks) ? 'not applicable' : undefined;
   }
 
-  /** Returns true for a possibly failed compare-and-set whose failure would constrain the order. */
+  /**
+   * Returns true for a compare-and-set that may have failed although the register held its expected
+   * value at some point. This algorithm cannot order such an operation.
+   */
   private mayConstrain(effect: ValueEffect): boolean {
     if (effect.kind !== 'cas' || effect.held === true) return false;
     if (effect.held === undefined && this.found.has(effect.to)) return false;

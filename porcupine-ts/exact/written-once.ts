@@ -20,7 +20,7 @@ const AFTER = 2;
 
 /**
  * Decides a history of a write-once register, which only requires finding the successful write.
- * This applies to every history.
+ * Unlike most exact algorithms, it never needs the general search.
  *
  * If several writes may have succeeded, choosing the earliest-called one is safe. The other
  * completed writes must take effect after the successful one whichever it is, so only its call time

@@ -1,12 +1,13 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { Bottleneck } from '../check-result.ts';
 import type { Part } from '../history/partition.ts';
 import { NEVER } from '../history/timeline.ts';
 import type { Model } from '../model/model.ts';
 import type { States } from '../search/states.ts';
 
-/** Measures the properties of a part that make its search expensive. */
+/**
+ * Measures what makes the search of one partition expensive, such as its concurrency and its number
+ * of pending operations.
+ */
 export function bottleneckOf<S, I, O>(
   model: Model<S, I, O>,
   part: Part<I, O>,

@@ -1,7 +1,7 @@
 /**
  * Shrinks a list while a property still holds, using the delta debugging of Zeller & Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input" (2002). It only tries complements, which for
- * two chunks are also the subsets.
+ * "Simplifying and Isolating Failure-Inducing Input" (2002). It splits the list into chunks and
+ * tries removing one chunk at a time. Unlike the paper, it never tries keeping only one chunk.
  *
  * The result is 1-minimal: removing any single item breaks the property. If the property is
  * monotone and k of n items are needed, it is evaluated about 2 k log2(n / k) times. Items are
@@ -19,7 +19,8 @@ export function ddmin<T>(items: readonly T[], holds: (kept: readonly T[]) => boo
       if (holds(fewer)) kept = fewer;
       else start += chunk;
     }
-    // Repeat at size 1, because for a non-monotone property one removal may enable an earlier one.
+    // Repeat the pass over single items until none can be removed, because removing one item can
+    // make an earlier item removable.
     if (chunk > 1) chunk = Math.ceil(chunk / 2);
     else if (kept.length === before) chunk = 0;
   }

@@ -1,4 +1,5 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// Reduces an illegal history to the few results that contradict each other. Each attempt to drop
+// some results is called a trial.
 
 import type { Violation } from '../check-result.ts';
 import type { Operation } from '../history/operation.ts';
@@ -29,23 +30,23 @@ export interface MinimalHistory<I, O> {
    */
   readonly core: readonly number[];
   /**
-   * Operations that are treated as pending. The core is contradictory whether they took effect at
-   * any time after their call, or never.
+   * Operations whose results are ignored. The operations in `core` contradict each other whether
+   * these took effect at any time after their call, or never.
    */
   readonly relaxed: readonly number[];
   /**
-   * Operations that returned before the core started. The core is contradictory whichever of them
-   * took effect, in any order.
+   * Operations that returned before any operation in `core` was called. The contradiction holds
+   * whichever of them took effect, and in any order.
    */
   readonly before: readonly number[];
   /**
-   * An illegal history made of all these operations. The relaxed ones are pending, and those before
-   * the core have no results.
+   * An illegal history that consists of the operations in `core`, `relaxed` and `before`. Those in
+   * `relaxed` are pending, and those in `before` have no results.
    */
   readonly history: readonly Operation<I, O>[];
   /**
-   * True if removing any one result from the core makes it legal, or undecidable within one trial.
-   * False if the budget ran out before this was established.
+   * True if dropping any one result from `core` removes the contradiction, or makes it too
+   * expensive to prove. False if the step budget ran out before every result was tried.
    */
   readonly isMinimal: boolean;
 }
@@ -65,8 +66,9 @@ const TRIAL_FACTOR = 4;
  */
 const WINDOW_FIRST = 4;
 /**
- * A window with more operations than this is not reduced further. Such a violation usually depends
- * on most of them: for example, an element is lost only if none of the dequeues returned it.
+ * If the range of operations around the violation grows beyond this size, it is not reduced. Such a
+ * violation usually depends on most of the operations: for example, an element is lost only if none
+ * of the dequeues returned it.
  */
 const MAX_WINDOW = 10_000;
 
@@ -106,7 +108,7 @@ export function minimise<S, I, O>(
   };
 }
 
-/** Returns the part that contains the violation. The other parts are irrelevant to it. */
+/** Returns the partition of the history, such as one key, that contains the violation. */
 function partOf<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
@@ -142,7 +144,8 @@ function shrink<I, O>(
     trials.giveUp();
     return [...start];
   }
-  // Remove reads first. Relaxing a read is cheap, but every pending write slows down later trials.
+  // Try to drop the results of reads first. That is cheap, whereas a write without a result becomes
+  // pending and slows down all later trials.
   const rank = (operation: number): number =>
     isEvidence(operation) ? 2 : trials.isReadOnly(operation) ? 0 : 1;
   const groups = [0, 1].map((wanted) => start.filter((operation) => rank(operation) === wanted));
@@ -204,7 +207,10 @@ class Trials<I, O> {
     this.statesBefore = new StatesBefore(model, part);
   }
 
-  /** Returns the position before which completed operations were treated as finished, or 0. */
+  /**
+   * Returns the timeline position up to which the last successful trial replaced the completed
+   * operations with the states that they can produce. Returns 0 if it replaced none.
+   */
   startOf(kept: readonly number[]): number {
     return this.hasStart ? this.firstCall(kept) : 0;
   }
@@ -225,7 +231,10 @@ class Trials<I, O> {
     return output !== undefined && this.model.isReadOnly?.(input, output) === true;
   }
 
-  /** Returns true if the part is provably illegal when only these operations keep their results. */
+  /**
+   * Returns true if the results of these operations contradict each other, with all other results
+   * ignored. Returns false if that cannot be proved within the step limit.
+   */
   isIllegal(kept: readonly number[]): boolean {
     if (this.isExhausted || kept.length === 0) return false;
     const relaxed = this.relaxation.keeping(kept);

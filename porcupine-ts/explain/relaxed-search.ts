@@ -1,12 +1,13 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { Part } from '../history/partition.ts';
 import { NEVER } from '../history/timeline.ts';
 import type { Model } from '../model/model.ts';
 import { contentKeyIfAny } from '../search/content-key.ts';
 import { INITIAL_STATE, NO_STATE, States } from '../search/states.ts';
 
-/** The amount of other work, in state characters or visited operations, that counts as one step. */
+/**
+ * Comparing this many characters of states, or visiting this many operations, counts as one step of
+ * the budget.
+ */
 const WORK_PER_STEP = 64;
 
 /** The result of {@link searchRelaxed}, and its cost in model calls or equivalent work. */
@@ -17,9 +18,15 @@ export interface RelaxedOutcome {
 
 /** A state of the search: the operations that are placed in the order, and the model's state. */
 interface Configuration {
-  /** The first `front` operations to return are all placed, and the next one is not. */
+  /**
+   * The number of operations, counted in return order, up to the first one that is not in the order
+   * yet.
+   */
   readonly front: number;
-  /** Bit i is set if operation `front + i` in return order is placed. Bit 0 is never set. */
+  /**
+   * A bit mask of the later operations that are already in the order. Bit i stands for operation
+   * `front + i` in return order, so bit 0 is never set.
+   */
   readonly ahead: bigint;
   readonly state: number;
   /** The pending operations that have taken effect, as sorted indices into `classes`. */
@@ -27,7 +34,7 @@ interface Configuration {
 }
 
 /**
- * Checks whether a part with few results and many pending operations is illegal.
+ * Checks whether a partition of a history with few results and many pending operations is illegal.
  *
  * `PartitionSearch` would try every subset of the pending operations. This search visits
  * configurations in order of how many pending operations they use, and drops one that uses a
@@ -51,7 +58,7 @@ export function searchRelaxed<S, I, O>(
 
 class RelaxedSearch<S, I, O> {
   private applications = 0;
-  /** Number of operations visited, which counts towards the steps. */
+  /** The number of operations that the search has looked at. It is charged to the step budget. */
   private visits = 0;
   private readonly part: Part<I, O>;
   private readonly states: States<S, I, O>;
@@ -63,7 +70,10 @@ class RelaxedSearch<S, I, O> {
   private readonly candidatesAt: readonly (readonly number[])[];
   /** The pending operations, grouped by equal input and in call order. */
   private readonly classes: readonly (readonly number[])[];
-  /** The configurations to explore, by the number of pending operations that they use. */
+  /**
+   * The search states that are still to be explored, grouped by the number of pending operations
+   * that they use.
+   */
   private readonly layers: Configuration[][] = [[]];
   /**
    * For each combination of placed operations and state, the sets of pending operations with which
@@ -107,7 +117,10 @@ class RelaxedSearch<S, I, O> {
     return { isIllegal: true, steps: this.steps };
   }
 
-  /** Queues a configuration, after placing every read-only operation that is legal in its state. */
+  /**
+   * Queues a search state for exploration. It first adds to the order every read-only operation
+   * that is legal in that state.
+   */
   private offer(configuration: Configuration): void {
     let { front, ahead } = configuration;
     const { state, used } = configuration;

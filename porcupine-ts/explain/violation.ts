@@ -17,8 +17,8 @@ export function provenViolation<I, O>(part: Part<I, O>, evidence: Evidence): Vio
 }
 
 /**
- * Builds the violation for a search that found no linearization. It blames the earliest-returning
- * operation that the search could not get past.
+ * Builds the violation for a search that found no linearization. It reports the earliest-returning
+ * operation that no legal order could include.
  */
 export function searchedViolation<S, I, O>(
   model: Model<S, I, O>,
@@ -35,12 +35,12 @@ export function searchedViolation<S, I, O>(
     candidates: toHistoryIndices(part, candidates),
   };
   const involved = candidates.includes(culprit) ? candidates : [...candidates, culprit];
-  // Omit the prefix if there is no key, or only the default empty key.
+  // Start the message with the key, unless there is none or it is the default empty key.
   const where = (part.key ?? '') === '' ? '' : `key ${JSON.stringify(part.key)}: `;
   return {
     ...locationOf(part, culprit),
     operations: toHistoryIndices(part, involved),
-    // Saved regressions contain this kind, so it must keep its wording.
+    // Do not reword this string. It is part of the failure signature in saved regressions.
     kind: `${kindOf(operation.input)} fits nowhere`,
     reason:
       `${where}${describeOperation(model, operation)} cannot be linearized. The longest ` +

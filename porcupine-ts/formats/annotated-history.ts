@@ -19,10 +19,14 @@ export interface AnnotatedHistory<I, O> {
   readonly failed?: readonly Operation<I, O>[];
   /** Reports each part of the file that was skipped or that needed an assumption. */
   readonly warnings?: readonly HistoryWarning[];
-  /** Builds the original history, if `history` only contains the keys that still need checking. */
+  /**
+   * Builds the complete history. Set only if the parser has already checked some keys and left them
+   * out of `history`.
+   */
   readonly whole?: () => readonly Operation<I, O>[];
   /**
-   * The size of the original history, if `history` only contains the keys that still need checking.
+   * The size of the complete history. Set only if the parser has already checked some keys and left
+   * them out of `history`.
    */
   readonly size?: { readonly operations: number; readonly partitions: number };
 }

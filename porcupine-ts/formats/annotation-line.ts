@@ -17,7 +17,7 @@ export function isAnnotationLine(line: JsonLine): boolean {
  */
 export function readAnnotationLine(line: JsonLine): Annotation {
   const { annotation, client, tag, details, textColor, backgroundColor } = line.fields;
-  // A missing timestamp is reported below, together with the other problems of an annotation.
+  // Do not throw for a missing timestamp here, because the validation below reports it.
   const [start, end] = (['start', 'end'] as const).map((side) =>
     line.has(side) ? line.timestamp(side, side) : undefined,
   );

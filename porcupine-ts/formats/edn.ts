@@ -11,7 +11,10 @@ export const END: unique symbol = Symbol('end');
 const GAP = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
 /** Matches a number, keyword, symbol, character or tag. */
 const TOKEN = /\\[^]\w*|[^\s,()[\]{}";\\]+/y;
-/** Common characters that are not whitespace, for which the `GAP` match can be skipped. */
+/**
+ * Common characters that cannot start whitespace or a comment. Checking for them first is faster
+ * than matching `GAP`.
+ */
 const INSIDE: ReadonlySet<string | undefined> = new Set(':{}[]()"0123456789n');
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
 const INTEGER = /^[+-]?\d+[MN]?$/;
@@ -35,7 +38,7 @@ export class EdnReader {
   private readonly text: string;
   private at: number;
   private line: number;
-  /** The offset up to which lines have been counted. */
+  /** The offset in the text up to which newlines have been counted, for line numbers. */
   private countedTo: number;
   private readonly keywords = new Map<string, string>();
 
@@ -156,7 +159,7 @@ export class EdnReader {
         throw new HistoryError(problem, { line: this.lineHere() });
       }
       const value = this.value(depth + 1);
-      // Assigning to `__proto__` would not create a property.
+      // Assigning to `__proto__` would change the prototype, so define that property explicitly.
       if (name === '__proto__') Object.defineProperty(fields, name, { value, enumerable: true });
       else fields[name] = value;
     }
@@ -202,7 +205,8 @@ export class EdnReader {
     if (token === 'true' || token === 'false') return token === 'true';
     if (INTEGER.test(token)) return parseInteger(token.replace(/[MN]$/, ''));
     if (!FLOAT.test(token)) return token;
-    // `M` asks for exact precision, so a literal that a double would round stays a string.
+    // In EDN, the suffix `M` marks an exact decimal. Return it as a string if a double would round
+    // it.
     return token.endsWith('M') && token.length > 17 ? token : Number(token.replace(/M$/, ''));
   }
 

@@ -38,7 +38,7 @@ export function readHistoryLine(line: JsonLine): ReadOperation {
   if (fields['input'] === undefined) throw line.unexpected('input', "the operation's input");
   if (status === 'pending') {
     for (const name of ['completed', 'output']) {
-      if (line.has(name)) throw line.unexpected(name, 'nothing, as the operation is pending');
+      if (line.has(name)) throw line.unexpected(name, 'no value, because the operation is pending');
     }
   }
   const completed =

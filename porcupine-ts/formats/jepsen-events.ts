@@ -114,8 +114,8 @@ function* jsonEvents(text: string): Generator<JepsenEvent, void> {
 function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[] {
   const events: JepsenEvent[] = [];
   /**
-   * The kind of text that a non-event line would continue. Undefined if such a line is an error
-   * here.
+   * A description of the text that a line which is not an event would belong to, for the warning.
+   * While this is undefined, such a line is an error.
    */
   let context: string | undefined;
   let skipped: { line: number; lastLine: number; message: string } | undefined;

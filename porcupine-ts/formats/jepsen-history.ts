@@ -44,7 +44,8 @@ export function parseJepsenHistory(
   const functions = new Set(calls.map(({ name }) => name));
   for (const [, { line, process, name }] of others) {
     if (process === 'nemesis' && !functions.has(name)) continue;
-    const owner = process === undefined ? 'it has no :process' : `:process ${process} is no client`;
+    const owner =
+      process === undefined ? 'it has no :process' : `:process ${process} is not a client`;
     warnings.push({ line, message: `this event is not checked, because ${owner}` });
   }
   const annotations = toAnnotations(others);
@@ -78,7 +79,8 @@ function record(
   isKeyed: boolean,
   model: AnyModel,
 ): void {
-  // Elle ignores the function of a transaction, so its histories often omit it.
+  // Default to `txn`, because Elle ignores the `:f` field of a transaction and so its histories
+  // often omit the field.
   const name = given ?? (isTransactional(model) ? 'txn' : undefined);
   if (name === undefined) {
     const problem = 'expected the name of a function, such as :read, got nothing';

@@ -18,7 +18,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Models whose reads return a list of values. */
 const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
-/** Functions of the built-in models that return a value. The others repeat their argument. */
+/**
+ * The functions of the built-in models whose `:ok` event holds a result. For all others, Jepsen
+ * repeats the argument in that event.
+ */
 const VALUE_RETURNING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
 /** The short name of each kind of transaction step, by every spelling in Elle and Knossos. */
 const MICRO_OPERATIONS: ReadonlyMap<unknown, string> = new Map(

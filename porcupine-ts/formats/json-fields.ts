@@ -6,7 +6,10 @@ import type { NumberedLine } from './lines.ts';
 /** Matches the literal of a timestamp that has too many digits for a double. */
 const LONG_TIMESTAMP = /^(?=.{16,100}$)-?\d+(?:\.\d+)?$/;
 
-/** The literals of an interval's timestamps. A field is unset if a double holds it exactly. */
+/**
+ * The start and end timestamps as they are written in the file. A field is unset if a double holds
+ * that timestamp exactly.
+ */
 export interface ExactInterval {
   start?: string;
   end?: string;
@@ -17,7 +20,10 @@ export class JsonLine {
   /** One-based line number. */
   readonly number: number;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** The literals of the timestamps that {@link timestamp} had to round. Undefined if none. */
+  /**
+   * The original text of the timestamps that {@link timestamp} had to round. Undefined if it
+   * rounded none.
+   */
   exact: ExactInterval | undefined;
   /**
    * A copy of `fields` in which long decimal fractions are strings. Undefined if there are none.
@@ -91,7 +97,7 @@ function parseObject({ number, text, isEnded }: NumberedLine): Readonly<Record<s
   try {
     value = parseJsonExactly(text);
   } catch {
-    // Use our own message, because that of JSON.parse differs between engines.
+    // Do not pass on the message of JSON.parse, because it differs between JavaScript engines.
     const how = text.startsWith('[')
       ? '; a history has one object per line, with no enclosing list'
       : !isEnded && number > 1

@@ -187,7 +187,7 @@ describe('errors name the problem and its line', () => {
     [
       'pending and completed',
       { ...line, status: 'pending' },
-      'line 3: completed: expected nothing, as the operation is pending, got 2',
+      'line 3: completed: expected no value, because the operation is pending, got 2',
     ],
     ['return before call', { ...line, completed: 0 }, 'line 3: return 0 is before call 1'],
     [

@@ -155,7 +155,8 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
-  // A model that validates its operations ignores unknown fields, however deep they are.
+  // Limit the depth only if the model has no `validate`. A model that has one ignores unknown
+  // fields, so their depth does not matter.
   if (model.validate === undefined && isNestedDeeper([input, output], MAX_DEPTH + 1)) {
     throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
   }

@@ -32,7 +32,10 @@ export function operationOf(kvLine: KvLine): VersionedKvOperation {
 
 /** Matches one JSON token. A string followed by a colon is a field name. */
 const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
-/** Strings that a line's pattern matches literally instead of capturing them. */
+/**
+ * The JSON strings that a line's regular expression contains literally. All other strings are
+ * captured.
+ */
 const KINDS = ['"ok"', '"get"', '"put"'];
 /**
  * Matches and captures a JSON string. V8 stores a long match as a slice of the file's text, which
@@ -105,7 +108,10 @@ class LineShape {
   }
 }
 
-/** Maximum number of lines to learn shapes from, and the maximum length of such a line. */
+/**
+ * Limits on the example lines from which regular expressions are built: their number, and the
+ * length of each.
+ */
 const MAX_EXAMPLES = 16;
 const EXAMPLE_LENGTH_MAX = 1000;
 

@@ -9,7 +9,8 @@ export class LineOrder {
   /** True if the ids have been increasing so far, which rules out duplicates. */
   isRising: boolean = true;
   /**
-   * True if each client's call comes after its previous line's return, which rules out overlaps.
+   * True if each client has so far called only after its previous operation returned. No two
+   * operations of one client can then overlap.
    */
   isInTurn: boolean = true;
   private lastId = -Infinity;

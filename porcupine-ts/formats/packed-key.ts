@@ -26,7 +26,10 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
   private readonly areGets: boolean[] = [];
   private readonly values: string[] = [];
   private readonly versions: number[] = [];
-  /** Indices into {@link ERRORS}, which avoids keeping one string per line. */
+  /**
+   * The error code of each operation, as an index into {@link ERRORS}. This avoids storing one
+   * string per line.
+   */
   private readonly errors: number[] = [];
   private readonly others: VersionedKvOperation[] = [];
 
@@ -51,7 +54,10 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     this.errors.push(ERRORS.indexOf(line.err));
   }
 
-  /** Adds an operation that is stored as an object, because no fast pattern matched its line. */
+  /**
+   * Adds an operation as an object instead of in the columns. This is for lines that needed the
+   * full JSON parser.
+   */
   addOther(operation: VersionedKvOperation): void {
     this.others.push(operation);
   }
@@ -60,8 +66,8 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
    * Returns true if the exact algorithm finds a linearization, and false if a full check is needed.
    * Operation objects are only created on demand, which saves a sixth of the time.
    *
-   * An order in which each ErrMaybe put takes effect before its return is also valid if such puts
-   * may take effect later.
+   * It treats each ErrMaybe put as completed. That is stricter than treating the put as pending, so
+   * a linearization found here is valid under both readings.
    */
   isLinearizable(): boolean {
     if (this.others.length > 0) return false;

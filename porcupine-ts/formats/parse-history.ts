@@ -24,7 +24,10 @@ export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
  */
 const ETCD_LOG = /^\s*INFO\s+jepsen\.util -/;
 
-/** Matches a client's call that the etcd test does not make. */
+/**
+ * Matches a client call that Jepsen's etcd test never makes, which shows that the log comes from
+ * another test.
+ */
 const OTHER_CALL = /\d\s+:invoke\s+:(?!(?:read|write|cas)\s)/;
 
 /** Name of a file format. */
@@ -81,7 +84,8 @@ function parseJepsen(text: string, model: AnyModel): AnnotatedHistory<unknown, u
 }
 
 /**
- * Validates the operations, because these formats are made for one model and may not suit another.
+ * Validates the operations against the chosen model. A file format may imply another model than the
+ * one that the user chose.
  */
 function forModel(
   history: readonly Operation<unknown, unknown>[],

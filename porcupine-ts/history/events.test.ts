@@ -123,7 +123,7 @@ describe('invalid events are rejected with their index', () => {
 
   test('a return without a call', () => {
     expect(refusal(...fine, returned(2, 'r', {}))).toBe(
-      'event 2: id "r" returns, but was not called before',
+      'event 2: id "r" has a return but no earlier call',
     );
     expect(refusal(returned(1, 'w', {}), write(1, 'w', 'a'))).toContain('event 0: ');
   });
@@ -134,19 +134,19 @@ describe('invalid events are rejected with their index', () => {
 
   test('two returns with one id', () => {
     expect(refusal(...fine, returned(1, 'w', {}))).toBe(
-      'event 2: id "w" returned before, by event 1',
+      'event 2: id "w" has already returned, at event 1',
     );
   });
 
   test('a return to another client', () => {
     expect(refusal(write(1, 'w', 'a'), returned(2, 'w', {}))).toBe(
-      'event 1: id "w" returns to client 2, but client 1 called it, by event 0',
+      'event 1: id "w" returns to client 2, but client 1 called it at event 0',
     );
   });
 
   test('a client with two overlapping calls that both return', () => {
     expect(refusal(write(1, 'w', 'a'), read(1, 'r'), returned(1, 'w', {}))).toBe(
-      'event 1: client 1 calls, but its call of event 0 returns only at event 2; ' +
+      'event 1: client 1 made a call while its call at event 0 was in progress (until event 2); ' +
         'a client calls one operation at a time',
     );
   });

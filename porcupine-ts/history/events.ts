@@ -66,11 +66,11 @@ export function operationsOf<I, O>(events: readonly Event<I, O>[]): Operation<I,
       return;
     }
     if (known === undefined) {
-      throw new HistoryError(`id ${id} returns, but was not called before`, { event: at });
+      throw new HistoryError(`id ${id} has a return but no earlier call`, { event: at });
     }
     operations[known] = returned(operations[known]!, event, at);
   });
-  refuseOverlaps(operations);
+  assertNoOverlaps(operations);
   return operations;
 }
 
@@ -82,14 +82,14 @@ function returned<I, O>(
   const what = `id ${JSON.stringify(id)}`;
   if (operation.return !== undefined) {
     const first = `event ${operation.return}`;
-    throw new HistoryError(`${what} returned before, by ${first}`, { event: at });
+    throw new HistoryError(`${what} has already returned, at ${first}`, { event: at });
   }
   if (operation.clientId !== clientId) {
     const client = JSON.stringify(clientId);
     const caller = JSON.stringify(operation.clientId);
     throw new HistoryError(
       `${what} returns to client ${client}, ` +
-        `but client ${caller} called it, by event ${operation.call}`,
+        `but client ${caller} called it at event ${operation.call}`,
       { event: at },
     );
   }
@@ -117,14 +117,14 @@ function isIdentity(value: unknown): boolean {
   return typeof value === 'string' || Number.isFinite(value);
 }
 
-function refuseOverlaps(operations: readonly Operation<unknown, unknown>[]): void {
+function assertNoOverlaps(operations: readonly Operation<unknown, unknown>[]): void {
   const overlap = findClientOverlap(operations, buildTimeline(operations));
   if (overlap === undefined) return;
   const earlier = operations[overlap.earlier]!;
   const later = operations[overlap.later]!;
   throw new HistoryError(
-    `client ${JSON.stringify(later.clientId)} calls, but its call of event ${earlier.call} ` +
-      `returns only at event ${earlier.return}; a client calls one operation at a time`,
+    `client ${JSON.stringify(later.clientId)} made a call while its call at event ${earlier.call} ` +
+      `was in progress (until event ${earlier.return}); a client calls one operation at a time`,
     { event: later.call },
   );
 }

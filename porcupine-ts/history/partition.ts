@@ -1,4 +1,4 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// Splits a history into parts that can be checked independently, such as one per key.
 
 import type { Operation } from './operation.ts';
 import { type Timeline, timelineOf } from './timeline.ts';

@@ -78,7 +78,10 @@ function representations(stamps: Float64Array): Keys {
   return { low, high };
 }
 
-/** Sorts by both 16-bit digits of a word. An empty array stands for all zeros. */
+/**
+ * Sorts `order` by one 32-bit word of each key, in two passes of 16 bits. If `words` is empty, all
+ * words count as zero.
+ */
 function sortByWord(words: Uint32Array, order: Int32Array): Int32Array {
   if (words.length === 0) return order;
   return sortByDigit(words, DIGIT_BITS, sortByDigit(words, 0, order));

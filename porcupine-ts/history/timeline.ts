@@ -13,7 +13,7 @@ export const NEVER = 0x7fffffff;
  * and g + 1. An operation takes effect in one of the gaps from `callAt` to `returnAt - 1`.
  */
 export interface Timeline {
-  /** n, the number of operations. */
+  /** The number of operations, including pending ones. */
   readonly operationCount: number;
   /** Number of operations that returned. */
   readonly returnedCount: number;

@@ -1,6 +1,7 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
-/** An exact algorithm's verdict on one part. Operation indices are local to the part. */
+/**
+ * An exact algorithm's verdict on one partition of a history, such as one key. Operation indices
+ * refer to that partition's operations.
+ */
 export type Decision =
   | {
       readonly verdict: 'ok';

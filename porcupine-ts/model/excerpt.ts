@@ -13,6 +13,6 @@ export function shown(value: unknown): string {
   try {
     return excerpt(JSON.stringify(value));
   } catch {
-    return 'a value that is nested too deep';
+    return 'a value that is nested too deeply';
   }
 }

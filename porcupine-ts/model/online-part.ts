@@ -1,9 +1,7 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { OnlineOperation } from './online-operation.ts';
 
 /**
- * Checks one part of a history while it is being produced.
+ * Checks one partition of a history, such as one key, while the history is being produced.
  *
  * It is notified, in time order, when operations are called and when they settle (return or are
  * abandoned). It must report a violation no later than when all operations that were in progress at

@@ -40,7 +40,8 @@ export const appendModel: Model<string, AppendInput, AppendOutput> = {
   deadStates: deadAppendStates,
   simplifyPending: (operations) => {
     const read = operations.flatMap(({ output }) => output?.value ?? []).toSorted();
-    // Skip strings that are a prefix of the next one, which usually leaves only a few.
+    // Discard each string that is a prefix of the next in sorted order, because the longer one
+    // contains the same values. This usually leaves only a few strings to search.
     const texts = read.filter((text, place) => read[place + 1]?.startsWith(text) !== true);
     return (input) => {
       if (input.op === 'get') return undefined;

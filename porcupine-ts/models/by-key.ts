@@ -1,5 +1,3 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import { describeCall } from '../explain/describe.ts';
 import type { Model } from '../model/model.ts';
 import { isRecord, TEXT } from '../model/shape.ts';
@@ -28,7 +26,7 @@ export function byKey<S, I, O>(
     name,
     partitionKey: (input) => {
       const within = model.partitionKey?.(input);
-      // JSON keeps different pairs of keys distinct.
+      // Combine the two keys as JSON, because plain concatenation could make different pairs equal.
       return within === undefined ? input.key : JSON.stringify([input.key, within]);
     },
     validate: (input, output) => {

@@ -60,8 +60,8 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
 };
 
 /**
- * A value that is never read or compared with can only be observed through a failed comparison,
- * which cannot distinguish it from other such values. They can all be merged into one.
+ * Replaces all written values that are never read or expected with one placeholder. Such a value
+ * can only make a compare-and-set fail, so the search need not distinguish them.
  */
 function simplifyPending(
   operations: readonly Operation<CasRegisterInput, CasRegisterOutput>[],

@@ -70,7 +70,8 @@ export function startingFrom(
     if (problem !== undefined) throw new HistoryError(problem);
   }
   const first = history.reduce((least, { call }) => Math.min(least, call), Infinity);
-  // Scale the spacing, because very large timestamps cannot represent a difference of 1.
+  // Space the added operations in proportion to the timestamps, because a double cannot represent a
+  // difference of 1 between very large numbers.
   const distance = Math.max(1, Math.abs(first) / 2 ** 50);
   const before = steps.map(([input, output], index): Operation<unknown, unknown> => {
     const stamp = first - (steps.length - index) * distance;

@@ -56,8 +56,9 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
     },
     isReadOnly: (input) => input.op !== 'append',
     simplifyPending: (operations) => {
-      // An append that was never read still shifts later indices, so it cannot be dropped. Instead,
-      // all such appends get the same value.
+      // A pending append whose value was never read still shifts the later indices, so it cannot be
+      // dropped. Give all such appends the same value, so that the search treats them as
+      // interchangeable.
       const seen = new Set(
         operations.flatMap(({ output }) => [output?.value, ...(output?.values ?? [])]),
       );

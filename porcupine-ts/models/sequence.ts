@@ -11,8 +11,8 @@ export interface Sequence {
   /** The elements, possibly followed by those of longer lists that share this array. */
   readonly store: readonly Element[];
   /**
-   * The elements as comma-separated JSON, which identifies the sequence. The engine only flattens
-   * this string when it is read, which verifying an order never does.
+   * The elements as comma-separated JSON, which is the state's key in the search. Building it is
+   * cheap, because the engine concatenates strings lazily.
    */
   readonly text: string;
 }
@@ -22,8 +22,9 @@ export const EMPTY: Sequence = { length: 0, store: [], text: '' };
 
 /** Returns the sequence with one element appended. */
 export function push({ length, store, text }: Sequence, element: Element): Sequence {
-  // Pushing past `length` does not change any existing sequence. The empty sequence's array is
-  // shared by all histories, so it is always copied.
+  // Extend the shared array in place if no longer sequence uses it, since existing sequences ignore
+  // elements beyond their `length`. Always copy the empty sequence's array, because all histories
+  // share it.
   const grown =
     length > 0 && store.length === length ? (store as Element[]) : store.slice(0, length);
   grown.push(element);

@@ -1,12 +1,15 @@
 const CAPACITY_MIN = 32;
-/** Buckets per entry of capacity: at most half of the buckets are in use. */
+/**
+ * The hash table has this many buckets per entry that it can hold, so that at most half of the
+ * buckets are in use.
+ */
 const BUCKETS_PER_ENTRY = 2;
-/** A table that is this many times larger than needed is released on reset. */
+/** `reset` frees the table's memory if the table is this many times larger than its contents. */
 const SHRINK_FACTOR = 8;
 
 /**
- * A set of configurations. Each is a state plus a bit mask, by slot, of the operations that have
- * taken effect.
+ * A set of configurations. Each is a model state and a bit mask of the operations that have taken
+ * effect. An operation's bit is called its slot.
  *
  * An optional slot holds an operation that need never take effect. If two configurations differ
  * only in that one has used more optional operations, that one is **dominated** and is not stored.
@@ -109,7 +112,10 @@ export class ConfigurationSet {
     }
   }
 
-  /** Clears an optional slot's bit in every entry. Hashes ignore such bits, so they stay valid. */
+  /**
+   * Clears the bit of an abandoned operation in every entry. The hash ignores those bits, so the
+   * entries stay in their buckets.
+   */
   clearOptional(slot: number): void {
     for (let entry = 0; entry < this.size; entry++) {
       const at = entry * this.stride + 1 + (slot >>> 5);

@@ -1,5 +1,3 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import { describeOperation, describeState } from '../explain/describe.ts';
 import { kindOf } from '../explain/violation.ts';
 import type { Model } from '../model/model.ts';
@@ -10,15 +8,18 @@ import type { OnlineBudget, OnlineOutcome, OnlinePart } from '../model/online-pa
 import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
 
-/** Unused states are discarded once there are this many times more states than configurations. */
+/**
+ * The state table is rebuilt once it holds this many times more states than there are possible
+ * configurations, because most of the states are then unused.
+ */
 const STATES_SLACK = 4;
 const STATES_MIN = 64;
 /** Maximum number of possible states that an explanation lists. */
 const STATES_NAMED = 3;
 
 /**
- * Checks a part online for any model, using **just-in-time linearization** (Lowe, "Testing for
- * linearizability", 2017, section 5).
+ * Checks one partition of a history online for any model, using **just-in-time linearization**
+ * (Lowe, "Testing for linearizability", 2017, section 5).
  *
  * A frontier moves over the calls and returns in order, and tracks every possible configuration: a
  * state, plus the in-progress operations that have taken effect. Operations take effect as late as
@@ -49,7 +50,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
    * events processed so far.
    */
   private current = new ConfigurationSet();
-  /** Scratch sets for the next configurations, and for the intermediate ones. */
+  /**
+   * Reusable sets for processing a return: the resulting configurations, and those visited on the
+   * way.
+   */
   private following = new ConfigurationSet();
   private readonly visited = new ConfigurationSet();
   private maskBefore: Int32Array = new Int32Array(0);
@@ -138,12 +142,13 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     const state = visited.stateAt(entry);
     visited.readMask(entry, maskBefore);
     for (const slot of slots.used) {
-      // Read-only operations that are legal here have taken effect already.
+      // Skip read-only operations, because they are added to the order as soon as they are legal.
       if (slots.readOnly[slot] === 1 || !slots.mayFollow(maskBefore, slot)) continue;
       this.budget.steps++;
       const after = this.states.step(state, slot);
       if (after === NO_STATE) continue;
-      // Placing an optional operation where it has no effect would only remove later options.
+      // Skip an abandoned operation that would have no effect here. It may stay unused, and using
+      // it up now could only rule out orders.
       if (after === state && slots.isOptional(slot)) continue;
       maskAfter.set(maskBefore);
       setBit(maskAfter, slot);
@@ -152,9 +157,9 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   }
 
   /**
-   * Adds the configuration of `state` and `maskAfter`, after placing all legal read-only
-   * operations. It goes to `following` if the `target` operation has taken effect, and otherwise to
-   * `visited`.
+   * Stores a new configuration, after adding to it all read-only operations that are legal in
+   * `state`. It is stored in `following` if the `target` operation has taken effect, and otherwise
+   * in `visited` to be extended further.
    */
   private arrive(state: number, target: number, replaceFrom: number): void {
     const { slots, maskAfter } = this;
@@ -164,7 +169,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       if (this.states.step(state, slot) !== NO_STATE) setBit(maskAfter, slot);
     }
     if (hasBit(maskAfter, target)) {
-      // Clear the bit, because the slot will be reused by an operation that has not taken effect.
+      // Clear the returning operation's bit, because another operation will reuse that bit.
       clearBit(maskAfter, target);
       this.following.add(state, maskAfter, 0);
     } else {

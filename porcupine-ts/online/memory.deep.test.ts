@@ -17,7 +17,7 @@ function heapBytes(): number {
 
 const GROWTH_MAX_BYTES = 2 ** 20;
 
-/** Returns the heap growth between a tenth of the operations and all of them. */
+/** Returns how much the heap grows from the first tenth of the operations to the end of the run. */
 function heapGrowth<S, I, O>(
   workload: FaultyWorkload<S, I, O>,
   operations: number,

@@ -1,5 +1,3 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import { HistoryError } from '../history/history-error.ts';
 import type { UnknownReason } from '../check-result.ts';
 import type { Model } from '../model/model.ts';
@@ -19,8 +17,9 @@ export interface OnlineOptions {
    */
   readonly maxSteps?: number | undefined;
   /**
-   * Maximum number of configurations that the general algorithm holds at once for one part. If it
-   * is exceeded, the verdict is `unknown`. Each takes about 30 bytes. Default: 1,000,000.
+   * Maximum number of configurations (a state, and which operations have taken effect) that the
+   * general algorithm holds at once for one partition. If it is exceeded, the verdict is `unknown`.
+   * Each takes about 30 bytes. Default: 1,000,000.
    */
   readonly maxConfigurations?: number | undefined;
   /**
@@ -30,7 +29,7 @@ export interface OnlineOptions {
   readonly algorithm?: 'auto' | 'search' | undefined;
 }
 
-/** A part of the history, with its operation count and its checker. */
+/** One partition of the history, such as one key, with its operation count and its checker. */
 interface WatchedPart<I, O> {
   readonly key: string | undefined;
   operations: number;
@@ -200,7 +199,7 @@ export class OnlineChecker<S, I, O> {
   /** Notifies the part's checker that an operation was called or has settled. */
   private notify(part: WatchedPart<I, O>, operation: OnlineOperation<I, O>): void {
     const { checker } = part;
-    // A violation is final.
+    // Ignore all events after a violation, because they cannot undo it.
     if (checker === undefined || this.violationFound !== undefined) return;
     const heldBefore = checker.held;
     if (operation.open) checker.call(operation);

@@ -20,13 +20,13 @@ export class OpenSlots<I, O> {
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
   /**
-   * Newly assigned slots. Once their operations have returned or been abandoned, `settle` marks
-   * them as read-only or optional.
+   * The slots that were assigned since the last call of `settle`, which marks them as read-only or
+   * optional.
    */
   private fresh: number[] = [];
   /**
-   * For an abandoned operation, the slot of an earlier one with equal input that must be placed
-   * first.
+   * For each slot with an abandoned operation, the slot of an earlier abandoned operation with
+   * equal input. The two are interchangeable, so the earlier one is always used first.
    */
   private readonly twin: number[] = [];
   /** For each input, the slot of the latest abandoned operation with that input. */
@@ -78,7 +78,10 @@ export class OpenSlots<I, O> {
     }
   }
 
-  /** Classifies the operations added since the last call, all of which must have settled. */
+  /**
+   * Marks each newly added operation as read-only or optional (abandoned), if it is. All of them
+   * must have returned or been abandoned.
+   */
   settle(): void {
     const words = (this.operations.length + 31) >>> 5;
     if (words > this.optional.length) {

@@ -1,4 +1,4 @@
-/** Adds the edges that follow from when the clients called their operations. */
+/** Adds the edges for real-time order and for each client's own order to a dependency graph. */
 import type { Operation } from '../history/operation.ts';
 import type { Timeline } from '../history/timeline.ts';
 import { type DependencyGraph, Edge, NONE } from './graph.ts';

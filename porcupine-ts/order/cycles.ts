@@ -52,7 +52,10 @@ export function findPath(graph: DependencyGraph, from: number, to: number): Link
   return path && toLinks(graph, path);
 }
 
-/** Merges each run of relay edges, session edges or real-time edges into one link. */
+/**
+ * Converts a path of edges to links between operations. Consecutive edges through helper nodes,
+ * within one client's session, or in real-time order become one link.
+ */
 function toLinks(graph: DependencyGraph, edges: readonly number[]): Link[] {
   const links: Link[] = [];
   for (const edge of edges) {
@@ -146,7 +149,8 @@ function stronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int
       }
       const target = graph.to[edge]!;
       const isFollowed = (graph.kind[edge]! & kinds) !== 0 && component[target] === NONE;
-      // Leave the cursor on the edge, so that the target's low link is read after its visit.
+      // Do not advance past this edge yet. It is examined again after its target has been visited,
+      // to read the target's low link.
       if (isFollowed && visitNumber[target] === 0) enter(target);
       else {
         if (isFollowed) lowLink[node] = Math.min(lowLink[node]!, lowLink[target]!);

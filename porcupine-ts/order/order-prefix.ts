@@ -64,7 +64,8 @@ export class OrderPrefix {
     const object = simulation?.objectOf(node);
     if (object === undefined) return true;
     const after = simulation!.step(this.states[object], node);
-    // Placing an optional node where it has no effect would only remove later options.
+    // Reject an optional node that would have no effect here. It may stay unused, and using it up
+    // now could only rule out orders.
     return after !== ILLEGAL && !(after === this.states[object] && this.isOptional(node));
   }
 
@@ -123,17 +124,17 @@ export class OrderPrefix {
   }
 
   /**
-   * Returns the length of a shorter prefix that cannot be completed, assuming that this one cannot.
-   * Nodes at the end that constrain nothing can be moved to the front of any completion, so they
-   * are not the cause of the failure.
+   * Given that this prefix cannot be completed, returns the length of a shorter one that cannot be
+   * completed either. It drops the trailing nodes that do not restrict which nodes can follow,
+   * because those cannot be the cause of the failure.
    */
   lengthWithoutHarmlessEnd(): number {
     return this.nodes.findLastIndex((node) => this.isConstraining(node)) + 1;
   }
 
   /**
-   * Looks for a deadlock: a cycle in which each write waits for the reader of an open version, and
-   * that reader waits for the next write.
+   * Looks for a deadlock: a cycle in which each write waits for an unplaced reader of the version
+   * that it would overwrite, and that reader waits for the next write.
    *
    * @param start - an unplaced node whose predecessors are all placed
    * @returns the length of the shortest prefix that contains all those versions and therefore
@@ -164,7 +165,10 @@ export class OrderPrefix {
     return lengths.slice(stepOf.get(node)).reduce((a, b) => Math.max(a, b));
   }
 
-  /** Returns an open version that the node would overwrite, or {@link NONE}. */
+  /**
+   * Returns a version that the node would overwrite although an unplaced node must still read it.
+   * Returns {@link NONE} if there is no such version.
+   */
   private blockingVersion(node: number): number {
     for (const version of this.writesOf[node] ?? NO_VERSIONS) {
       const latest = this.current[this.problem.versions.keyOf[version]!]!;

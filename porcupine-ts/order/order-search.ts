@@ -1,16 +1,14 @@
-// A prefix is the start of an order of the operations, as far as the search has built it.
-
 import type { StepBudget } from './budget.ts';
 import { NONE } from './graph.ts';
 import { OrderPrefix } from './order-prefix.ts';
 import type { OrderProblem } from './problem.ts';
 
-/** Examining this many waiting nodes counts as one step, like placing one node. */
+/** Examining this many nodes that are ready to be placed counts as one step of the budget. */
 const SCANS_PER_STEP = 8;
 
 /** A point at which the search chooses which node comes next. */
 interface Choice {
-  /** The length of the prefix before the choice. */
+  /** The number of nodes that were in the order when the choice was made. */
   readonly length: number;
   /** The unplaced nodes whose predecessors are all placed, by priority. */
   readonly waiting: readonly number[];
@@ -22,8 +20,8 @@ interface Choice {
  * A depth-first search for a serial order.
  *
  * A node that constrains nothing, such as a read or a write that no node reads, is placed as soon
- * as possible. The search branches only on the other writes. It remembers the prefixes that failed,
- * and after a failure it jumps back to the write that caused it.
+ * as possible. The search branches only on the other writes. It remembers the partial orders
+ * (prefixes) that failed, and after a failure it jumps back to the write that caused it.
  */
 export class OrderSearch {
   private readonly problem: OrderProblem;
@@ -66,7 +64,10 @@ export class OrderSearch {
     return prefix.nodes;
   }
 
-  /** Places all nodes that need no choice, and then adds a choice unless it is known to fail. */
+  /**
+   * Adds to the order all nodes that can be placed without trying alternatives. Then pushes a
+   * choice among the remaining ready nodes, unless the search has already failed from this point.
+   */
   private extend(nodes: number[]): void {
     const { prefix, problem, budget } = this;
     const start = prefix.nodes.length;
@@ -89,7 +90,10 @@ export class OrderSearch {
     this.choices.push({ length, waiting, next: 0 });
   }
 
-  /** Discards a choice that has no node left to try, and the earlier choices that cannot help. */
+  /**
+   * Discards a choice whose alternatives have all failed. Also discards the earlier choices that
+   * were made after the cause of the failure.
+   */
   private backtrack({ length, waiting }: Choice): void {
     const { prefix, choices, failed } = this;
     failed.set(length, (failed.get(length) ?? new Set<string>()).add(this.keyOf(waiting)));
@@ -103,8 +107,8 @@ export class OrderSearch {
   }
 
   /**
-   * Returns a key for the current prefix. It uses the waiting nodes, which determine the placed
-   * ones.
+   * Returns a key that identifies the set of placed nodes and the simulated states. It lists the
+   * nodes that are ready to be placed, because they determine the placed set.
    */
   private keyOf(waiting: readonly number[]): string {
     const key = `${waiting.join(',')}\n${this.prefix.stateKey()}`;

@@ -19,9 +19,14 @@ export class Reachability {
   private readonly positionOf: Int32Array;
   /** The last node of each chain. */
   private readonly tails: number[] = [];
-  /** 1 for the nodes whose chain is reserved for their successor in the same session. */
+  /**
+   * 1 for each node whose chain must be continued by the same client's next operation, and so
+   * cannot be given to another client.
+   */
   private readonly isReserved: Uint8Array;
-  /** 1 for the nodes that need a chain, which are those that precede or write something. */
+  /**
+   * 1 for each node that must belong to a chain, because it has an outgoing edge or writes a key.
+   */
   private readonly needsChain: Uint8Array;
   /** The clocks of all nodes, with `width` words for each. */
   private clocks: Int32Array = new Int32Array(0);

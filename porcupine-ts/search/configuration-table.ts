@@ -13,8 +13,9 @@ const BUCKETS_PER_ENTRY = 1;
 const NONE = 0;
 
 /**
- * The result of {@link ConfigurationTable.add}. `present` means that an equal or dominating entry
- * exists, and `full` that the memory budget is exhausted.
+ * The result of {@link ConfigurationTable.add}. `present` means that the search has already visited
+ * this configuration, or one that can reach everything that this one can. `full` means that the
+ * memory budget is exhausted.
  */
 export type AddOutcome = 'added' | 'present' | 'full';
 
@@ -114,7 +115,8 @@ export class ConfigurationTable {
   }
 
   /**
-   * Appends an entry to a chain. Earlier entries tend to dominate more, so they are checked first.
+   * Adds an entry at the end of a bucket's list. Older entries usually use fewer pending operations
+   * and so match more lookups, which is why they stay in front.
    */
   private append(bucket: number, last: number, entry: number): void {
     if (last === NONE) this.buckets[bucket] = entry;

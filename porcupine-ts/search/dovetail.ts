@@ -1,4 +1,4 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
+// Shares the step budget among the searches of a history's independent parts, such as its keys.
 
 import type { UnknownReason } from '../check-result.ts';
 import type { SearchOutcome } from './partition-search.ts';

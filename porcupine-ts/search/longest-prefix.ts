@@ -16,13 +16,19 @@ export class LongestPrefix {
    * include. It is -1 before the first {@link offer}.
    */
   break: number = -1;
-  /** Number of leading operations, in return order, that the prefix includes. */
+  /**
+   * The number of operations, counted in return order, up to the first one that the remembered
+   * order lacks.
+   */
   front: number = 0;
-  /** The number of the state after the prefix. */
+  /** The ID (see `States`) of the model's state at the end of the remembered order. */
   state: number = 0;
   private readonly operations: number[] = [];
   private returnedLength = 0;
-  /** Length of the common start of the search's current prefix and the remembered one. */
+  /**
+   * The number of leading operations that the search's current order shares with the remembered
+   * one.
+   */
   private shared = 0;
 
   /** The operations in the order of the linearization. */

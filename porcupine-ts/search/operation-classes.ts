@@ -1,15 +1,15 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { Operation } from '../history/operation.ts';
 import { NEVER, type Timeline } from '../history/timeline.ts';
 import { contentKeyIfAny } from './content-key.ts';
 
-/** Marks the first operation of a class. */
+/**
+ * The predecessor of an operation that returns first among those with the same input and output.
+ */
 export const NO_PREDECESSOR = -1;
 
 /**
- * Groups a part's operations into **classes** with equal input and output, which the model cannot
- * distinguish.
+ * Groups the operations of one partition into **classes** with equal input and output, which the
+ * model cannot distinguish.
  *
  * If a and b are candidates of the same class and a returns first, the search need not try b before
  * a. (Pending operations return last, in call order.) To see why, take a linearization of the

@@ -138,7 +138,7 @@ function expectPartialLinearizations<S, I, O>(
       ),
     ).toBe(true);
     if (verdict === 'ok') expect(left.every(isPending)).toBe(true);
-    // Each one must be the longest prefix for some operation.
+    // Each partial linearization must be the longest one that contains some operation.
     const isLongestOf = (index: number): boolean =>
       partialLinearizations.find((other) => other.includes(index)) === order;
     expect(order.length === 0 || order.some(isLongestOf)).toBe(true);

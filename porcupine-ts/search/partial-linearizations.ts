@@ -1,5 +1,3 @@
-// A prefix is the start of an order of the operations, as far as the search has built it.
-
 import type { Prefix } from './prefix.ts';
 
 /** One element of a linearization, linked to the previous one so that prefixes share memory. */
@@ -10,7 +8,7 @@ interface Place {
 }
 
 /**
- * Remembers, for each operation, the longest legal prefix found that contains it.
+ * Remembers, for each operation, the longest legal partial order (prefix) found that contains it.
  *
  * It is only updated when the search backtracks. Each position of the current prefix stores the
  * greatest length recorded while it was in place. These lengths never increase along the prefix, so
@@ -18,16 +16,16 @@ interface Place {
  */
 export class PartialLinearizations {
   private readonly longest: (Place | undefined)[];
-  /** The elements of the current prefix that have been linked so far. */
+  /** The linked-list elements that have been created for the search's current partial order. */
   private readonly places: Place[] = [];
-  /** For each element of `places`, the length of the longest recorded prefix that contained it. */
+  /** For each element of `places`, the length of the longest recorded order that contained it. */
   private readonly recorded: number[] = [];
 
   constructor(operationCount: number) {
     this.longest = Array.from({ length: operationCount }, () => undefined);
   }
 
-  /** Called when the search backtracks, to record its current prefix. */
+  /** Records the search's current partial order. Call it before the search backtracks. */
   offer(prefix: Prefix): void {
     const { places, recorded } = this;
     for (let at = places.length; at < prefix.length; at++) {
@@ -42,7 +40,9 @@ export class PartialLinearizations {
     }
   }
 
-  /** Called when the search has shortened its prefix to `length` operations. */
+  /**
+   * Discards the elements beyond `length`. Call it after the search has backtracked to that length.
+   */
   truncated(length: number): void {
     if (this.places.length <= length) return;
     this.places.length = length;

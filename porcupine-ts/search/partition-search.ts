@@ -1,5 +1,6 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-// A prefix is the start of an order of the operations, as far as the search has built it.
+// The general search for a linearization of one part of a history, such as one key. It builds an
+// order one operation at a time. The order so far is the prefix, and the operations that real-time
+// order allows next are the candidates.
 
 import { ModelError } from '../model/model-error.ts';
 import type { DeadStates, Model } from '../model/model.ts';
@@ -174,12 +175,13 @@ export class PartitionSearch<S, I, O> {
 
   private tryCandidate(operation: number): void {
     this.cursor = this.prefix.candidates.after(operation, this.prefix.front);
-    // Read-only operations that are legal here have already been linearized.
+    // Skip read-only operations, because they are added to the order as soon as they are legal.
     if (this.readOnly.has(operation) || this.hasEarlierTwin(operation)) return;
     this.steps++;
     const after = this.states.step(this.state, operation);
     if (after === NO_STATE) return;
-    // Placing a pending operation where it has no effect would only remove later options.
+    // Skip a pending operation that would have no effect here. It may stay unused, and using it up
+    // now could only rule out orders.
     if (this.optional[operation] === 1 && after === this.state) return;
     this.choiceLength.push(this.prefix.length);
     this.choiceState.push(this.state);
@@ -235,7 +237,8 @@ export class PartitionSearch<S, I, O> {
         if (after === state) prefix.push(operation);
         else if (after !== NO_STATE) readOnly.refuse(this.part.operations[operation]!.input);
       }
-      // Read this after the push, because removing a return may expose more candidates.
+      // Look up the next operation only after the push, because linearizing one operation can allow
+      // others to come next.
       operation = prefix.candidates.nextReturned(operation);
     }
   }

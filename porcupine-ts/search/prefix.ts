@@ -11,7 +11,9 @@ import { assignSlots } from './slots.ts';
  * concurrent operation. Compare Wing & Gong 1993, and Lowe 2017, which keeps one bit per operation.
  */
 export class Prefix {
-  /** The first `front` operations to return are all linearized, and the next one is not. */
+  /**
+   * The number of operations, counted in return order, up to the first one that is not linearized.
+   */
   front: number = 0;
   /** Number of operations linearized. */
   length: number = 0;
@@ -74,7 +76,7 @@ export class Prefix {
     return Array.from(this.order.subarray(0, this.length));
   }
 
-  /** Linearizes a candidate next. */
+  /** Appends an operation to the order. Real-time order must allow it to come next. */
   push(operation: number): void {
     const { byReturn, returnAt, returnedCount } = this.timeline;
     const slotOf = this.slotOf;
@@ -88,7 +90,7 @@ export class Prefix {
     while (this.front < returnedCount) {
       const slot = slotOf[byReturn[this.front]!]!;
       if (!this.hasSlot(slot)) break;
-      // Clear the bit, because the slot will be reused by an operation that is not linearized.
+      // Clear this operation's bit, because a later operation will reuse that bit.
       this.clearSlot(slot);
       this.front++;
     }

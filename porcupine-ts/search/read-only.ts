@@ -11,7 +11,10 @@ export class ReadOnlyOperations {
   private readonly modelName: string;
   private readonly byReturn: Int32Array;
   private readonly flags: Uint8Array;
-  /** For each index into `byReturn`, the first index at or after it with a read-only operation. */
+  /**
+   * For each index into `Timeline.byReturn`, the index of the next read-only operation from there
+   * on.
+   */
   private readonly nextRank: Int32Array;
 
   constructor(model: Model<unknown, unknown, unknown>, part: Part<unknown, unknown>) {
@@ -39,8 +42,8 @@ export class ReadOnlyOperations {
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;
     let rank = nextRank[prefix.front]!;
-    // This loop is short, because it can only skip operations that overlap the earliest return
-    // whose operation is not linearized.
+    // This loop is short, because only operations that overlap the first unlinearized one can be
+    // linearized ahead of it.
     while (rank < byReturn.length && prefix.has(byReturn[rank]!)) rank = nextRank[rank + 1]!;
     return rank < byReturn.length ? rank : NO_READ;
   }

@@ -1,13 +1,11 @@
-// A part is a subset of the history that is checked on its own, such as the operations on one key.
-
 import type { Part } from '../history/partition.ts';
 import { timelineOf } from '../history/timeline.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 
 /**
- * Applies {@link Model.simplifyPending} to a part's pending operations, so that unobserved ones do
- * not each double the search.
+ * Applies {@link Model.simplifyPending} to the pending operations of one partition. Each pending
+ * operation doubles the search, so dropping those that no result depends on saves much time.
  */
 export function simplifyPart<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): Part<I, O> {
   const { operations, indices, timeline } = part;

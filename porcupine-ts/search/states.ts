@@ -11,7 +11,8 @@ export const NO_STATE = -1;
 export const INITIAL_STATE = 0;
 
 /**
- * Estimated overhead of a state in 32-bit words. Each character of its key counts as one more word.
+ * The estimated memory that each stored state takes, in 32-bit words. Each character of the state's
+ * key adds one word.
  */
 const WORDS_EACH = 32;
 
@@ -21,8 +22,8 @@ export class States<S, I, O> {
   private readonly operations: readonly Operation<I, O>[];
   private readonly states: S[] = [];
   /**
-   * State numbers by key. Content keys use a separate map, so that they cannot collide with
-   * primitives.
+   * The ID of each state, by its primitive key. Keys that are built from an object's content are in
+   * a separate map, so that they cannot collide with a string state.
    */
   private readonly byKey = new Map<unknown, number>();
   private readonly byContent = new Map<string, number>();

@@ -64,7 +64,8 @@ export function closedLoop<S, I, O>(
     const answer = workload.answer(random, stateOf(input), input);
     const after = model.step(stateOf(input), input, answer);
     if (after === ILLEGAL) {
-      // The call must wait, as for a lock. Let it crash sometimes, or the clients could deadlock.
+      // The operation is blocked, like an acquire of a held lock. Let its client crash sometimes,
+      // because otherwise all clients could deadlock.
       open.set(client, { input, call, crashes: random.chance(20) });
       continue;
     }

@@ -130,7 +130,8 @@ export function isIsolated(
             isRight.every(Boolean) && steps.every(([f, key]) => f === 'r' || isCurrent(state, key)),
         );
       }
-      // Each read may use its own state, but an append extends the latest state of its list.
+      // Under read committed, each read may see a different committed state, but an append always
+      // extends the latest state of its list.
       return steps.every(([, key], step) => {
         const hasAppended = steps
           .slice(0, step)

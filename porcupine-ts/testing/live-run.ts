@@ -51,7 +51,8 @@ export function liveRun<S, I, O>(
     if (output === undefined && !crashes) {
       const said = answer(random, stateOf(input), input);
       const after = model.step(stateOf(input), input, said);
-      if (after === ILLEGAL) throw new Error('a workload whose operations never wait is needed');
+      if (after === ILLEGAL)
+        throw new Error('liveRun needs a workload whose operations never block');
       states.set(keyOf(input), after);
       open.set(client, { ...current, output: said });
       continue;

@@ -59,7 +59,10 @@ const harms: readonly Harm[] = [
   },
 ];
 
-/** A workload with many rejected and unsure puts. About half of the puts use a nearby version. */
+/**
+ * A workload in which many puts are rejected or return ErrMaybe. About half of the puts specify a
+ * version that is slightly off.
+ */
 function contended(
   variety: KvVariety,
   maybePercent: number,

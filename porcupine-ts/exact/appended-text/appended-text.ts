@@ -1,5 +1,4 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
+// The exact checker for a string that supports get, put and append.
 
 import type { Part } from '../../history/partition.ts';
 import { NEVER, type Timeline } from '../../history/timeline.ts';
@@ -18,7 +17,10 @@ export type TextEffect =
   /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
 
-/** All values of the string between one put and the next, or before the first put. */
+/**
+ * The period from one put to the next, or before the first put. Within one epoch, the string only
+ * grows.
+ */
 interface Epoch {
   readonly block: number;
   /** The put that starts the epoch, or {@link NONE} for the initial epoch. */
@@ -36,7 +38,10 @@ interface Epoch {
    * ends in the middle of a value.
    */
   appendsAt: Int32Array;
-  /** The append whose result shows that it was applied to `longest`, if there is one. */
+  /**
+   * An append that returned `longest` as the previous value, and so must be the epoch's last.
+   * {@link NONE} if there is none.
+   */
   last: number;
 }
 
@@ -47,7 +52,10 @@ interface Epoch {
 export class AppendedText extends BlockObject<TextEffect> {
   private readonly puts: Sources;
   private readonly appended: Sources;
-  /** Position of the earliest return of a put. After it, the initial epoch is over. */
+  /**
+   * The timeline position at which the first put returned. From then on, the string cannot be in
+   * its initial epoch.
+   */
   private readonly firstPut: number;
   /** The epochs, keyed by their put. */
   private readonly epochs = new Map<number, Epoch>();
@@ -103,8 +111,8 @@ export class AppendedText extends BlockObject<TextEffect> {
       if (put === undefined) {
         const why =
           this.puts.finder.longestAt(found, 0) === NONE
-            ? 'which begins with nothing that was put or appended'
-            : 'but what it begins with had not been put yet, or had been replaced';
+            ? 'but no put or append wrote the start of that string'
+            : 'but the put that it starts with had not happened yet, or was overwritten';
         return this.explainImpossible('text that nobody wrote', operation, why);
       }
       const epoch = this.epochs.get(put) ?? this.openEpoch(put);
@@ -139,7 +147,10 @@ export class AppendedText extends BlockObject<TextEffect> {
     return undefined;
   }
 
-  /** Assigns the reads, and the writes that no longest string contains, to their blocks. */
+  /**
+   * Adds each read to the block of the put that its string starts with. Gives each write that no
+   * read observed a block of its own.
+   */
   fillBlocks(): Problem | undefined {
     const { blocks, effects } = this;
     for (const [operation, effect] of effects.entries()) {
@@ -159,8 +170,8 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * Returns the put that an observed string starts with: NONE for the initial epoch, SEVERAL if it
-   * is ambiguous, or undefined if no put fits.
+   * Returns the put whose value an observed string starts with. Returns NONE if the string was
+   * built by appends alone, SEVERAL if several puts fit, and undefined if none does.
    */
   private putUnder(text: string, reader: number): number | undefined {
     const { finder } = this.puts;
@@ -168,7 +179,8 @@ export class AppendedText extends BlockObject<TextEffect> {
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
     let under = goesOn(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // If only one put fits, accept it now. `placeBlocks` checks its timing later.
+    // If only one put has a matching value, accept it without looking at its timing, which
+    // `placeBlocks` checks later.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;
@@ -245,13 +257,13 @@ export class AppendedText extends BlockObject<TextEffect> {
     if (epoch === undefined) return undefined;
     const found = this.expectedValueOf(operation, effect)!;
     const { longest, appends, block } = epoch;
-    // Comparing a slice is a fast contiguous memory comparison.
+    // Comparing a slice with `===` is fast, because the engine compares the memory directly.
     if (found !== longest && longest.slice(0, found.length) !== found) {
       return this.explainDisagreement(epoch, operation, found);
     }
     const count = epoch.appendsAt[found.length]!;
     if (count === NONE) {
-      const why = 'which ends in the middle of what was put or appended';
+      const why = 'which ends in the middle of a written value';
       return this.explainImpossible('text cut in the middle', operation, why);
     }
     if (effect.kind === 'get') {
@@ -262,7 +274,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     if (next === operation) return undefined;
     if (next !== NONE) return this.explainDoubleAppend(epoch, next, operation);
     if (this.blocks.has(operation)) {
-      const why = 'but what it appended was read elsewhere';
+      const why = 'but a read shows the appended value at another position';
       return this.explainImpossible('append found elsewhere', operation, why);
     }
     epoch.last = operation;
@@ -292,12 +304,13 @@ export class AppendedText extends BlockObject<TextEffect> {
       );
     }
     const sources = this.appended.sourcesOf(number);
-    // An append that is not used elsewhere must have been ruled out by its timing.
+    // If an append wrote this substring and is not used elsewhere in the string, then it was
+    // rejected because of its timing.
     const source = sources.find((each) => !this.blocks.has(each));
     if (source !== undefined) return this.explainWrongOrder(epoch, source, window);
     const times = sources.length === 1 ? 'once' : `${sources.length} times`;
     const text = formatValue(this.appended.finder.texts[number]);
-    const why = `but ${text} was appended only ${times} and appears more often`;
+    const why = `which contains ${text} more than ${times}, but it was appended only ${times}`;
     return this.explainImpossible('append read twice', this.shortestBeyond(epoch, length), why);
   }
 
@@ -318,7 +331,10 @@ export class AppendedText extends BlockObject<TextEffect> {
     };
   }
 
-  /** Returns the operation that observed the epoch's shortest string longer than `length`. */
+  /**
+   * Returns the operation that observed the shortest string with more than `length` characters,
+   * among those between the same two puts.
+   */
   private shortestBeyond({ longest, reader, readers }: Epoch, length: number): number {
     let shortest = longest.length;
     let found = reader;

@@ -1,16 +1,13 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
 import type { Decision } from '../../model/decision.ts';
 import { AppendedText, type TextEffect } from './appended-text.ts';
 
 /**
- * Decides a history of gets, puts and appends on a string, using blocks (see `placeBlocks`). Each
- * observed string is split into a put and the appends that followed it. That put, those appends and
- * the reads of their results form one block. Each put or append that was never read is its own
- * block.
+ * Decides a history of gets, puts and appends on a string. It groups the operations into blocks,
+ * which must be contiguous in any linearization (see `placeBlocks`). Each observed string is split
+ * into a put and the appends that followed it. That put, those appends and the reads of their
+ * results form one block. Each put or append that was never read is its own block.
  *
  * Returns undefined if a string can be split in more than one way without lookahead.
  *

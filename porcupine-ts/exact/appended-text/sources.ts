@@ -10,13 +10,16 @@ export interface Source {
   readonly text: string;
   /** Position of the operation's call in the `Timeline`. */
   readonly from: number;
-  /** Position after which the operation cannot be the source of a read. Always after `from`. */
+  /**
+   * The timeline position after which no read can observe this write any more. It is always greater
+   * than `from`.
+   */
   readonly until: number;
 }
 
 /**
- * The operations that put or appended the same string, in call order. Each position also has the
- * largest `until` of the operations up to it.
+ * The operations that put or appended the same string, in call order. For each of them, it also
+ * stores the largest `until` so far, which lets a lookup stop early.
  */
 interface SameText {
   readonly sources: readonly Source[];

@@ -13,12 +13,19 @@ export interface Reader {
 /** The time bounds on the append that extended the string at some offset. */
 export interface Window {
   /**
-   * An operation that took effect before the append, or NONE. The append returned after its call.
+   * An operation that took effect before the append, so the append cannot have returned before this
+   * operation was called. NONE if there is no such operation.
    */
   readonly after: number;
-  /** An operation that took effect after the append. The append was called before its return. */
+  /**
+   * An operation that took effect after the append, so the append must have been called before this
+   * operation returned.
+   */
   readonly before: number;
-  /** An append whose result says that it extended the string at this offset, or NONE. */
+  /**
+   * An append that returned a previous value of exactly this length, and so must have extended the
+   * string at this offset. NONE if there is none.
+   */
   readonly claimedBy: number;
 }
 
@@ -30,12 +37,14 @@ export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];
   /**
-   * For each reader, the earliest-returning one among that reader and those that saw longer
-   * strings.
+   * For each index i into the readers, which are sorted by the length that they saw, the reader at
+   * index i or later that returned first.
    */
   private readonly returnsFirst: Int32Array;
   private next: number = 0;
-  /** The latest-called operation that must take effect before the next append. */
+  /**
+   * Of the operations that must take effect before the next append, the one that was called last.
+   */
   private calledLast: number;
 
   /**

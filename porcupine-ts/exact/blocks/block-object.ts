@@ -1,6 +1,3 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Part } from '../../history/partition.ts';
 import { NEVER } from '../../history/timeline.ts';
 import type { Decision, Evidence } from '../../model/decision.ts';
@@ -11,14 +8,16 @@ import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
 /**
- * The reason to stop before ordering the blocks: either evidence that the operations are not
+ * The reason why the operations could not be grouped: either evidence that they are not
  * linearizable, or `not applicable` if this algorithm cannot decide them.
  */
 export type Problem = Evidence | 'not applicable';
 
 /**
- * Base class for checkers that group an object's operations into blocks and then order the blocks.
- * Each subclass does the grouping for one type of object, such as a register.
+ * Base class for exact checkers that group an object's operations into blocks, and then order the
+ * blocks. A block is a set of operations that must be contiguous in any linearization, such as a
+ * write and the reads of its value. Each subclass does the grouping for one type of object, such as
+ * a register.
  */
 export abstract class BlockObject<E> implements BlockPhrases {
   readonly blocks: Blocks;
@@ -39,8 +38,8 @@ export abstract class BlockObject<E> implements BlockPhrases {
   protected abstract textOf(effect: E): OperationText;
 
   /**
-   * Orders the blocks and returns the verdict. If `problem` is set, it determines the result
-   * instead.
+   * Orders the blocks and returns the verdict. If the grouping has already found a `problem`,
+   * returns the verdict for that problem instead.
    */
   decide(problem: Problem | undefined): Decision | undefined {
     if (problem === 'not applicable') return undefined;

@@ -3,19 +3,24 @@ import type { Timeline } from '../../history/timeline.ts';
 /** Marks the absence of an operation or a block. */
 export const NONE = -1;
 
-/** The block of the initial state. It may contain no operations. */
+/** The number of the block whose operations come before the first write. It may be empty. */
 export const INITIAL_BLOCK = 0;
 
-/** The operation observed or produced exactly the state at its own position (rank) in the block. */
+/**
+ * Marks an operation that observed or produced one specific state, and so must take effect exactly
+ * at its position in the block.
+ */
 export const EXACTLY = 0;
 /**
- * The operation shows only that the object had reached some state, as when a get finds a log entry.
- * It may take effect later than its rank says. Only valid with a single block.
+ * Marks an operation that shows only that the object had reached some state, as when a get finds a
+ * log entry. The operation may take effect at its position in the block or at any later one. This
+ * is valid only if the object has a single block.
  */
 export const REACHED = 1;
 /**
- * The operation shows only that the object had not passed some state, as when a get finds no log
- * entry. It may take effect earlier than its rank says. Only valid with a single block.
+ * Marks an operation that shows only that the object had not yet passed some state, as when a get
+ * finds no log entry. The operation may take effect at its position in the block or at any earlier
+ * one. This is valid only if the object has a single block.
  */
 export const NOT_LEFT = 2;
 

@@ -1,5 +1,5 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
+// Explains why blocks of operations cannot be ordered. A block is a set of operations that must be
+// contiguous in any linearization, such as a write and the reads of its value.
 
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
@@ -11,11 +11,17 @@ import type { Zones } from './zones.ts';
 /** The phrases that an object type provides for explaining a conflict between blocks. */
 export interface BlockPhrases {
   readonly wording: OperationPhrases;
-  /** Describes the state during a block, for example `the register must have held "a"`. */
+  /**
+   * Describes the state that the block's operations require, for example `the register must have
+   * held "a"`.
+   */
   describeState(block: number): string;
-  /** Explains why the block's state cannot recur, for example `"a" was written only once`. */
+  /**
+   * Explains why the object cannot return to the block's state later, for example `"a" was written
+   * only once`.
+   */
   describeInvariant(block: number): string;
-  /** Returns an operation that observed all of the block's changes in order, if there is one. */
+  /** Returns a read whose result shows the order of all the block's writes, if there is one. */
   witness?(block: number): number;
   isAppend?(operation: number): boolean;
 }
@@ -43,7 +49,7 @@ function explainOrder(
   const why =
     witness === NONE
       ? `, although ${phrases.describeInvariant(block)}`
-      : `, but ${wording.did(witness)}, which has them in the opposite order`;
+      : `, but ${wording.did(witness)}, which shows the opposite order`;
   return {
     kind: orderKind(wording.changes(earlier), wording.changes(later)),
     reason:

@@ -1,6 +1,3 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Timeline } from '../../history/timeline.ts';
 import type { Evidence } from '../../model/decision.ts';
 import type { BlockPhrases } from './explain-conflict.ts';
@@ -8,8 +5,8 @@ import type { Conflict } from './place-blocks.ts';
 import type { Zones } from './zones.ts';
 
 /**
- * Explains a conflict as a lost append, if an append completed and a later operation does not
- * reflect it. Otherwise returns undefined.
+ * Returns the explanation "an append was lost" if the conflict has that form: an append completed,
+ * and a later operation does not reflect it. Otherwise returns undefined.
  */
 export function explainLostAppend(
   timeline: Timeline,

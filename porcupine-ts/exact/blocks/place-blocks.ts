@@ -1,7 +1,6 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value. Within a block, operations take effect in the order of a number called
-// their rank. A gap is the time between two consecutive calls or returns. Gaps are numbered in time
-// order.
+// Orders blocks of operations in time. A block is a set of operations that must be contiguous in
+// any linearization, such as a write and the reads of its value. Within a block, operations take
+// effect in the order of their rank. Times are numbered gaps between consecutive calls and returns.
 
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, inOrder, NONE, NOT_LEFT, REACHED } from './blocks.ts';
@@ -100,7 +99,8 @@ function actInRankOrder(
     const call = callAt[operation]!;
     const binding = below === NONE || tells[operation] === NOT_LEFT ? NONE : callAt[below]!;
     gaps[operation] = Math.max(call, binding);
-    // Of several conflicts, report the one that becomes certain first.
+    // If there are several conflicts, report the one whose operation returns first, because it is
+    // the earliest point at which the history is illegal.
     if (returnAt[operation]! < binding) {
       if (conflict === undefined || binding < callAt[conflict.earlier]!) {
         conflict = { kind: 'order', block, earlier: below, later: operation };
@@ -138,8 +138,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // A block that takes effect at one instant sorts after a longer block that ends at that same
-      // instant.
+      // The sort key is twice the time. Adding 1 puts a block that takes effect at one instant
+      // after a longer block that ends at the same instant.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -149,8 +149,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
 }
 
 /**
- * Returns, for each gap of the timeline, the block that must hold its state during that gap.
- * Returns a conflict if two blocks need the same gap.
+ * Returns, for each point in time, the block whose state the object must have at that point.
+ * Returns a conflict if two blocks require different states at the same time.
  */
 function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   const starts = new Int32Array(gapCount + 1).fill(NONE);
@@ -180,9 +180,9 @@ interface Plan {
 }
 
 /**
- * Builds the linearization. Among operations that take effect at the same time, those that may have
- * seen an earlier state (NOT_LEFT) come first, and those that may have seen a later state (REACHED)
- * come last.
+ * Builds the linearization by sorting the operations by the time at which they take effect. Ties
+ * are broken so that operations which may have seen an earlier state (NOT_LEFT) come first, and
+ * those which may have seen a later state (REACHED) come last.
  */
 function orderOf({ callAt }: Timeline, blocks: Blocks, plan: Plan): Int32Array {
   const { chains, zones, gaps, turns } = plan;

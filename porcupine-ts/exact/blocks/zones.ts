@@ -1,12 +1,10 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, INITIAL_BLOCK, NONE } from './blocks.ts';
 
 /**
- * The earliest return and the latest call among the operations of each block. The interval between
- * the two is the block's zone, from which `placeBlocks` derives when it can take effect.
+ * The earliest return and the latest call among the operations of each block (see `Blocks`). The
+ * interval between the two is called the block's zone. `placeBlocks` uses it to decide when the
+ * block can take effect.
  */
 export class Zones {
   readonly count: number;
@@ -52,7 +50,10 @@ export class Zones {
     return last === NONE ? -1 : this.timeline.callAt[last]!;
   }
 
-  /** Returns true if the block must span the whole time from its first return to its last call. */
+  /**
+   * Returns true if one of the block's operations returned before another was called. The block
+   * then lasts at least from its first return to its last call.
+   */
   isForward(block: number): boolean {
     return this.firstReturn(block) < this.lastCall(block);
   }

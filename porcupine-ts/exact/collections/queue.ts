@@ -104,8 +104,8 @@ class QueueHistory {
     }
     // A pending enqueue whose element was never dequeued can be omitted.
     this.items = items.filter((item) => item.dequeue !== NONE || returnAt[item.enqueue] !== NEVER);
-    // Pending dequeues must remove some of the remaining elements. Start with the element that must
-    // have been enqueued first.
+    // A dequeue that never returned may have removed an element that no other dequeue returned.
+    // Assign those dequeues to such elements, starting with the element that was enqueued first.
     const left = this.items
       .filter((item) => item.dequeue === NONE)
       .sort((a, b) => a.enterUntil - b.enterUntil);
@@ -121,7 +121,8 @@ class QueueHistory {
   placeEmptyDequeues(): Evidence | undefined {
     const { entries, callAt, returnAt, byReturn } = this.part.timeline;
     /**
-     * For each point in time, the item that leaves last among those that must already be enqueued.
+     * For each point in time, the element that is dequeued last among those that must have been
+     * enqueued by then.
      */
     const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
     const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>

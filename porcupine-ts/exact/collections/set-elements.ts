@@ -23,14 +23,15 @@ export interface Lifetime {
   readonly present: number[];
   readonly absent: number[];
   /**
-   * How reliable `add` and `remove` are. `exact`: they are the only candidates. `guess`: another
-   * operation may have made the change instead. `none`: the element was added or removed several
-   * times, so one lifetime cannot describe it.
+   * Whether `add` and `remove` are certain.
+   * - `exact`: no other operation can have made these changes.
+   * - `guess`: another operation may have made one of the changes instead.
+   * - `none`: the element was added or removed several times, so one interval cannot describe it.
    */
   certainty: 'exact' | 'guess' | 'none';
 }
 
-/** The raw operations on one element, from which its {@link Lifetime} is derived. */
+/** The adds and removes of one element, from which its {@link Lifetime} is derived. */
 interface Changes {
   readonly lifetime: Lifetime;
   /** The adds and removes that may have changed the set, in call order. */
@@ -69,7 +70,7 @@ export function lifetimesOf(
       continue;
     }
     const changes = get(effect.value);
-    // An add or remove that changed nothing is only a test for the element.
+    // An add or remove that reports no change only reveals whether the element was present.
     if (effect.kind !== 'contains' && effect.changed !== false) {
       (effect.kind === 'add' ? changes.adds : changes.removes).push(operation);
       continue;

@@ -49,9 +49,12 @@ class SetConstraints {
   private readonly lifetimes: readonly Lifetime[];
   private readonly graph: DependencyGraph;
   private readonly versions = new Versions();
-  /** For each element that is tracked as a key of `versions`, the number of that key. */
+  /**
+   * For each element whose add and remove are modelled as a write and a read in `versions`, the key
+   * that stands for it.
+   */
   private readonly keyOf = new Map<Lifetime, number>();
-  /** The first constraint that cannot hold, whatever the other operations did. */
+  /** The first violation that follows from the timing of the operations on one element alone. */
   private evidence: Evidence | undefined;
 
   constructor(
@@ -90,7 +93,10 @@ class SetConstraints {
     return { verdict: 'illegal', ...this.explainCycle(outcome.cycle.map(({ from }) => from)) };
   }
 
-  /** Constrains each read of the whole set by the elements that it has and those that it lacks. */
+  /**
+   * Orders each read of the whole set relative to the add and remove of every element, depending on
+   * whether the read contains that element.
+   */
   private constrainReads(): void {
     const { entries, callAt, returnAt } = this.part.timeline;
     const lifetimeOf = new Map(this.lifetimes.map((each) => [each.value, each]));

@@ -1,16 +1,13 @@
-// A block is a group of operations that must be adjacent in any linearization, such as a write and
-// the reads of its value.
-
 import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
 import type { Decision } from '../../model/decision.ts';
 import { IndexedLog, type LogEffect } from './indexed-log.ts';
 
 /**
- * Decides a history of a log whose appends return their index, using a single block (see
- * `placeBlocks`). The block contains the appends in index order, with the reads between them.
- * Entries that must exist but that no completed append claims (holes) are filled with pending
- * appends.
+ * Decides a history of a log whose appends return their index, by building the only possible order
+ * and checking it against real time with `placeBlocks`. That order has the appends by index, with
+ * the reads between them. Entries that must exist but that no completed append claims (holes) are
+ * filled with pending appends.
  *
  * Returns undefined if a completed append has an unknown index.
  *

@@ -17,7 +17,8 @@ export interface Filler {
 }
 
 /**
- * Matches holes with fillers. Returns the operation for each hole, or a hole that cannot be filled.
+ * Assigns a pending append (a filler) to each log index that no completed append wrote (a hole).
+ * Returns the append for each hole, or a hole that cannot be filled.
  *
  * A filler fits a hole if it was called before the deadline and has the value that was read there.
  * Holes that were read choose first, lowest index first, and each takes the fitting filler that was
@@ -40,7 +41,10 @@ export function fillHoles(
   }
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
-  /** For each value, the number of fillers called before the deadline, and those still unused. */
+  /**
+   * For each value, the pending appends of that value that were called before the deadline: how
+   * many there are, and which are still unused.
+   */
   const inTime = new Map<unknown, { count: number; readonly left: Filler[] }>();
   for (const [nth, { found, deadline }] of holes.entries()) {
     if (found === undefined) continue;

@@ -17,7 +17,7 @@ export type LogEffect =
 
 /** Derives a log's entries from the operations, and orders the operations by log index. */
 export class IndexedLog extends BlockObject<LogEffect> {
-  /** The number of the first index, as used in messages. */
+  /** The index of the log's first entry in the user's numbering. It is used only in messages. */
   private readonly firstIndex: number;
   /** Number of entries that must exist. */
   private length: number = 0;
@@ -127,7 +127,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
     const { values, revealedBy } = this;
     for (let index = 1; index <= read.length; index++) {
       const value = read[index - 1];
-      // Fast path, because the total length of all reads can far exceed the length of the history.
+      // Return early if the entry is already known. This runs for every entry of every read, which
+      // can be far more often than there are operations.
       if (values[index] === value && revealedBy[index] !== NONE) continue;
       const problem = this.recordValue(operation, index, value);
       if (problem !== undefined) return problem;
@@ -273,7 +274,10 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 }
 
-/** Returns the log length that an effect proves, and the index that it refers to (1 if none). */
+/**
+ * Returns the minimum log length that an operation's result implies, and the index that the
+ * operation refers to (1 if it refers to none).
+ */
 function reachOf(effect: LogEffect): { readonly length: number; readonly index: number } {
   if (effect.kind === 'read') return { length: effect.values.length, index: 1 };
   if (effect.kind === 'append') return { length: effect.index!, index: effect.index! };

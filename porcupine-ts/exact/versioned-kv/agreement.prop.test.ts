@@ -13,7 +13,7 @@ import { harmedHistory } from '../../testing/versioned-kv-history.ts';
 const models = { strict: versionedKvModel, lab: versionedKvLabModel };
 /** Maximum history size for the brute-force oracle, which tries every order. */
 const MAX_ORACLE_SIZE = 7;
-/** The deep tests configure more runs. */
+/** The number of histories to compare. The deep tests raise it. */
 const numRuns = 3 * (fc.readConfigureGlobal().numRuns ?? 100);
 
 interface Comparison {

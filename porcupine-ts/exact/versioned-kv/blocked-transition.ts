@@ -73,8 +73,9 @@ function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefine
 }
 
 /**
- * Returns the rejected puts that limit how long a version can have lasted. For each possible
- * creation time, this is the earliest-returning rejected put that was called after it.
+ * Returns the rejected puts that force the next version to be created early. A put at the current
+ * version can only be rejected after that version has been replaced. So for each possible creation
+ * time, the limit comes from the first to return among the rejected puts that were called later.
  */
 function bindingRefusals(
   { part, claims, firstPut, puts }: VersionTable,

@@ -4,10 +4,11 @@ import { START } from './frontier.ts';
 import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /**
- * For each version v, the bounds on its creation time T_v that single operations imply.
+ * For each version of a key, the earliest and the latest time at which it can have been created.
  *
- * Bounds propagate between versions, because versions are created in order. Rejected puts are
- * ignored where they only imply that one of two conditions holds.
+ * Versions are created in order, so a bound on one version also bounds its neighbours. Most
+ * rejected puts are ignored here, because they only imply that their version was either too old or
+ * too new.
  */
 export interface Bounds {
   /**
@@ -15,7 +16,10 @@ export interface Bounds {
    * created it.
    */
   readonly earliest: Int32Array;
-  /** The operation whose call sets `earliest`: a get of a lower version, or a possible creator. */
+  /**
+   * For each version, the operation whose call determines `earliest`. It is a get of a lower
+   * version, or a put that may have created this one.
+   */
   readonly earliestBy: Int32Array;
   /**
    * For each version, the latest time of its creation, or {@link NEVER} if nothing shows that it
@@ -23,8 +27,9 @@ export interface Bounds {
    */
   readonly latest: Int32Array;
   /**
-   * The operation whose return sets `latest`. It observed or wrote version v or higher, or is the
-   * last to return among the puts that may have written a required version.
+   * For each version, the operation whose return determines `latest`. It observed or wrote this
+   * version or a higher one, or it is the last to return among the puts that may have written such
+   * a version.
    */
   readonly latestBy: Int32Array;
 }

@@ -10,7 +10,7 @@ import type {
 /** The operations on one key of a versioned key/value history. */
 export interface VersionedKvPart {
   readonly operations: OperationList<VersionedKvInput, VersionedKvOutput>;
-  /** The order of their calls and returns. */
+  /** The order of the operations' calls and returns. */
   readonly timeline: Timeline;
 }
 
@@ -51,7 +51,10 @@ export interface Claims {
   readonly claim: Uint8Array;
   /** The version that a get observed or a put specified, or {@link UNREACHABLE}. */
   readonly version: Int32Array;
-  /** The value that a get read or a put would write, copied here for memory locality. */
+  /**
+   * The value that each get read or each put would write. It is copied out of the operations,
+   * because one flat array is faster to scan.
+   */
   readonly value: readonly string[];
 }
 
@@ -123,7 +126,10 @@ function readStrictGet(claims: Claims, index: number, output: VersionedGetOutput
   claims.version[index] = reachable(output.version, claims.claim.length);
 }
 
-/** Infers the version of each get from its value. Returns false if a value is ambiguous. */
+/**
+ * Infers the version that each get read from its value, because the `versioned-kv-lab` model
+ * ignores reported versions. Returns false if a value belongs to more than one version.
+ */
 function readLabGets({ operations }: VersionedKvPart, { claim, version }: Claims): boolean {
   const versionOf = new Map<string, number>([['', 0]]);
   for (let index = 0; index < operations.length; index++) {

@@ -13,7 +13,8 @@ import { linearize } from './witness.ts';
  * created. Each operation bounds one version's creation time relative to the previous version's, so
  * the feasible times can be computed version by version. See `Frontier`.
  *
- * @returns undefined if, in the lab flavour, the versions cannot be inferred from the values
+ * @returns undefined if the model is `versioned-kv-lab` and the versions cannot be inferred from
+ * the values
  */
 export function decideVersionedKv(part: VersionedKvPart, flavour: Flavour): Decision | undefined {
   const claims = readClaims(part, flavour);

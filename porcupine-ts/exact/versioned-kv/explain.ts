@@ -26,7 +26,7 @@ export function explainContradiction(
   const second = claimOf(part, claims, later);
   if (earlier === later) return evidence(impossibleReason(second), later);
   const first = claimOf(part, claims, earlier);
-  // If a read and a put disagree, blame the read.
+  // If a get and a put disagree about a version's value, report the get as the culprit.
   const isRead = first.claim === SAW && second.claim === WROTE;
   const [culprit, other] = isRead ? [earlier, later] : [later, earlier];
   return evidence(contradictionReason(first, second), culprit, other);
@@ -35,7 +35,7 @@ export function explainContradiction(
 /**
  * Explains why the versions cannot be placed in time. It looks for a pair of operations in the
  * wrong order, then for a put that was rejected although its version matched, and otherwise lists
- * all constraints on the transition where the sweep got stuck.
+ * all constraints on the first version that could not be created.
  *
  * @param sweep - a sweep that did not complete
  */

@@ -22,12 +22,12 @@ export interface VersionSummary {
    */
   readonly keptUntil: number;
   /**
-   * Upper bound on T_{v+1} that is independent of T_v: the earliest final gap of an operation that
-   * proves that v was over, or `NEVER`. Apart from {@link refusals}, those operations are:
+   * The time by which v must have been replaced, whenever it was created. It is just before the
+   * first return of an operation that proves that v was over, or `NEVER` if there is none. Apart
+   * from the puts in {@link refusals}, two kinds of operation prove that:
    *
-   * - for version 0, every put that returned ErrVersion, if that implies that the key exists (as in
-   *   `versioned-kv`);
-   * - for version 1, those of them that specified version 1, because no earlier version exists.
+   * - For version 0, any put that returned ErrVersion, if that implies that the key exists.
+   * - For version 1, such a put that specified version 1, because no earlier version exists.
    */
   readonly leftBy: number;
   /**
@@ -36,17 +36,18 @@ export interface VersionSummary {
    */
   readonly writers: Spans;
   /**
-   * The completed puts at v that may have had no effect, in call order. Each one either created v +
-   * 1, was called before v existed (T_v >= call), or took effect after v was over (T_{v+1} <= final
-   * gap). A possible writer can be listed here too, because it satisfies the third condition.
-   * Pending puts are never listed.
+   * The completed puts that specified version v and may have been rejected, in call order. Each of
+   * them either created v + 1, was called before v was created, or returned after v was replaced. A
+   * put from {@link writers} can be listed here too, because creating v + 1 replaces v. Pending
+   * puts are never listed.
    */
   readonly refusals: Spans;
 }
 
 /**
- * The set of gaps in which the current version v of a key can have been created, given the
- * constraints on it and on all earlier versions.
+ * The set of times at which the current version v of a key can have been created, given the
+ * constraints on it and on all earlier versions. A time is a gap between two consecutive calls or
+ * returns.
  *
  * A gap is in the frontier exactly if the history up to version v - 1 has a linearization that
  * creates v there. Versions are processed in order, each as soon as all its operations are known,
@@ -61,13 +62,13 @@ export class Frontier {
   /** The times (gaps) at which the current version can have been created. Never empty. */
   gaps: Intervals = new Intervals();
   /**
-   * Scratch space: for each rejected put, the earliest deadline of that put and all puts called
-   * later.
+   * A reusable buffer. For each rejected put, it holds the earliest return among that put and all
+   * rejected puts that were called later.
    */
   private readonly firstLastFrom: number[] = [];
   /**
-   * Scratch space for the possible creation times of the next version: those that the rejected puts
-   * allow, those that the writers allow, and their intersection.
+   * Reusable buffers for the possible creation times of the next version: the times that the
+   * rejected puts allow, the times that the possible writers allow, and their intersection.
    */
   private readonly allowed: Intervals = new Intervals();
   private readonly writable: Intervals = new Intervals();
@@ -78,9 +79,9 @@ export class Frontier {
   }
 
   /**
-   * Returns the earliest creation time at which the current version can be the final one, or
-   * undefined if it cannot be final. If it can, and no operation requires a later version, the
-   * history is linearizable.
+   * Returns the earliest creation time of the current version that lets it remain the key's version
+   * until the end of the history, or undefined if there is no such time. If there is one, and no
+   * operation requires a later version, the history is linearizable.
    */
   restingGap({ seenBy, leftBy, refusals }: VersionSummary): number | undefined {
     if (leftBy !== NEVER) return undefined;

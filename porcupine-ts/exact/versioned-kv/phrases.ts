@@ -81,8 +81,9 @@ export function describeClaim(subject: ClaimedOperation): string {
 }
 
 /**
- * Describes an earlier claim without its key, for example `client 3 had read version 7`. A put with
- * unknown effect is described as the last put that may have written its version.
+ * Describes the result of an earlier operation without naming its key, for example `client 3 had
+ * read version 7`. A put with an unknown effect is described as the last put that may have written
+ * its version.
  */
 export function describeEarlierClaim(subject: ClaimedOperation): string {
   const { operation, claim } = subject;
@@ -96,7 +97,8 @@ export function describeEarlierClaim(subject: ClaimedOperation): string {
 }
 
 /**
- * Describes what a get observed: `version 7`, or in the lab flavour its value and inferred version.
+ * Describes what a get observed, such as `version 7`. For the `versioned-kv-lab` model, it gives
+ * the value and the version that was inferred from it.
  */
 function describeRead(get: ClaimedOperation): string {
   const { version } = get.operation.output as VersionedGetOutput;

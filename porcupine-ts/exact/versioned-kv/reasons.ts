@@ -85,7 +85,8 @@ export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOpe
  * Explains an operation that observed a version after another had already observed or created a
  * later one.
  *
- * @param dependent - proves that the later version existed, if `early` only may have created it
+ * @param dependent - an operation that proves that the later version existed. It is needed if
+ * `early` is a put with an unknown effect.
  */
 export function staleReason(
   late: ClaimedOperation,
@@ -105,8 +106,10 @@ export function staleReason(
 }
 
 /**
- * Explains an operation that observed or created a version before that version's creator was
- * called. `dependent` is as in {@link staleReason}.
+ * Explains an operation that observed or wrote a version before the put that created that version
+ * was called.
+ *
+ * @param dependent - an operation that proves that the version existed, if `early` does not
  */
 export function prematureReason(
   early: ClaimedOperation,
@@ -174,11 +177,13 @@ export function missingReason(
 
 /**
  * Explains a put that was, or may have been, rejected although the key had the specified version
- * for its whole duration.
+ * for the put's whole duration.
  *
- * @param since - observed or created that version before the put's call; undefined if not needed
- * @param until - was called after the put's return and still observed that version, or is the first
- * possible writer of the next; undefined if there is no next version
+ * @param since - an operation that observed or created that version before the put was called, or
+ * undefined if none is needed
+ * @param until - an operation that was called after the put returned, and that either still
+ * observed that version or is the first possible writer of the next. Undefined if there is no next
+ * version.
  */
 export function refusedReason(
   refused: ClaimedOperation,
@@ -220,7 +225,8 @@ function untilPhrase(version: number, until: ClaimedOperation | undefined): stri
 }
 
 /**
- * The fallback explanation. It lists the constraints that leave no time to create the next version.
+ * Lists the constraints that leave no time at which the next version can have been created. This
+ * explanation is used if no simpler one applies.
  */
 export function noPlaceReason(key: string, version: number, bounds: readonly string[]): Reason {
   return {

@@ -1,5 +1,3 @@
-// A gap is the time between two consecutive calls or returns. Gaps are numbered in time order.
-
 import { NEVER } from '../../history/timeline.ts';
 import { Frontier, START, type VersionSummary } from './frontier.ts';
 import { Intervals } from './intervals.ts';
@@ -12,15 +10,18 @@ export interface Sweep {
   readonly complete: boolean;
   /** The last version that could be created. */
   readonly version: number;
-  /** For each version reached, all times at which it can have been created. One is chosen later. */
+  /**
+   * For each version that was reached, all times at which it can have been created. `linearize`
+   * later chooses one time per version.
+   */
   readonly frontiers: Frontiers;
   /** The time at which the last version was created. Only valid if `complete` is true. */
   readonly restingGap: number;
 }
 
 /**
- * The frontiers of all versions in flat arrays. A version's frontier is the set of times (gaps of
- * the `Timeline`) at which it can have been created.
+ * The times at which each version can have been created, stored as intervals in flat arrays. A time
+ * is a gap of the `Timeline`.
  */
 export interface Frontiers {
   /**

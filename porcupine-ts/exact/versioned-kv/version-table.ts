@@ -18,8 +18,9 @@ import type { Spans } from './spans.ts';
 export const NONE: number = -1;
 
 /**
- * The operations on one key, indexed by version. Unreachable versions have no row, so the table's
- * size depends on the number of operations and not on the version numbers in them.
+ * The operations on one key, indexed by version. The table has no row for a version that is too
+ * high to be reached, so its size depends on the number of operations and not on the version
+ * numbers in them.
  */
 export interface VersionTable {
   readonly part: VersionedKvPart;
@@ -34,7 +35,10 @@ export interface VersionTable {
   readonly seenBy: Int32Array;
   readonly keptUntil: Int32Array;
   readonly leftBy: Int32Array;
-  /** The other puts at v, in call order, are `puts[firstPut[v]]` to `puts[firstPut[v + 1] - 1]`. */
+  /**
+   * The index in `puts` at which each version's entries start. `puts` holds the puts that did not
+   * return OK, sorted by version and then by call time.
+   */
   readonly firstPut: Int32Array;
   readonly puts: Int32Array;
 }
@@ -102,7 +106,8 @@ function take(table: Draft, operation: number): number {
     writer[version] = operation;
     if (version >= table.required) table.required = version + 1;
   } else if (claim === REFUSED && claims.flavour === 'strict') {
-    // ErrVersion shows that the key existed. At version 1, it also shows that version 1 was over.
+    // ErrVersion shows that the key existed, so version 0 was over. If the put specified version 1,
+    // then version 1 was over too.
     if (last < leftBy[0]!) leftBy[0] = last;
     if (version === 1 && last < leftBy[1]!) leftBy[1] = last;
     table.required = Math.max(table.required, version === 1 ? 2 : 1);
@@ -133,8 +138,8 @@ function groupPuts(
   }
   for (let row = 2; row < firstPut.length; row++) firstPut[row]! += firstPut[row - 1]!;
   const puts = new Int32Array(count);
-  // The counts are offset by two, because this loop advances each row's start index until it equals
-  // the next row's start.
+  // This is a counting sort. The loop uses each version's start index as a cursor and advances it
+  // to the next version's start, which is why the counts were stored two slots ahead.
   for (const entry of entries) {
     if (entry < operationCount && isGrouped(entry)) puts[firstPut[version[entry]! + 1]!++] = entry;
   }

@@ -17,8 +17,8 @@ interface Places {
   /** For each operation, a time at which it can take effect with its recorded result. */
   readonly gap: Int32Array;
   /**
-   * The sort rank: 2v for the put that created version v, 2v + 1 for other operations that took
-   * effect at version v, and {@link NONE} for omitted operations.
+   * The primary sort key of each operation: 2v for the put that created version v, 2v + 1 for other
+   * operations that took effect at version v, and {@link NONE} for omitted operations.
    */
   readonly rank: Int32Array;
 }
@@ -133,8 +133,8 @@ function versionDuring({ claims }: VersionTable, current: number, operation: num
   if (claim === SAW) return version;
   if (claim === FOUND_NO_KEY) return 0;
   const isRefusal = claim === REFUSED || claim === UNSURE;
-  // The version that the put specified may be created at the same instant. The put was rejected, so
-  // order it before that creation.
+  // If the version that this put specified is created at the same instant, order the put before
+  // that creation. Otherwise the put would have succeeded.
   return isRefusal && current === version ? version - 1 : current;
 }
 

@@ -27,7 +27,10 @@ const REASONS: Readonly<Record<number, string>> = {
   [Edge.readWrite]: 'this operation read a state that is older than the next write',
 };
 
-/** The session guarantees of Terry et al. (1994), each with the evidence that it was broken. */
+/**
+ * The session guarantees of Terry et al. (1994). Each has the phrase that explains why a read
+ * should have seen the write that it missed.
+ */
 const GUARANTEES = {
   'read your writes': 'which the same client had written earlier',
   'monotonic reads': 'which the same client had already read',
@@ -61,7 +64,7 @@ export function unwrittenValueAnomaly(readsFrom: ReadsFrom, read: number): Consi
 
 /** Creates the anomaly of a list that contains an element twice. */
 export function repeatedElementAnomaly(readsFrom: ReadsFrom, read: number): ConsistencyAnomaly {
-  const reason = `${describe(readsFrom, read)} contains an element twice that was appended once`;
+  const reason = `${describe(readsFrom, read)} contains an element twice, although it was appended once`;
   return { level: 'causal', kind: 'repeated element', reason, operations: [read], cycle: [] };
 }
 

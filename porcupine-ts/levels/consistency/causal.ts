@@ -35,7 +35,12 @@ export function findCausalAnomaly(
   return undefined;
 }
 
-/** @param writers - the writes of the read's key, in groups that are each in causal order */
+/**
+ * Returns an anomaly if a write that causally precedes the read had overwritten the value that the
+ * read returned.
+ *
+ * @param writers - the writes of the read's key, in groups that are each in causal order
+ */
 function checkRegisterRead(
   readsFrom: ReadsFrom,
   reachability: Reachability,
@@ -72,7 +77,8 @@ function checkListRead(
       .filter((each) => !present.has(each) && reachability.precedes(each, read));
     return missedWriteAnomaly(readsFrom, read, missed);
   }
-  // The latest of the elements read so far: those that causally precede no other one.
+  // Of the appends whose elements have been examined so far, those that causally precede none of
+  // the others.
   let latest: number[] = [];
   for (const source of sources) {
     const overtaker = latest.find((each) => reachability.precedes(source, each));

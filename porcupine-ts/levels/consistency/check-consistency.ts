@@ -78,7 +78,8 @@ export function checkConsistency<S, I, O>(
 
   const readsFrom = new ReadsFrom(model, history, interpretation);
   const graph = checkCausalLevels(readsFrom, verdicts);
-  // A stronger level is also worth checking if it is the only way to confirm the requested one.
+  // Check a level if it was requested. Also check it if the requested level is weaker and still
+  // undecided, because a stronger level implies it.
   const isNeeded = (): boolean => level === 'linearizable' || !verdicts.isDecided(level);
   if (isNeeded()) checkLinearizable();
   if (isNeeded() && !verdicts.isDecided('sequential')) {

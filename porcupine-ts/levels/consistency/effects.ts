@@ -75,7 +75,8 @@ function versionedEffect({ input, output }: VersionedKvOperation): Effect {
     if (output === undefined || !('value' in output)) return {};
     const { value, version, err } = output;
     if (err === 'OK') return { reads: [versionedValue(value, version)] };
-    // No put writes version 0, so a malformed ErrNoKey reads a value that was never written.
+    // A valid ErrNoKey result reads the initial value. One with a value or a version is mapped to
+    // version 0, which no put writes, so that it is reported as a read of an unwritten value.
     return { reads: [value === '' && version === 0 ? null : versionedValue(value, 0)] };
   }
   if (output?.err === 'ErrVersion' || output?.err === 'ErrNoKey') return { isRejected: true };

@@ -18,8 +18,8 @@ export interface KeyHistory {
   /** The versioned puts that may have replaced each version. */
   readonly putsAt: Map<number, number[]>;
   /**
-   * True if the reads-from relation cannot express all results on this key, so that the search must
-   * also run the model on it.
+   * True if matching each read with its write is not enough to check this key's results. The search
+   * must then also run the model on the key.
    */
   needsSimulation: boolean;
 }
@@ -96,7 +96,8 @@ export class ReadsFrom {
     key.operations.push(index);
     if (isRejected === true) key.needsSimulation = true;
     if (isUncertain !== true) this.unresolved.push(index);
-    // A completed operation cannot be omitted, so the model must decide whether it had an effect.
+    // This operation completed, so it must be in the order, but it may have had no effect. Only
+    // running the model can decide that.
     else if (this.history[index]!.return !== undefined) key.needsSimulation = true;
     if (writes === undefined) return;
     if (isUncertain !== true) this.hasWritten[index] = 1;

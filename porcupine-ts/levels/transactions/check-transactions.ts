@@ -43,13 +43,15 @@ export interface TransactionOptions extends LevelLimits {
 }
 
 /**
- * With repeated values, the general linearizability search is tried up to this many transactions.
+ * If values are written repeatedly, the dependency graph cannot decide every level. The general
+ * linearizability search is then tried, unless the history has more transactions than this.
  */
 const MAX_GENERAL_SEARCH = 10_000;
 
 /**
- * The delays to try, counted in calls and returns. The search first assumes that each commit is
- * visible to all transactions after such a delay, which makes it much smaller.
+ * The search first assumes that every commit becomes visible to all transactions within some delay,
+ * because that leaves far fewer orders to try. These are the delays that it assumes, counted in
+ * calls and returns.
  */
 const DELAYS = [0, 32, 256, 2048];
 
@@ -179,8 +181,9 @@ class IsolationCheck {
     };
     if (level === 'strict-serializable')
       return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
-    // Most databases respect sessions, or real time up to some delay, and those edges make the
-    // search much smaller. Only the search without them can show that there is no order.
+    // First add the edges for session order, or for real-time order with some delay. Most databases
+    // respect these, and they make the search much smaller. A failure with those edges proves
+    // nothing, so the last search runs without them.
     const delays = DELAYS.filter(
       (delay) => delay < timeline.entries.length && (isSplit || delay > 0),
     );
@@ -199,8 +202,9 @@ class IsolationCheck {
   }
 
   /**
-   * Explains a level that only the search ruled out. Every order of the versions then has a
-   * forbidden cycle, so this reports the cycle of one plausible order.
+   * Adds an example anomaly for a level that the search refuted without finding a cycle. In that
+   * case every order of the writes has a forbidden cycle, so this picks one plausible order and
+   * reports its cycle.
    */
   private addExample(level: IsolationLevel, commitOrder: readonly number[]): void {
     const { history, timeline } = this;

@@ -33,9 +33,10 @@ export function buildDependencyGraph(
     const isSuccessor = new Set(successors);
     let direct = 0;
     for (const reader of readers) {
-      // Readers normally reach the later writers through one shared relay node. A reader that is
-      // itself a later writer would then depend on itself, so it gets direct edges instead. Two
-      // such readers already form a cycle, so any further ones need no edges.
+      // Each reader needs an edge to every later writer. These edges normally pass through one
+      // shared helper node, which would give a reader that is itself a later writer an edge to
+      // itself. Such a reader gets direct edges instead. Two of them already form a cycle, so the
+      // rest are skipped.
       if (!isSuccessor.has(reader)) graph.addEdge(reader, relay, Edge.readWrite, label);
       else if (direct++ < 2) connect(reader, successors, Edge.readWrite);
     }
@@ -61,7 +62,8 @@ export function splitTransactions(graph: DependencyGraph): DependencyGraph {
   const nodeOf = (node: number, isCommit: boolean): number =>
     graph.isRelay(node) ? node + operationCount : 2 * node + Number(isCommit);
   for (let edge = 0; edge < edgeCount; edge++) {
-    // An edge out of a relay node has a label only if it continues a read-write edge.
+    // An edge that leaves a helper node (relay) counts as read-write if it has a label, because
+    // only the continuations of read-write edges are labelled.
     const isReadWrite =
       kind[edge] === Edge.readWrite || (kind[edge] === Edge.relay && label[edge] !== NONE);
     split.addEdge(

@@ -12,7 +12,7 @@ export interface Write {
   readonly value: Element | null;
 }
 
-/** A read that depends on other transactions. */
+/** A read whose result must come, at least in part, from other transactions. */
 export interface Read {
   readonly value: StoredValue;
   /** Number of elements at the end of the list that the same transaction appended. */
@@ -67,7 +67,10 @@ export class TransactionHistory {
     return access.transaction >= this.count;
   }
 
-  /** Records an anomaly that even read committed forbids, unless `level` says otherwise. */
+  /**
+   * Records an anomaly. Unless `level` is given, it violates read committed and therefore all
+   * levels.
+   */
   report(
     kind: string,
     operations: readonly number[],
@@ -107,7 +110,8 @@ export class TransactionHistory {
     write.access.writes.push(write);
     const same = writesOf.get(write.value);
     if (same === undefined) writesOf.set(write.value, [write]);
-    // Failed transactions come last. Retrying one with the same values is not a duplicate.
+    // Do not report a duplicate if the second write belongs to a failed transaction, because
+    // clients retry those with the same values.
     else if (same.push(write) === 2 && !this.hasFailed(write)) {
       this.duplicates.push({
         operations: [same[0]!.access.transaction, write.access.transaction],

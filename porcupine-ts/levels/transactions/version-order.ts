@@ -49,7 +49,8 @@ export function inferVersions(
       ? listVersions(history, key)
       : registerVersions(history, key, initialValueOf(key.key)),
   );
-  // Only the reads of all keys together show which pending transactions committed.
+  // Filter out uncommitted writes only now. A pending transaction counts as committed if any of its
+  // writes was read, and that is known only after all keys have been examined.
   return keys.map(({ ordered, unordered: candidates }) => {
     const unordered = candidates.filter(({ writer }) => history.isCommitted[writer] === 1);
     ordered.at(-1)!.successors = unordered.map(({ writer }) => writer);

@@ -1,5 +1,3 @@
-// The frontier is the set of times at which the key's current version can have been created.
-
 import { claimOfGet, IMPOSSIBLE, isVersion } from '../../exact/versioned-kv/claims.ts';
 import { Frontier, START } from '../../exact/versioned-kv/frontier.ts';
 import { Intervals } from '../../exact/versioned-kv/intervals.ts';
@@ -29,7 +27,7 @@ import {
   VersionRecord,
 } from './version-record.ts';
 
-/** Pruning is skipped while fewer operations than this are stored. */
+/** Obsolete puts are not searched for and discarded while fewer operations than this are stored. */
 const PRUNE_MIN = 8;
 
 /** An operation whose result proves that a version had been created by the time it returned. */
@@ -38,15 +36,19 @@ interface Proof {
   readonly operation: KvOperation;
 }
 
-/** An advance to the next version that must be redone once the value of that version is known. */
+/**
+ * A move to the next version that was made before that version's value was known. It is repeated
+ * once a get reveals the value, which may rule out some of the puts.
+ */
 interface Tentative {
   readonly gapsBefore: Intervals;
   readonly step: Step;
 }
 
 /**
- * Checks one key of the strict versioned key/value model online. It advances a {@link Frontier}
- * over each version as soon as that version is **closed**.
+ * Checks one key of the strict versioned key/value model online. It tracks the times at which the
+ * current version can have been created (a {@link Frontier}), and moves to the next version as soon
+ * as the current one is **closed**.
  *
  * Version v is closed when a completed operation proves that v + 1 existed, and everything called
  * before that return has settled. Any later operation was called after v + 1 existed, so a get of v
@@ -62,32 +64,44 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   outcome: OnlineOutcome<VersionedKvInput, VersionedKvOutput> = 'open';
 
   private readonly frontier = new Frontier();
-  /** The records of the versions that are not closed yet. */
+  /** The operations recorded for each version that may still affect the verdict. */
   private readonly records = new Map<number, VersionRecord>();
   /** Total number of operations held in `records`. */
   private stored = 0;
   private pruneAt = PRUNE_MIN;
-  /** Operations in call order. Settled ones are removed when they reach the head. */
+  /**
+   * The operations in call order. An operation is removed once it has returned or been abandoned,
+   * and all earlier ones have been removed.
+   */
   private readonly calls = new Queue<KvOperation>();
   /** The number of the latest event. */
   private now = START;
-  /** Proofs of increasingly high versions, in return order. */
+  /**
+   * Operations that prove that a version existed, in return order. Each proves a higher version
+   * than the one before.
+   */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
   /** The operation that proved that the highest known version (`top`) existed. */
   private passedBy: KvOperation | undefined;
-  /** The latest-called operation that observed a version below `top`. */
+  /**
+   * Of the operations that observed a version below the highest known one (`top`), the one that was
+   * called last.
+   */
   private keptBy: KvOperation | undefined;
   /** The latest time at which the highest known version (`top`) can have been created. */
   private lastCreation = START;
-  /** The earliest rejected put at `top` that proves that `top + 1` existed. */
+  /**
+   * The earliest-returning put that specified the highest known version (`top`), and whose
+   * rejection proves that the next version existed.
+   */
   private forced: KvOperation | undefined;
   /** Set while the value of the highest known version (`top`) is still ambiguous. */
   private tentative: Tentative | undefined;
   private readonly spans: SummarySpans = { writers: new Spans(), refusals: new Spans() };
 
   get held(): number {
-    // These two operations are only kept for explanations.
+    // `passedBy` and `keptBy` are stored only to explain a violation, but they count as held.
     const kept = (this.passedBy === undefined ? 0 : 1) + (this.keptBy === undefined ? 0 : 1);
     return this.calls.size + this.stored + kept + (this.tentative?.step.record.size ?? 0);
   }
@@ -134,7 +148,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private settlePut(put: KvOperation, { version, value }: VersionedPut): void {
     const { top } = this;
     const past = version < top;
-    // An invalid version never matches, just like one in the far future.
+    // Treat an invalid version number like a very high one, because neither can ever match.
     const named = isVersion(version);
     switch (put.output?.err) {
       case 'OK':
@@ -185,7 +199,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
 
   private settleRefusal(put: KvOperation, version: number): void {
     this.note(version, (record) => record.refused.push(put));
-    // The put was called after its version was created, so its rejection proves the next version.
+    // The put was called after its version had been created. It can only have been rejected if that
+    // version was replaced, so the next version must exist.
     if (version === this.top && put.call > this.lastCreation) this.prove(version + 1, put);
   }
 
@@ -324,8 +339,9 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Discards puts at versions above `top` that can no longer matter: rejected ones that were called
-   * before `top + 1` can have existed, and unsure ones that ended too early to create a version.
+   * Discards the puts at versions above the highest known one (`top`) that can no longer affect the
+   * verdict. These are rejected puts that were called before the next version can have existed, and
+   * puts with an unknown effect that returned too early to create a version.
    */
   private prune(): void {
     const { top } = this;

@@ -54,7 +54,9 @@ export interface Step {
   readonly proof: KvOperation;
   /** The operation that proved that this version existed. Undefined for version 0. */
   readonly passedBy: KvOperation | undefined;
-  /** The latest-called operation that observed this version or an earlier one. */
+  /**
+   * Of the operations that observed this version or an earlier one, the one that was called last.
+   */
   readonly keptBy: KvOperation | undefined;
 }
 
@@ -85,10 +87,10 @@ export function explainStale(operation: KvOperation, passedBy: KvOperation): KvE
 export function explainContradiction(first: KvOperation, second: KvOperation): KvEvidence {
   const [earlier, later] = [withClaim(first), withClaim(second)];
   if (earlier.claim === UNSURE || earlier.claim === MAY_WRITE) {
-    // The earlier put is the only one that may have written the version that was read.
+    // The value that was read can only have come from the earlier put, which wrote another value.
     return evidence(missingReason(later, later.version, [earlier]), second, first);
   }
-  // If a read and a put disagree, blame the read.
+  // If a get and a put disagree about a version's value, report the get as the culprit.
   const isRead = earlier.claim === SAW && later.claim === WROTE;
   const [culprit, other] = isRead ? [first, second] : [second, first];
   return evidence(contradictionReason(earlier, later), culprit, other);

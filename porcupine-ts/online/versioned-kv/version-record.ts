@@ -13,21 +13,29 @@ export type KvOperation = OnlineOperation<VersionedKvInput, VersionedKvOutput>;
 
 /** The state that the online checker keeps for one version v of a key. */
 export class VersionRecord {
-  /** The value of v, once only one is possible. Unused for version 0. */
+  /**
+   * The value that this version holds, or undefined while several are possible. It is unused for
+   * version 0, in which the key does not exist.
+   */
   value: string | undefined;
   /** The operation that revealed the value. */
   valueFrom: KvOperation | undefined;
-  /** The get of v that returned first. */
+  /** Of the gets that observed this version, the one that returned first. */
   firstSeen: KvOperation | undefined;
-  /** The latest-called get of v or, for version 0, put that returned ErrNoKey. */
+  /**
+   * Of the gets that observed this version, the one that was called last. For version 0, a put that
+   * returned ErrNoKey counts too.
+   */
   lastSeen: KvOperation | undefined;
-  /** The earliest-returning put whose result proves that v was over. */
+  /** The earliest-returning put whose result proves that this version had been replaced. */
   left: KvOperation | undefined;
-  /** The put at v that returned OK. */
+  /** The put that specified this version and returned OK. */
   written: KvOperation | undefined;
-  /** The puts at v whose effect is unknown. Empty once `written` is set. */
+  /**
+   * The puts that specified this version and whose effect is unknown. Empty once `written` is set.
+   */
   unsure: KvOperation[] = [];
-  /** The puts at v that returned and may have had no effect. */
+  /** The completed puts that specified this version and may have been rejected. */
   refused: KvOperation[] = [];
 
   /** An upper bound on the number of operations that this record holds. */
@@ -43,20 +51,27 @@ export class VersionRecord {
     );
   }
 
-  /** Records that an operation observed v at some time after its call. */
+  /**
+   * Records that an operation observed this version, which therefore lasted at least until that
+   * operation was called.
+   */
   sawUntil(operation: KvOperation): void {
     if (this.lastSeen === undefined || operation.call > this.lastSeen.call) {
       this.lastSeen = operation;
     }
   }
 
-  /** The latest time at which v can have been created, according to the gets that observed it. */
+  /**
+   * The latest time at which this version can have been created, according to the gets that
+   * observed it.
+   */
   get seenBy(): number {
     return this.firstSeen === undefined ? NEVER : lastGap(this.firstSeen);
   }
 
   /**
-   * Returns the puts that may have created v + 1, in call order. `value` is its value, if known.
+   * Returns the puts that may have created the next version, in call order. `value` is the next
+   * version's value, if it is known.
    */
   writersOf(value: string | undefined): readonly KvOperation[] {
     if (this.written !== undefined) return [this.written];
@@ -65,7 +80,10 @@ export class VersionRecord {
     return this.unsure.filter((put) => valueOf(put) === value);
   }
 
-  /** Returns the constraints on when v was created and replaced. Overwrites `spans`. */
+  /**
+   * Returns the constraints on when this version was created and replaced. The result reuses the
+   * lists in `spans`.
+   */
   summarize(writers: readonly KvOperation[], spans: SummarySpans): VersionSummary {
     if (this.refused.length > 1) this.refused.sort(byCall);
     fill(spans.writers, writers);
