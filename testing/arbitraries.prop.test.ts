@@ -100,11 +100,11 @@ describe('fault actions', () => {
       /nodes: .* needs at least 1, but got \[\]/,
     ],
     [
-      'nobody to part from',
+      'a partition with too few nodes',
       { nodes: ['a'], untilMs: 9 },
       /nodes: .* needs at least 2, but got \[a\]/,
     ],
-  ])('%s is refused', (_what, options, message) => {
+  ])('%s is rejected', (_what, options, message) => {
     expect(() => faultActions(options)).toThrow(message);
   });
 });

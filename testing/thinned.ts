@@ -16,7 +16,7 @@ class Thinned<T> extends fc.Arbitrary<readonly T[]> {
     return new fc.Value(this.items, this.items.length);
   }
 
-  /** Tells fast-check that only the list which this arbitrary generated can be shrunk. */
+  /** Returns true only for the list that this arbitrary generated, since no other can be shrunk. */
   canShrinkWithoutContext(value: unknown): value is readonly T[] {
     return value === this.items;
   }

@@ -186,7 +186,7 @@ describe('check', () => {
       /h\.jsonl: line 3: client "c0" called at 10, before its operation \(line 2\) returned at 15/,
     ],
     [
-      'an operation that nobody knows',
+      'an unknown operation',
       history(get(0), get(1, { input: { op: 'frob', key: 'k' } })),
       /h\.jsonl: line 3: unknown operation "frob"; expected get or put/,
     ],
@@ -196,7 +196,7 @@ describe('check', () => {
       /line 1: .*7 is not supported/,
     ],
     ['text', 'garbage\n', /h\.jsonl: line 1: not JSON: garbage/],
-    ['a line without end', 'x'.repeat(1e6), /h\.jsonl: line 1: not JSON: x{60}\.\.\.$/m],
+    ['a very long line', 'x'.repeat(1e6), /h\.jsonl: line 1: not JSON: x{60}\.\.\.$/m],
     ['a list', '[1]\n', /line 1: expected a JSON object, got \[1\]/],
     ['an object of other fields', '{"a":1}\n', /line 1: expected a history line \{id, client/],
     [
@@ -211,7 +211,7 @@ describe('check', () => {
     ],
     ['zero bytes', `${get(0)}\n\0\n`, /h\.jsonl: line 2: contains a zero byte/],
     ['two operations of one id', history(get(0), get(0)), /line 3: id: 0 is also the id of line 2/],
-  ])('refuses %s, with the line', async (_what, text, message) => {
+  ])('rejects %s, with the line', async (_what, text, message) => {
     await expectRefused(['check', fileOf('h.jsonl', text)], message);
   });
 

@@ -135,7 +135,7 @@ describe('a custom model', () => {
     expect((await run(options, { cwd: folder })).code).toBe(0);
   });
 
-  test('a file that exports none is refused', async () => {
+  test('a file that exports none is rejected', async () => {
     writeFileSync(path.join(folder, 'none.ts'), 'export const name = "bank";');
     const { code, err } = await check('bank.jsonl', audit(7, 13), ' --model none.ts');
     expect(err).toContain('none.ts exports no model; expected one object with name, init and step');

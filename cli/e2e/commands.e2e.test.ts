@@ -117,7 +117,7 @@ describe('metrics and exports', () => {
     ['--perfetto a --shiviz a', /--perfetto and --shiviz need different files/],
     ['--perfetto a --why 3', /--why cannot be combined with an export/],
     ['--metrics --until 3', /--until cannot be combined with --metrics/],
-  ])('%s is refused', async (flags, message) => {
+  ])('%s is rejected', async (flags, message) => {
     const cwd = mkdtempSync(join(folder, 'refused-'));
     const { code, err } = await faultlab(`replay kv/chaos ${flags}`, { cwd });
     expect(code).toBe(64);

@@ -25,7 +25,7 @@ test.each([
   ],
   ['figure chain-replication/4 --runs 0', '--runs: '],
   ['figure chain-replication/4 --svg no/such.svg', 'no/such.svg: cannot be written'],
-])('%s is refused', async (line, message) => {
+])('%s is rejected', async (line, message) => {
   const { code, err } = await faultlab(line);
 
   expect(code).toBe(64);

@@ -157,7 +157,7 @@ describe('a job over files', () => {
     ['--input in/1.txt --impl combine.ts', 'map of in/1.txt, bytes 0 to 16230: no 2'],
     ['--input in/1.txt --impl lame.ts', '"reduce" must be a function'],
     ['--input in/1.txt --impl deaf.ts', '"map" must be a function'],
-  ])('%s is refused', async (options, message) => {
+  ])('%s is rejected', async (options, message) => {
     const { code, out, err } = await faultlab(`run mapreduce/word-count ${options}`);
 
     expect({ code, out }).toEqual({ code: 64, out: '' });

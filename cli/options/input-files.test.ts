@@ -59,7 +59,7 @@ describe('the files that a pattern matches', () => {
     ['x', /x: is not a regular file/],
     ['binary', /binary: is not a text file: it has a zero byte at offset 4/],
     ['notepad', /notepad: is encoded as UTF-16; save it as UTF-8/],
-  ])('%s is refused', (pattern, message) => {
+  ])('%s is rejected', (pattern, message) => {
     expect(() => found(pattern)).toThrow(message);
   });
 

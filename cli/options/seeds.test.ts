@@ -43,7 +43,7 @@ describe('which seeds a sweep runs', () => {
     [{ count: '0' }, /--count: expected a positive integer, not "0"/],
     [{ count: '1.5' }, /--count: expected/],
     [{ count: 'x' }, /--count: expected/],
-  ])('%j is refused', (options, message) => {
+  ])('%j is rejected', (options, message) => {
     expect(() => [...seedsIn(seedRange(options))]).toThrow(UsageError);
     expect(() => [...seedsIn(seedRange(options))]).toThrow(message);
   });
@@ -59,7 +59,7 @@ describe('durations', () => {
     expect(parseDuration(text)).toBe(ms);
   });
 
-  test.each(['5', 's', '-1s', '5 s', '', '0s'])('%j is refused', (text) => {
+  test.each(['5', 's', '-1s', '5 s', '', '0s'])('%j is rejected', (text) => {
     expect(() => parseDuration(text)).toThrow(/--duration: /);
   });
 });
@@ -81,7 +81,7 @@ describe('converting options to a target spec', () => {
     expect(targetSpec('s', { set: ['a=1', 'a=2'] }).overrides.params).toEqual({ a: 2 });
   });
 
-  test.each(['clients', '=3', ''])('--set %j is refused', (pair) => {
+  test.each(['clients', '=3', ''])('--set %j is rejected', (pair) => {
     expect(() => targetSpec('s', { set: [pair] })).toThrow(/--set: expected key=value, not/);
   });
 

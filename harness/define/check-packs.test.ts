@@ -97,7 +97,7 @@ test.each([
   [{ scenarios: [scenario, scenario] }, 'two scenarios are called "own/one"'],
   [{ specimens: [specimen, specimen] }, 'two specimens are called "OWN1"'],
   [{ views: [view, view] }, 'two views of own are called "keys"'],
-])('an entry is refused with its file and field: %j', (change, message) => {
+])('an entry is rejected with its file and field: %j', (change, message) => {
   expect(() => new Registry([packWith(change)])).toThrow(`own/pack.ts: ${message}`);
 });
 

@@ -74,7 +74,7 @@ describe('params', () => {
     [{ clients: '5' }, /clients: .*expected number, received string/],
     [{ clents: 5 }, /Unrecognized key: "clents".*\(its parameters are clients, fast\)/],
     [{ clients: 0, fast: 1 }, /clients: .*; fast: .*expected boolean/],
-  ])('%j are refused by name', (params, message) => {
+  ])('%j are rejected by name', (params, message) => {
     expect(() => parseParams(scenario, params)).toThrow(ParamsError);
     expect(() => parseParams(scenario, params)).toThrow(message);
   });

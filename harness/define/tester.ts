@@ -113,7 +113,7 @@ export interface Tester<P, L> {
   /** Adds an output file, which `run --out` writes to disk. */
   output(file: string, content: string): void;
   /**
-   * Returns the heap size in bytes after garbage collection, or undefined if the host cannot tell.
+   * Returns the heap size in bytes after garbage collection, or undefined if it is not available.
    */
   heapBytes(): number | undefined;
 }

@@ -67,7 +67,7 @@ describe('valid plans', () => {
   });
 });
 
-describe('a plan that cannot be read is refused with file, field and expected form', () => {
+describe('a plan that cannot be read is rejected with file, field and expected form', () => {
   const cases: readonly [string, (plan: Record<string, unknown>) => void, string][] = [
     [
       'of a newer format',
@@ -129,7 +129,7 @@ describe('a plan that cannot be read is refused with file, field and expected fo
       'p.json: overrides[0].fate: ',
     ],
     [
-      'with an intent that is none',
+      'with a malformed operation',
       (plan) => (plan['clients'] = [{ id: 'c0', settings: {}, intents: ['get'] }]),
       'p.json: clients[0].intents[0]: Invalid input: expected record, received string',
     ],

@@ -35,7 +35,7 @@ describe('a regression file', () => {
     [{ plan: { ...regression.plan, ties: 'none' } }, /^old.json: plan.ties: /],
     [{ plan: { ...regression.plan, format: 2 } }, /^old.json: plan.format: /],
     [{ more: 1 }, /^old.json: .*"more"/],
-  ])('that has %j is refused with its name and the field', (change, message) => {
+  ])('that has %j is rejected with its name and the field', (change, message) => {
     expect(() => parse(change)).toThrow(message);
   });
 

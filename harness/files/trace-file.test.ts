@@ -24,8 +24,8 @@ describe('a trace file', () => {
     ['without a level', [{ ...HEADER, level: undefined }], /line 1: level: /],
     ['with an odd kind', [HEADER, RECORD, { ...RECORD, kind: 'x' }], /line 3: kind: /],
     ['with a negative time', [HEADER, { ...RECORD, timeUs: -1 }], /line 2: timeUs: /],
-    ['with a field that nobody knows', [HEADER, { ...RECORD, colour: 1 }], /line 2: .*colour/],
-  ])('%s is refused', (_, lines, message) => {
+    ['with an unknown field', [HEADER, { ...RECORD, colour: 1 }], /line 2: .*colour/],
+  ])('%s is rejected', (_, lines, message) => {
     expect(() => read(...lines)).toThrow(FileError);
     expect(() => read(...lines)).toThrow(message);
   });

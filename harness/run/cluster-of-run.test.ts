@@ -7,7 +7,7 @@ import { runPlan, type Run } from './run-plan.ts';
 const run = (scenario: Scenario): Promise<Run> =>
   runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
 
-test('what setup returns is handed to selectors, invariants, run and checks', async () => {
+test('the result of setup is passed to selectors, invariants, run and checks', async () => {
   const told: string[] = [];
   const scenario = defineScenario({
     name: 'adhoc',

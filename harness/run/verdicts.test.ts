@@ -54,7 +54,7 @@ describe('an error in node code is a crash with a location', () => {
       { check: 'uncaught error', where: 'n1#1 at 0.007000 s', reason: 'lost' },
     ],
     [
-      'leaves a rejection that nobody handles',
+      'leaves an unhandled rejection',
       async (env) => {
         await env.sleep(3);
         void Promise.reject(new Error('stray'));

@@ -28,7 +28,7 @@ export interface EventInvariant<Event extends SystemEvent, Observer = unknown, P
   /** The name of the check in results. */
   readonly name: string;
   /**
-   * The event types without which the invariant cannot judge a run. Reporting is optional, so a
+   * The event types without which the invariant cannot check a run. Reporting is optional, so a
    * violation counts only once each of these types has been reported. If one of them never is, the
    * result says that the invariant was not checked.
    */

@@ -32,7 +32,7 @@ test('a source file in UTF-16 is rejected with that reason', async () => {
   await expect(loadUserCode(file, userModules)).rejects.toThrow('it is encoded as UTF-16');
 });
 
-describe('code that is refused before the first run', () => {
+describe('code that is rejected before the first run', () => {
   const refused: readonly [what: string, text: string, message: RegExp][] = [
     [
       'imports a module of Node',
@@ -71,7 +71,7 @@ describe('code that is refused before the first run', () => {
       /user\.ts: makeKvServer: expected a function, got number/,
     ],
     [
-      'changes what everybody shares',
+      'modifies a builtin',
       `const x = 1;\nArray.prototype.push = () => x;\nexport const makeKvServer = () => x;`,
       /user\.ts changes Array\.prototype\.push, which all nodes .*\(.*user\.ts:2:1\)/,
     ],

@@ -21,7 +21,7 @@ export type Answer =
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'done'; readonly report: PlanlessReport; readonly settled: Settled }
   | { readonly kind: 'results'; readonly results: readonly RunResult[] }
-  /** The request failed. The error's name tells whether the user or Faultlab is at fault. */
+  /** The request failed. The error's name shows whether the user or Faultlab is at fault. */
   | { readonly kind: 'failed'; readonly error: PortableError };
 
 /** A report without its plan, which the main thread already has. */

@@ -99,7 +99,7 @@ test('drawClients takes a number, and rejects a params object', () => {
 
 test.each([
   ['a server that saves first passes', true],
-  ['a server that answers first is caught', false],
+  ['a server that replies before it saves is caught', false],
 ])('registers under drawn faults: %s', async (_, isSavedFirst) => {
   const results = await Promise.all(
     Array.from({ length: 20 }, (__, seed) => runScenario(registers(isSavedFirst), seed)),

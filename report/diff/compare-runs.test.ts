@@ -82,7 +82,7 @@ describe('two runs', () => {
   });
 });
 
-describe('what differs in two plans', () => {
+describe('the differences between two plans', () => {
   test('a different seed name alone is not a difference', () => {
     expect(planChanges(one.plan, { ...one.plan, seed: 'another name' })).toEqual([]);
   });

@@ -22,7 +22,7 @@ function parsed(csv: string): string[][] {
 }
 
 describe('a table of grades', () => {
-  test('has a row a file, a column a part, and errors of what was not run', () => {
+  test('has one row per file, one column per part, and the errors of ungraded files', () => {
     const parts = [
       { part: '3B', counted: 1, tests: 2 },
       { part: '3A', counted: 3, tests: 3 },
@@ -47,7 +47,7 @@ describe('a table of grades', () => {
     `);
   });
 
-  test('keeps its rows and cells whatever stands in them', () => {
+  test('keeps its rows and cells intact, whatever they contain', () => {
     const text = fc.string({
       unit: fc.constantFrom('"', ',', '\r', '\n', ';', 'a', ' ', '名'),
     });
@@ -77,11 +77,11 @@ describe('a table of grades', () => {
     },
   );
 
-  test.each(['007', '1-2', '12/24', '1e5', 'mar-3', 'Sep 1'])('has a name as text: %j', (file) => {
+  test.each(['007', '1-2', '12/24', '1e5', 'mar-3', 'Sep 1'])('escapes the name %j', (file) => {
     expect(parsed(gradesCsv([gradeWith({ file })]))[1]![0]).toBe(`'${file}`);
   });
 
-  test('has none in what code under test says of itself, either', () => {
+  test('escapes formulas in text from the code under test', () => {
     const kind = { signature: '=HYPERLINK("http://x")', check: '' } as Grade['kinds'][number];
     const [, row] = parsed(gradesCsv([gradeWith({ kinds: [kind] })]));
 

@@ -22,18 +22,18 @@ test.each([
   ['async part.ts:3:14', 'part.ts:3:14'],
   ['raft.ts:3:14', 'raft.ts:3:14'],
   ['6.5840/raft1.(*Raft).ticker (raft1/raft.go:3)', 'raft1/raft.go:3'],
-])('the place of a failure is the first frame of its author: %s', (frame, place) => {
+])('a failure is located at the first frame in user code: %s', (frame, place) => {
   expect(placeIn(stackWith(frame, 'later (other.ts:1:1)'))).toBe(place);
 });
 
-test('a library that the author has bundled is told only if there is nothing else', () => {
+test('a frame in a bundled library is used only if there is no other', () => {
   const library = 'lib (node_modules/lib/index.js:1:1)';
 
   expect(placeIn(stackWith(library, 'mine (raft.ts:3:14)'))).toBe('raft.ts:3:14');
   expect(placeIn(stackWith(library))).toBe('node_modules/lib/index.js:1:1');
 });
 
-test('a stack without any has no place', () => {
+test('a stack without user code gives no location', () => {
   expect(placeIn(stackWith())).toBeUndefined();
   expect(placeIn(undefined)).toBeUndefined();
 });

@@ -28,7 +28,7 @@ describe('the matrix as text', () => {
   const table = (width: number): string =>
     stripVTControlCharacters(new MatrixTable(width, 60, ['raft/chaos-5', scenario]).add(row));
 
-  test('in 80 columns names stand on lines of their own', () => {
+  test('in 80 columns each name gets its own line', () => {
     expect(table(80)).toMatchInlineSnapshot(`
       "Seeds and seconds until the first failure (median and worst over the seed
       ranges)

@@ -1,4 +1,4 @@
-/** The data that tells a page which systems it can run, and where their code is. */
+/** The list of the systems that a page can run, with the location of their code. */
 import type { Pack } from '../../harness/define/pack.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 

@@ -131,7 +131,7 @@ describe('the state of the nodes', () => {
     expect(await tell('goto 9', 'n', 's')).toMatch(/^\* {3}files kv\/k0$/m);
   });
 
-  test('a step back marks the same things', async () => {
+  test('a step back marks the same fields', async () => {
     expect(await tell('goto 12', 'back', 'state c0')).toMatch(/^\* {3}running get key=k2/m);
   });
 });

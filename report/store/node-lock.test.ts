@@ -35,7 +35,7 @@ test('a complete or partial lock file of a dead process is ignored', () => {
 
 test.each([
   ['lives', process.ppid, hostname()],
-  ['is elsewhere, where nobody can tell,', 1, 'another-machine'],
+  ['runs on another machine', 1, 'another-machine'],
 ])('the lock of a process that %s is respected and left alone', (_what, pid, host) => {
   left(`${pid} ${host}`);
 

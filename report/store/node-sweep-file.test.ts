@@ -83,12 +83,12 @@ test.each<[string, (text: string) => string]>([
 test.each<[string, Buffer, string]>([
   ['in UTF-16', Buffer.from(`\uFEFF${JSON.stringify(HEADER)}\n`, 'utf16le'), 'is not UTF-8 text'],
   [
-    'with a line without end',
+    'with a very long line',
     Buffer.alloc(34 << 20, 'x'),
     'line 1 is longer than the limit of 32 MB',
   ],
   ['with a title', Buffer.from(`Results\n${JSON.stringify(HEADER)}\n`), 'expected'],
-])('a file %s is refused at once', (_what, bytes, why) => {
+])('a file %s is rejected at once', (_what, bytes, why) => {
   const file = path.join(root, 'sweep.jsonl');
   writeFileSync(file, bytes);
 

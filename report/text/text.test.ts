@@ -50,7 +50,7 @@ describe('the folder of a run', () => {
     ['..', '%2E%2E'],
     ['.', '%2E'],
     ['a b', 'a%20b'],
-  ])('of seed %j stays inside that of its scenario', (seed, name) => {
+  ])('of seed %j stays inside the scenario folder', (seed, name) => {
     expect(runFolder('kv/chaos', seed, 'out').replaceAll('\\', '/')).toBe(`out/kv/chaos/${name}`);
   });
 });
@@ -187,7 +187,7 @@ describe('the printed result of a run', () => {
     expect(seconds(ms)).toBe(text);
   });
 
-  test('long texts are broken between words, and keep their lines', () => {
+  test('long strings wrap between words, and keep their line breaks', () => {
     const lines = wrap(`${'word '.repeat(40)}\nend`, '  ');
 
     expect(lines.every((line) => line.length <= 100 && line.startsWith('  '))).toBe(true);

@@ -103,14 +103,14 @@ describe('a message that arrives', () => {
     expect(wordsOf(arrives(5, 8000), messages)).toBe('<- a m #5 (after 8 ms)');
   });
 
-  test('is late even where most are', () => {
+  test('is marked as slow even if most others are slow too', () => {
     const messages = new Messages(
       Array.from({ length: 12 }, (_, n) => [sent(n), arrives(n, n < 4 ? 1000 : 50_000)]).flat(),
     );
     expect(wordsOf(arrives(5, 50_000), messages)).toBe('<- a m #5 (after 50 ms)');
   });
 
-  test('is not late for a few milliseconds on a fast network', () => {
+  test('is not marked for a delay of a few milliseconds', () => {
     const messages = new Messages([sent(0), arrives(0, 100), sent(1), arrives(1, 4999)]);
     expect(wordsOf(arrives(1, 4999), messages)).toBe('<- a m #1');
   });

@@ -221,7 +221,7 @@ describe('node state', () => {
 });
 
 describe('operations', () => {
-  test('that overlap are on tracks of their own, others share one', () => {
+  test('get separate tracks only if they overlap', () => {
     const spans = [
       { fromUs: 0, untilUs: 10 },
       { fromUs: 5, untilUs: 7 },

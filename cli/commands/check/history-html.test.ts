@@ -16,7 +16,7 @@ describe('the output path of the page', () => {
     ['in a folder that is not there', 'none/page.html', /cannot be written/],
     ['the history itself', 'h.jsonl', /would overwrite the history/],
     ['another name of it', 'link.jsonl', /is not a regular file/],
-  ])('%s is refused', (_what, name, message) => {
+  ])('%s is rejected', (_what, name, message) => {
     expect(() => prepareHistoryHtml(join(folder, name), history)).toThrow(message);
   });
 

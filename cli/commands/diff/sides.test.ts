@@ -38,6 +38,6 @@ test.each<[string[], DiffOptions, string]>([
   [['a', 'b'], { seed: ['1', '2'] }, 'only once if two runs are named'],
   [['a', 'b', 'c'], {}, 'cannot compare 3 runs'],
   [['./nowhere'], { seed: ['1', '2'] }, './nowhere: no such file'],
-])('%j with %j is refused', (whats, options, why) => {
+])('%j with %j is rejected', (whats, options, why) => {
   expect(() => diffSides(whats, options)).toThrow(why);
 });

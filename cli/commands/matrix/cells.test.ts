@@ -63,7 +63,7 @@ describe('the cells of a matrix', () => {
     expect(raft?.tests.every(({ view }) => view === false)).toBe(true);
   });
 
-  test('an unknown id or scenario is refused', () => {
+  test('an unknown id or scenario is rejected', () => {
     expect(() => cells({ ids: ['R99'] })).toThrow(/unknown bug "R99"/);
     expect(() => cells({ scenarios: ['raft/chaos-4'] })).toThrow(/unknown scenario/);
   });

@@ -14,6 +14,6 @@ test.each<[string, Partial<MatrixCommandOptions>, RegExp]>([
   ['R13', { scenario: ['nosuch/*'] }, /^no scenario matches "nosuch/],
   ['R13', { lab: '5' }, /^--lab: none of the selected bugs belongs to lab 5/],
   ['R13', { md: 'no/such/folder.md' }, /^no\/such\/folder.md: cannot be written/],
-])('a matrix of %s with %o is refused before anything runs', async (id, options, message) => {
+])('a matrix of %s with %o is rejected before anything runs', async (id, options, message) => {
   await expect(matrixCommand([id], { ...usual, ...options })).rejects.toThrow(message);
 });

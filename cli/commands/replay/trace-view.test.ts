@@ -76,7 +76,7 @@ describe('invalid selections', () => {
     [{ event: '1..2..3' }, '--event: expected N or N..M'],
     [{ why: '1.5' }, '--why: expected an event number'],
     [{ why: '1', event: '1' }, '--why cannot be combined with --event'],
-  ])('%j is refused', (options, message) => {
+  ])('%j is rejected', (options, message) => {
     expect(() => viewOf(options)).toThrow(message);
   });
 
@@ -84,7 +84,7 @@ describe('invalid selections', () => {
     [{ node: ['a', 'z'] }, '--node: unknown node "z"; choose one of a, b'],
     [{ why: '4' }, '--why: expected the number of an event from 1 to 3, not 4'],
     [{ event: '4..9' }, '--event: expected the number of an event from 1 to 3, not 4'],
-  ])('%j is refused once the run is known', (options, message) => {
+  ])('%j is rejected once the run is known', (options, message) => {
     expect(() => validateView(viewOf(options), trace, 3)).toThrow(message);
   });
 });

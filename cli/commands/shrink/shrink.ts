@@ -27,7 +27,7 @@ export interface ShrinkOptions extends SubjectOptions {
 
 /**
  * `shrink <plan | folder | scenario>`: finds the smallest plan that fails in the same way. The exit
- * code is that of `run` for this plan, or 0 if there is nothing to shrink.
+ * code is what `run` returns for this plan, or 0 if there is nothing to shrink.
  */
 export async function shrinkCommand(what: string, options: ShrinkOptions): Promise<number> {
   const maxRuns = runLimit(options.maxRuns);

@@ -69,7 +69,7 @@ describe('parsing --shard', () => {
     ['auto/8', { PARALLEL_SEQ: '9' }, 'there is no shard 9 of 8'],
     ['auto', { CI_NODE_INDEX: 'x', CI_NODE_TOTAL: '2' }, 'CI_NODE_INDEX: expected an integer'],
     ['auto', { CI_NODE_INDEX: '1', CI_NODE_TOTAL: '' }, 'CI_NODE_TOTAL: expected an integer'],
-  ])('%s with %j is refused', (text, env, message) => {
+  ])('%s with %j is rejected', (text, env, message) => {
     expect(() => parseShard(text, env)).toThrow(UsageError);
     expect(() => parseShard(text, env)).toThrow(message);
   });
