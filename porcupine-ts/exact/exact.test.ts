@@ -299,7 +299,8 @@ describe('strings with append', () => {
     [
       'a read that repeats an append',
       [done(4, 1, 2, get, { value: 'abab' })],
-      'key "k": client 4 read "abab", which contains "ab" more than once, but it was appended only once',
+      'key "k": client 4 read "abab", which contains "ab" more than once, ' +
+        'but it was appended only once',
     ],
     [
       'two reads of which neither is a prefix of the other',

@@ -123,8 +123,9 @@ function assertNoOverlaps(operations: readonly Operation<unknown, unknown>[]): v
   const earlier = operations[overlap.earlier]!;
   const later = operations[overlap.later]!;
   throw new HistoryError(
-    `client ${JSON.stringify(later.clientId)} made a call while its call at event ${earlier.call} ` +
-      `was in progress (until event ${earlier.return}); a client calls one operation at a time`,
+    `client ${JSON.stringify(later.clientId)} made a call while its call at event ` +
+      `${earlier.call} was in progress (until event ${earlier.return}); ` +
+      `a client calls one operation at a time`,
     { event: later.call },
   );
 }

@@ -11,6 +11,7 @@ import type {
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { LogChange, Revealed, RowChange } from '../../harness/define/view.ts';
 import { isArrival, messageOf, requestOf } from '../trace/messages.ts';
+import { NodeStatuses } from '../trace/statuses.ts';
 
 type Rows = Map<string, NonNullable<RowChange['cells']>>;
 
@@ -112,6 +113,7 @@ export class ReplayedState implements ClusterState {
   /** The number of records that {@link messages} has searched for deliveries. */
   private searched = 0;
   private readonly inFlight = new Map<string, TraceRecord>();
+  private readonly statuses = new NodeStatuses();
   private nextRevealed = 0;
 
   constructor(recording: Recording, servers: readonly string[], clients: readonly string[]) {
@@ -183,29 +185,15 @@ export class ReplayedState implements ClusterState {
     return hasChanged ? before : undefined;
   }
 
-  private apply({ kind, node, payload }: TraceRecord, touch: (id?: string) => ReplayedNode): void {
-    switch (kind) {
-      case 'state':
-        touch(node).show(this.nowMs, payload as Fields);
-        break;
-      case 'crash':
-        touch(node).status = 'down';
-        break;
-      case 'restart':
-        // Clear the fields first, so that their loss does not count as a change to narrate.
-        this.node(node ?? '').fields = {};
-        touch(node).status = 'up';
-        break;
-      case 'pause':
-      case 'resume': {
-        const paused = touch(node);
-        if (paused.status !== 'down') paused.status = kind === 'pause' ? 'paused' : 'up';
-        break;
-      }
-      case 'invocation':
-        this.started.push({ client: touch(node).id, input: payload, fromMs: this.nowMs });
-        break;
-      default:
+  private apply(record: TraceRecord, touch: (id?: string) => ReplayedNode): void {
+    const { kind, node = '', payload } = record;
+    // Clear the fields first, so that their loss does not count as a change to narrate.
+    if (kind === 'restart') this.node(node).fields = {};
+    const status = this.statuses.apply(node, kind);
+    if (status !== undefined) touch(node).status = status;
+    if (kind === 'state') touch(node).show(this.nowMs, payload as Fields);
+    if (kind === 'invocation') {
+      this.started.push({ client: touch(node).id, input: payload, fromMs: this.nowMs });
     }
   }
 }

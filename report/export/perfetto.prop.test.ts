@@ -7,6 +7,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { isEvent } from '../trace/event-groups.ts';
 import { perfettoJson, type RecordedRun } from './perfetto.ts';
 import type { TraceEvent } from './trace-event.ts';
+import { NodeStatuses } from '../trace/statuses.ts';
 
 interface PerfettoFile {
   readonly displayTimeUnit: string;
@@ -110,7 +111,11 @@ describe.each(['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'])('of %s', (scenario
         );
         expect(count('b', 'message')).toBe(kinds('send'));
         expect(count('b', 'operation')).toBe(run.history.length);
-        expect(count('b', 'outage')).toBe(kinds('crash') + kinds('pause'));
+        const statuses = new NodeStatuses();
+        const outages = run.trace.records
+          .map(({ node = '', kind }) => statuses.apply(node, kind))
+          .filter((status) => status === 'down' || status === 'paused');
+        expect(count('b', 'outage')).toBe(outages.length);
         // Each message span records the message's fate.
         const fates = events
           .filter(({ ph, cat }) => ph === 'e' && cat === 'message')

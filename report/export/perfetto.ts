@@ -7,6 +7,7 @@ import { compact } from '../../harness/define/compact.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
 import { toJson } from './json.ts';
 import { wordsOf } from '../trace/words.ts';
+import { NodeStatuses } from '../trace/statuses.ts';
 import { MessageSpans } from './message-spans.ts';
 import { instants, nodesOf, type EventGroup } from '../trace/event-groups.ts';
 import type { Place, TraceEvent } from './trace-event.ts';
@@ -97,14 +98,14 @@ function* operations(
 /** Converts a trace to trace events, one instant at a time. */
 class RunWriter {
   private readonly places: ReadonlyMap<string, number>;
-  private readonly messages: MessageSpans;
+  private readonly messages = new MessageSpans();
+  private readonly statuses = new NodeStatuses();
   /** The current outage of each node that is down or paused. */
   private readonly outages = new Map<string, { name: string; id: string; sinceUs: number }>();
   private outageCount = 0;
 
   constructor(places: ReadonlyMap<string, number>) {
     this.places = places;
-    this.messages = new MessageSpans();
   }
 
   /**
@@ -135,27 +136,23 @@ class RunWriter {
 
   /** Ends the spans that are still open when the trace ends. */
   *end(endUs: number): Generator<TraceEvent, undefined> {
-    yield* this.messages.end(endUs);
+    yield* this.messages.events(endUs);
     for (const node of [...this.outages.keys()]) yield* this.outageEnds(node, endUs);
   }
 
-  private *inside({ event, notes }: EventGroup, place: Place): Generator<TraceEvent, undefined> {
-    for (const note of notes) {
-      if (note.kind === 'send') this.messages.sends(note, place);
-      else if (note.kind === 'state') yield* this.shows(note, place);
-      else yield* this.happens(note, place);
+  private *inside(group: EventGroup, place: Place): Generator<TraceEvent, undefined> {
+    this.messages.add(group, place);
+    for (const note of group.notes) {
+      yield* note.kind === 'state' ? this.shows(note, place) : this.happens(note, place);
     }
-    yield* this.messages.settle(event, notes, place);
   }
 
   private *happens(note: TraceRecord, place: Place): Generator<TraceEvent, undefined> {
     const { kind, node = '', timeUs } = note;
-    if (kind === 'crash' || kind === 'pause') {
-      yield* this.outageEnds(node, timeUs);
-      const name = kind === 'crash' ? 'down' : 'paused';
-      this.outages.set(node, { name, id: `d${this.outageCount++}`, sinceUs: timeUs });
-    } else if (kind === 'restart' || kind === 'resume') {
-      yield* this.outageEnds(node, timeUs);
+    const status = this.statuses.apply(node, kind);
+    if (status !== undefined) yield* this.outageEnds(node, timeUs);
+    if (status !== undefined && status !== 'up') {
+      this.outages.set(node, { name: status, id: `d${this.outageCount++}`, sinceUs: timeUs });
     }
     if (topicOf(kind) === 'network' || topicOf(kind) === 'client') return;
     const pid = this.pidOf(note);

@@ -6,6 +6,7 @@ import { clean, cut, fold, padded } from './fold.ts';
 import { rule } from './rule.ts';
 import type { TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../trace/words.ts';
+import { NodeStatuses } from '../trace/statuses.ts';
 
 /** Minimum useful width of a column, including its lifeline and gaps. */
 const MIN_COLUMN = 18;
@@ -18,13 +19,8 @@ const FRAME = 3;
 /** Maximum number of lines per record. */
 const MAX_LINES = 4;
 
-/** The lifeline character of a node after each of these records. */
-const LIFELINES: Readonly<Partial<Record<TraceRecord['kind'], string>>> = {
-  crash: 'x',
-  restart: '|',
-  pause: '=',
-  resume: '|',
-};
+/** The lifeline character of a node in each status. */
+const LIFELINES = { up: '|', down: 'x', paused: '=' };
 
 /** The wide trace layout, with one column and one lifeline per node. */
 export class ColumnForm implements TraceForm {
@@ -32,6 +28,7 @@ export class ColumnForm implements TraceForm {
   private readonly messages: Messages | undefined;
   private readonly columnWidth: number;
   private readonly lifelines: Map<string, string>;
+  private readonly statuses = new NodeStatuses();
   /** The event of the previous row. Its number and time are not repeated. */
   private event = -1;
 
@@ -64,9 +61,9 @@ export class ColumnForm implements TraceForm {
 
   /** Updates the lifelines. It must also be called for records that are not shown. */
   see({ node, kind }: TraceRecord): void {
-    const lifeline = LIFELINES[kind];
-    if (lifeline === undefined || node === undefined) return;
-    if (this.lifelines.has(node)) this.lifelines.set(node, lifeline);
+    if (node === undefined || !this.lifelines.has(node)) return;
+    const status = this.statuses.apply(node, kind);
+    if (status !== undefined) this.lifelines.set(node, LIFELINES[status]);
   }
 
   rows(record: TraceRecord): string[] {

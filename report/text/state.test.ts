@@ -34,6 +34,13 @@ describe('the state of a node', () => {
     expect(stateAt(trace, 0)).toBeUndefined();
   });
 
+  test('stays down if a pause starts or ends, and is paused if it restarts during one', () => {
+    const kinds = ['crash', 'pause', 'resume', 'pause', 'restart', 'resume'] as const;
+    const trace = traceOf(...kinds.map((kind) => ({ kind })));
+    const statuses = kinds.map((_, i) => stateAt(trace, i + 1)?.status);
+    expect(statuses).toEqual(['down', 'down', 'down', 'down', 'paused', 'up']);
+  });
+
   test('includes the latest value of each field in this incarnation', () => {
     const show = (payload: unknown): Partial<TraceRecord> & { kind: 'state' } => ({
       kind: 'state',

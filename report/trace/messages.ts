@@ -1,4 +1,6 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
+import { groupBy } from '../lists.ts';
+import { MessageIndex } from './message-index.ts';
 
 /** A message is slow if it takes this many times the 25th percentile latency of its type. */
 const SLOW_FACTOR = 4;
@@ -14,74 +16,48 @@ export function slowFrom(times: readonly number[]): number {
 }
 
 /** The label to show on a message's arrival for each thing that can happen to it in flight. */
-const MISHAPS: Readonly<Partial<Record<TraceRecord['kind'], string>>> = {
-  held: 'was held',
-  corrupted: 'damaged',
-  duplicated: 'duplicated',
-};
+const INCIDENT_LABELS = { held: 'was held', corrupted: 'damaged', duplicated: 'duplicated' };
 
-/**
- * Indexes the messages of a trace: where each was sent, how long it took and what happened to it.
- */
+/** Looks up where the message of a record was sent, how long it took and what happened to it. */
 export class Messages {
-  private readonly sendings = new Map<string, TraceRecord>();
-  private readonly losses = new Map<string, TraceRecord>();
-  private readonly arrivals = new Map<string, TraceRecord>();
-  /** For each message, what happened to it in flight and in which event. */
-  private readonly mishaps = new Map<string, Map<string, number>>();
+  private readonly index = new MessageIndex<TraceRecord>();
   /** The latency in µs from which a message counts as slow, by message type. */
   private readonly slowUs = new Map<string, number>();
 
   constructor(trace: Iterable<TraceRecord>) {
-    const times = new Map<string, number[]>();
     for (const record of trace) {
       const key = messageOf(record);
-      if (key === undefined) continue;
-      if (record.kind === 'send') this.sendings.set(key, record);
-      if (record.kind === 'lost') this.losses.set(key, record);
-      if (isArrival(record)) this.arrivals.set(key, record);
-      const mishap = MISHAPS[record.kind];
-      if (mishap !== undefined) {
-        const known = this.mishaps.get(key) ?? new Map<string, number>();
-        this.mishaps.set(key, known.set(mishap, record.event));
-      }
-      const tookUs = isArrival(record) ? this.tookUs(record) : undefined;
-      if (tookUs === undefined) continue;
-      const same = times.get(record.label);
-      if (same === undefined) times.set(record.label, [tookUs]);
-      else same.push(tookUs);
+      if (key !== undefined) this.index.add(key, record.kind, record.event, record);
     }
-    for (const [label, all] of times) this.slowUs.set(label, slowFrom(all));
+    for (const [label, messages] of groupBy(this.index.all, ({ sent }) => sent.label)) {
+      const latencies = messages.flatMap(({ sent, ends }) =>
+        ends.flatMap(({ arrival }) => (arrival === undefined ? [] : arrival.timeUs - sent.timeUs)),
+      );
+      if (latencies.length > 0) this.slowUs.set(label, slowFrom(latencies));
+    }
   }
 
   /** Returns the `send` record of the message that a record refers to. */
   sending(record: TraceRecord): TraceRecord | undefined {
-    return this.sendings.get(messageOf(record) ?? '');
+    return this.index.get(messageOf(record))?.sent;
   }
 
-  /** Returns the record of a message's loss, or otherwise the record of its arrival. */
+  /** Returns the record of a message's loss, or otherwise the record of its last delivery. */
   end(record: TraceRecord): TraceRecord | undefined {
-    const message = messageOf(record) ?? '';
-    return this.losses.get(message) ?? this.arrivals.get(message);
+    const ends = this.index.get(messageOf(record))?.ends ?? [];
+    return (ends.findLast(({ isLost }) => isLost) ?? ends.at(-1))?.record;
   }
 
   /** Describes anything unusual about an arriving message, such as `after 812 ms, was held`. */
   remarks(record: TraceRecord): string {
-    const key = messageOf(record);
-    if (key === undefined || !isArrival(record)) return '';
-    const tookUs = this.tookUs(record) ?? 0;
-    const slow =
-      tookUs >= (this.slowUs.get(record.label) ?? Infinity)
-        ? [`after ${Math.round(tookUs / 1000)} ms`]
-        : [];
+    const message = isArrival(record) ? this.index.get(messageOf(record)) : undefined;
+    if (message === undefined) return '';
+    const tookUs = record.timeUs - message.sent.timeUs;
+    const isSlow = tookUs >= (this.slowUs.get(record.label) ?? Infinity);
     // Skip what happens during this arrival, because that has its own note.
-    const before = [...(this.mishaps.get(key) ?? [])].filter(([, event]) => event < record.event);
-    return [...slow, ...before.map(([mishap]) => mishap)].join(', ');
-  }
-
-  private tookUs(record: TraceRecord): number | undefined {
-    const sending = this.sending(record);
-    return sending === undefined ? undefined : record.timeUs - sending.timeUs;
+    const earlier = message.incidents.filter(({ event }) => event < record.event);
+    const labels = new Set(earlier.map(({ kind }) => INCIDENT_LABELS[kind]));
+    return [...(isSlow ? [`after ${Math.round(tookUs / 1000)} ms`] : []), ...labels].join(', ');
   }
 }
 

@@ -1,11 +1,12 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { byName } from '../lists.ts';
 import { REPLY, requestOf } from './messages.ts';
+import { NodeStatuses, type NodeStatus } from './statuses.ts';
 
 /** The state of a node at one time, reconstructed from a trace. */
 export interface NodeState {
   readonly node: string;
-  status: 'up' | 'down' | 'paused';
+  status: NodeStatus;
   /** The node's current or last incarnation, or 0 if the trace does not say. */
   incarnation: number;
   /** The fields that the node has shown in this incarnation. */
@@ -48,6 +49,7 @@ export function statesAfter(trace: Trace, events: readonly number[]): NodeState[
 class States {
   private readonly trace: Trace;
   private readonly methods: ReadonlySet<string>;
+  private readonly statuses = new NodeStatuses();
   private readonly states = new Map<string, NodeState>();
 
   constructor(trace: Trace) {
@@ -62,6 +64,7 @@ class States {
     if (state === undefined) this.states.set(node, (state = newState(node)));
     // Some records have no incarnation, such as a message that is lost on arrival.
     state.incarnation = record.incarnation ?? state.incarnation;
+    state.status = this.statuses.apply(node, record.kind) ?? state.status;
     follow(state, record, this.methods, this.trace);
   }
 
@@ -91,14 +94,7 @@ function follow(
   switch (record.kind) {
     case 'crash':
       // A crash loses the node's memory but keeps its files.
-      Object.assign(state, { status: 'down', fields: {}, operations: [], calls: [] });
-      break;
-    case 'pause':
-      state.status = 'paused';
-      break;
-    case 'restart':
-    case 'resume':
-      state.status = 'up';
+      Object.assign(state, { fields: {}, operations: [], calls: [] });
       break;
     case 'state':
       state.fields = { ...state.fields, ...(record.payload as object) };

@@ -25,11 +25,6 @@ export interface DrawnMessage {
   readonly ended: number;
 }
 
-function isLostOnArrival({ data, flights }: RunModel, flight: number): boolean {
-  const [arrival, loss] = [flights.ended[flight]!, flights.ended[flight + 1]!];
-  return flights.fateOf(flight + 1) === 'lost' && data.event[arrival] === data.event[loss];
-}
-
 /** Returns the messages of a run whose sender and receiver are both drawn. */
 export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): DrawnMessage[] {
   const { data, flights } = model;
@@ -41,8 +36,6 @@ export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): Draw
     const sent = flights.sent[flight]!;
     const [from, to] = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     if (from === to || !drawn.has(from) || !drawn.has(to)) continue;
-    // A message to a crashed node is recorded as arriving, and then as lost. Draw only the loss.
-    if (flights.sent[flight + 1] === sent && isLostOnArrival(model, flight)) continue;
     const type = data.string(data.label[sent]!);
     const label = data.labelOf(sent) || `${withoutReply(type)} reply`;
     const request = isReply(type)

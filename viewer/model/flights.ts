@@ -1,4 +1,5 @@
 import { groupBy, lowerBound } from '../../report/lists.ts';
+import { MessageIndex, type IndexedMessage } from '../../report/trace/message-index.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import type { RunData } from './run-data.ts';
 
@@ -46,8 +47,9 @@ export class Flights {
     for (let i = 0; i < rows.length; i++) {
       latest = Math.max(latest, this.untilUs[i] as number);
       if ((i + 1) % (1 << BLOCK_BITS) === 0) this.latest[i >> BLOCK_BITS] = latest;
-      const end = this.ended[i] as number;
-      if (end >= 0) this.byEnd.set(end, i);
+      const { arrival, ended } = rows[i]!;
+      if (ended >= 0) this.byEnd.set(ended, i);
+      if (arrival >= 0 && arrival !== ended) this.byEnd.set(arrival, i);
     }
   }
 
@@ -78,50 +80,38 @@ export class Flights {
 
 const BLOCK_BITS = 7;
 
+/** One copy of a message. The numbers are indices of trace records, or -1. */
 interface Row {
   readonly sent: number;
+  readonly arrival: number;
   readonly ended: number;
   readonly fate: Fate;
 }
 
-/** The records that belong to one sent message. */
-interface Sending {
-  readonly sent: number;
-  lost: number;
-  remark: Fate | undefined;
-  arrivals: number[];
-}
-
 function flightsOf(data: RunData): Row[] {
-  const sendings = new Map<string, Sending>();
+  const index = new MessageIndex<number>();
   for (let i = 0; i < data.length; i++) {
     const n = data.n[i] as number;
     if (n < 0 || data.from[i] === 0 || data.to[i] === 0) continue;
     const key = `${data.from[i]} ${data.to[i]} ${data.label[i]} ${n}`;
-    const kind = data.kindAt(i);
-    if (kind === 'send') {
-      sendings.set(key, { sent: i, lost: -1, remark: undefined, arrivals: [] });
-      continue;
-    }
-    const sending = sendings.get(key);
-    if (sending !== undefined) note(sending, kind, i);
+    index.add(key, data.kindAt(i), data.event[i] as number, i);
   }
-  return [...sendings.values()].flatMap(rowsOf);
+  return index.all.flatMap(rowsOf);
 }
 
-function note(sending: Sending, kind: string, i: number): void {
-  if (kind === 'message' || kind === 'answer') sending.arrivals.push(i);
-  else if (kind === 'lost') sending.lost = i;
-  else if (kind === 'held') sending.remark = 'held';
-  else if (kind === 'corrupted') sending.remark = 'damaged';
-}
-
-function rowsOf({ sent, lost, remark, arrivals }: Sending): Row[] {
-  const landed = arrivals.map((ended, i): Row => {
-    return { sent, ended, fate: i > 0 ? 'duplicated' : (remark ?? 'delivered') };
+function rowsOf({ sent, incidents, ends }: IndexedMessage<number>): Row[] {
+  if (ends.length === 0) return [{ sent, arrival: -1, ended: -1, fate: 'in flight' }];
+  const incident = incidents.findLast(({ kind }) => kind !== 'duplicated');
+  const first =
+    incident === undefined ? 'delivered' : incident.kind === 'held' ? 'held' : 'damaged';
+  return ends.map(({ isLost, record, arrival = -1 }, copy): Row => {
+    return {
+      sent,
+      arrival,
+      ended: record,
+      fate: isLost ? 'lost' : copy > 0 ? 'duplicated' : first,
+    };
   });
-  if (lost >= 0) return [...landed, { sent, ended: lost, fate: 'lost' }];
-  return landed.length > 0 ? landed : [{ sent, ended: -1, fate: 'in flight' }];
 }
 
 /** Marks delivered messages as delayed if they took much longer than others of their type. */

@@ -67,6 +67,13 @@ describe('messages', () => {
     expect(fatesOf([sent(1, 'a', 'b', 0)])).toEqual(['in flight']);
   });
 
+  test('are not delivered by an arrival in which they are held or lost', () => {
+    const [send, arrival] = [sent(1, 'a', 'b', 0), arrives(2, 1, 'a', 'b', 0)];
+    const release = arrives(3, 1, 'a', 'b', 0);
+    expect(fatesOf([send, arrival, { ...arrival, kind: 'held' }, release])).toEqual(['held']);
+    expect(fatesOf([send, arrival, { ...arrival, kind: 'lost' }])).toEqual(['lost']);
+  });
+
   test('count as delayed if they take much longer than others of their type', () => {
     const usual = [0, 1, 2, 3, 4].flatMap((n) => [
       sent(2 * n + 1, 'a', 'b', n),

@@ -1,8 +1,9 @@
 import { byName, lowerBound } from '../../report/lists.ts';
+import { NodeStatuses, type NodeStatus } from '../../report/trace/statuses.ts';
 import type { RunData } from './run-data.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
-export type Status = 'up' | 'down' | 'paused';
+export type Status = NodeStatus;
 
 /** The values of a node's fields, which hold from one trace record until the next snapshot. */
 interface FieldSnapshot {
@@ -108,6 +109,7 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
     return history;
   };
   const revealed = data.revealed.filter(({ view }) => view === 'fields');
+  const statuses = new NodeStatuses();
   let next = 0;
   for (let i = 0; i < data.length; i++) {
     // Fields that were revealed during an event take effect at its last record.
@@ -117,33 +119,15 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
       of(node).show(Math.max(0, i - 1), change as Fields);
     }
     const id = data.node[i] as number;
-    if (id !== 0) follow(data, i, () => of(data.string(id)));
+    if (id === 0) continue;
+    const [node, kind] = [data.string(id), data.kindAt(i)];
+    const status = statuses.apply(node, kind);
+    if (status !== undefined) of(node).setStatus(i, status, data.record(i).incarnation ?? 0);
+    const fields = kind === 'state' ? data.payloadAt(i) : undefined;
+    if (typeof fields === 'object' && fields !== null) of(node).show(i, fields as Fields);
   }
   for (const { node, change } of revealed.slice(next)) {
     of(node).show(Math.max(0, data.length - 1), change as Fields);
   }
   return new Map([...histories].toSorted(([a], [b]) => byName(a, b)));
-}
-
-function follow(data: RunData, i: number, history: () => NodeHistory): void {
-  const kind = data.kindAt(i);
-  const incarnation = (): number => data.record(i).incarnation ?? 0;
-  switch (kind) {
-    case 'state': {
-      const fields = data.payloadAt(i);
-      if (typeof fields === 'object' && fields !== null) history().show(i, fields as Fields);
-      break;
-    }
-    case 'crash':
-      history().setStatus(i, 'down', incarnation());
-      break;
-    case 'pause':
-      history().setStatus(i, 'paused', incarnation());
-      break;
-    case 'restart':
-    case 'resume':
-      history().setStatus(i, 'up', incarnation());
-      break;
-    default:
-  }
 }

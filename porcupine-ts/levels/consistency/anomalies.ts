@@ -64,7 +64,7 @@ export function unwrittenValueAnomaly(readsFrom: ReadsFrom, read: number): Consi
 
 /** Creates the anomaly of a list that contains an element twice. */
 export function repeatedElementAnomaly(readsFrom: ReadsFrom, read: number): ConsistencyAnomaly {
-  const reason = `${describe(readsFrom, read)} contains an element twice, although it was appended once`;
+  const reason = `${describe(readsFrom, read)} has an element twice, but it was appended once`;
   return { level: 'causal', kind: 'repeated element', reason, operations: [read], cycle: [] };
 }
 
