@@ -90,7 +90,7 @@ export { chaosProbes, seen, withFault } from './judge/probes.ts';
 export type { Check } from './judge/check.ts';
 export { witnessed, type Witnessed } from './judge/witness.ts';
 export { defineSystem } from './system/define-system.ts';
-export { healToLan } from './system/heal-to-lan.ts';
+export { healToLan } from './system/cluster.ts';
 export type {
   ClientSide,
   Cluster,

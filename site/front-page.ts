@@ -1,6 +1,7 @@
 import type { Pack } from '../harness/define/pack.ts';
 import { html, type Markup } from '../report/page/document.ts';
-import { counted, FIRST_SYSTEM, layout, PLAY, playgroundFrame } from './layout.ts';
+import { counted } from '../report/text/run.ts';
+import { FIRST_SYSTEM, layout, PLAY, playgroundFrame } from './layout.ts';
 
 /** The home page: a running Raft cluster, followed by all systems with their lessons. */
 export function frontPage(packs: readonly Pack[]): string {

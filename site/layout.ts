@@ -107,8 +107,3 @@ export function playgroundFrame(address: string, title: string, up: string): Mar
     allow="clipboard-write"
   ></iframe>`;
 }
-
-/** Returns a count with its noun, such as `1 scenario` or `3 scenarios`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}

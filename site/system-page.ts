@@ -5,7 +5,8 @@ import type { Lesson } from '../harness/live/lesson.ts';
 import { isPlayable } from '../harness/live/playground-spec.ts';
 import { html, type Markup } from '../report/page/document.ts';
 import { figureCard, type MeasuredFigure } from './figures.ts';
-import { counted, layout, PLAY, playgroundFrame } from './layout.ts';
+import { counted } from '../report/text/run.ts';
+import { layout, PLAY, playgroundFrame } from './layout.ts';
 
 /**
  * The page of one system: the playground, its lessons, figures, known bugs and scenarios.

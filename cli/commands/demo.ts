@@ -19,6 +19,7 @@ import { Runs } from '../runs.ts';
 import { shrinkRuns } from './shrink/shrink-runs.ts';
 import { sweep, sweepEach, wholeRange, type SweepJob } from './sweep/sweep-runs.ts';
 import type { Reporter } from '../reporters/reporter.ts';
+import { sum } from '../../report/lists.ts';
 
 /**
  * Number of seeds per chaos scenario of a lab. It is a count rather than a time limit, so that the
@@ -70,7 +71,7 @@ export async function demoCommand(): Promise<number> {
 /** Returns the total time of the official tests, according to the course's published timings. */
 function courseMinutes(): number {
   const times = suiteOf(packs).map(({ course }) => course?.seconds ?? 0);
-  return Math.round(times.reduce((sum, time) => sum + time, 0) / 60);
+  return Math.round(sum(times, (time) => time) / 60);
 }
 
 /** Returns the scenarios of a pack that the demo runs, with the number of seeds for each. */
@@ -146,8 +147,7 @@ function row(cells: readonly string[]): string {
 }
 
 function packRow(pack: Pack, summaries: readonly SweepSummary[], isInterrupted: boolean): string {
-  const total = (of: (summary: SweepSummary) => number): number =>
-    summaries.reduce((sum, summary) => sum + of(summary), 0);
+  const total = (of: (summary: SweepSummary) => number): number => sum(summaries, of);
   const official = suiteOf([pack]).map(({ scenario }) => scenario.name);
   const tests = summaries.filter(({ scenario }) => official.includes(scenario)).length;
   const chaos = total(({ seeds }) => seeds) - tests;

@@ -3,9 +3,9 @@ import { defaultReporter } from './default.ts';
 import { dotReporter } from './dot.ts';
 import { githubReporter } from './github.ts';
 import { htmlReporter } from './html.ts';
-import { jsonReporter } from './json.ts';
 import { junitReporter } from './junit.ts';
 import { together, type Reporter } from './reporter.ts';
+import { printJson } from '../terminal/output.ts';
 
 /** The reporters that print to stdout. Only one can be active. */
 const PRINTING: Readonly<Record<string, () => Reporter>> = {
@@ -67,4 +67,12 @@ function unknown(name: string): UsageError {
   return new UsageError(
     `--reporter: unknown reporter "${name}"; choose one of ${known.join(', ')}`,
   );
+}
+
+/** Prints one line of JSON per seed, and one for the summary. */
+function jsonReporter(): Reporter {
+  return {
+    result: (result) => printJson(result),
+    end: ({ summary }) => printJson({ summary }),
+  };
 }

@@ -1,7 +1,6 @@
 import type { Figure } from './figure.ts';
-import { fieldProblem, partProblem, strangerIn, type Needed } from './needed.ts';
+import { fieldProblem, partProblem, unknownNameProblem, type Needed } from './needed.ts';
 import type { Pack } from './pack.ts';
-import { PackError } from './pack-error.ts';
 import type { Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
@@ -106,14 +105,22 @@ export function checkPacks(packs: readonly Pack[]): void {
 function checkFigure(file: string, figure: Figure, pack: Pack): void {
   const { name, scenario, vary, curves, kind, calibratedOn, brokenBy } = figure;
   const ids = pack.specimens.map(({ id }) => id);
-  const unknownBug = strangerIn(brokenBy === undefined ? [] : [brokenBy], ids, 'the list of bugs');
+  const unknownBug = unknownNameProblem(
+    brokenBy === undefined ? [] : [brokenBy],
+    ids,
+    'the list of bugs',
+  );
   throwIfProblem(file, `figure ${name}: "brokenBy"`, unknownBug);
   if (kind === 'calibrated' && calibratedOn === undefined) {
     throwIfProblem(file, `figure ${name}`, '"calibratedOn" is missing: say what was fitted');
   }
   const { params } = scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
   const known = Object.keys(params.shape);
-  throwIfProblem(file, `figure ${name}: "vary"`, strangerIn(vary ? [vary] : [], known, scenario));
+  throwIfProblem(
+    file,
+    `figure ${name}: "vary"`,
+    unknownNameProblem(vary ? [vary] : [], known, scenario),
+  );
   if (curves.length === 0) throw new PackError(file, `figure ${name}: "curves" is empty`);
   for (const [n, curve] of curves.entries()) {
     const what = `figure ${name}: curve ${curve.name ?? n + 1}`;
@@ -121,9 +128,13 @@ function checkFigure(file: string, figure: Figure, pack: Pack): void {
     const { set, points, judged = [] } = curve;
     if (points.length === 0)
       throwIfProblem(file, what, '"points" is empty: add the values from the paper');
-    throwIfProblem(file, `${what}: "set"`, strangerIn(Object.keys(set), known, scenario));
+    throwIfProblem(file, `${what}: "set"`, unknownNameProblem(Object.keys(set), known, scenario));
     const xs = points.map(([x]) => String(x));
-    throwIfProblem(file, `${what}: "judged"`, strangerIn(judged.map(String), xs, '"points"'));
+    throwIfProblem(
+      file,
+      `${what}: "judged"`,
+      unknownNameProblem(judged.map(String), xs, '"points"'),
+    );
   }
 }
 
@@ -140,7 +151,7 @@ function scenarioOf(file: string, what: string, name: string, { scenarios }: Pac
 function checkBug(file: string, { id, scenarios, layers = {} }: Specimen, pack: Pack): void {
   for (const name of scenarios) {
     const scenario = scenarioOf(file, `bug ${id}: "scenarios"`, name, pack);
-    const problem = strangerIn(Object.keys(layers), Object.keys(scenario.layers), name);
+    const problem = unknownNameProblem(Object.keys(layers), Object.keys(scenario.layers), name);
     throwIfProblem(file, `bug ${id}: "layers"`, problem);
   }
 }
@@ -165,5 +176,17 @@ class UniqueNames {
       throw new PackError(file, `two ${of} are called "${name}"${where}`);
     }
     this.taken.set(key, file);
+  }
+}
+
+/** Thrown if a pack's definition is invalid. */
+export class PackError extends Error {
+  override readonly name = 'PackError';
+  /** The message without the file name: the entry, the field and what is wrong with it. */
+  readonly problem: string;
+
+  constructor(file: string, problem: string) {
+    super(`${file}: ${problem}`);
+    this.problem = problem;
   }
 }

@@ -1,8 +1,7 @@
 import type { CheckTitles } from '../judge/check-titles.ts';
-import { checkPacks } from './check-packs.ts';
-import { strangerIn } from './needed.ts';
+import { checkPacks, PackError } from './check-packs.ts';
+import { unknownNameProblem } from './needed.ts';
 import type { Pack } from './pack.ts';
-import { PackError } from './pack-error.ts';
 import type { Layers, Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
@@ -46,7 +45,7 @@ export function definePack({ bugs = [], checkTitles, ...definition }: PackDefini
     if (problem === undefined) return;
     throw new PackError(definition.file ?? `pack ${definition.name}`, problem);
   };
-  throwIfProblem(strangerIn(Object.keys(definition), PACK_FIELDS, 'a pack'));
+  throwIfProblem(unknownNameProblem(Object.keys(definition), PACK_FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
   const scenarios = definition.scenarios?.map((scenario) => ({
     checkTitles,
@@ -76,7 +75,7 @@ function layerProblem({ layers }: Bug, scenario: Scenario): string | undefined {
   for (const [name, layer] of replaced) {
     const whole = own.get(name);
     if (typeof layer !== 'object' || typeof whole !== 'object') continue;
-    const problem = strangerIn(Object.keys(layer ?? {}), Object.keys(whole ?? {}), name);
+    const problem = unknownNameProblem(Object.keys(layer ?? {}), Object.keys(whole ?? {}), name);
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -35,7 +35,7 @@ const MAX_SLOW_EVENTS_PER_MS = 2;
  * Returns the number of events after which a run is stopped.
  * @param maxSimMs the run's limit of virtual time
  */
-export function mostEvents({ isSlow = false }: Implementation, maxSimMs: number): number {
+export function eventLimit({ isSlow = false }: Implementation, maxSimMs: number): number {
   if (!isSlow) return MAX_EVENTS;
   return Math.min(MAX_EVENTS, Math.max(MAX_SLOW_EVENTS, MAX_SLOW_EVENTS_PER_MS * maxSimMs));
 }

@@ -14,14 +14,15 @@ export function fieldProblem(entry: object, needed: Needed): string | undefined 
 }
 
 /** Describes the first of `names` that is not in `known`, or returns undefined if all are known. */
-export function strangerIn(
+export function unknownNameProblem(
   names: readonly string[],
   known: readonly string[],
   owner: string,
 ): string | undefined {
-  const odd = names.find((name) => !known.includes(name));
-  if (odd === undefined) return undefined;
-  return `${owner} has no "${odd}"; valid names: ${known.length === 0 ? 'none' : known.join(', ')}`;
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return undefined;
+  const valid = known.length === 0 ? 'none' : known.join(', ');
+  return `${owner} has no "${unknown}"; valid names: ${valid}`;
 }
 
 const PARTS = {

@@ -11,7 +11,6 @@ import type { Check, Probe } from '../judge/check.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
 import type { ClientPlan, Decisions } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
-import { USUAL_LIMIT_MS } from './time-limit.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import type { CheckTitles } from '../judge/check-titles.ts';
 
@@ -160,7 +159,7 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   // this scenario's `setup`.
   return Object.freeze({
     // The course gives each official test 120 s.
-    maxSimMs: definition.test === undefined ? USUAL_LIMIT_MS : 120_000,
+    maxSimMs: definition.test === undefined ? DEFAULT_LIMIT_MS : 120_000,
     expect: 'pass',
     checks: [],
     probes: [],
@@ -180,6 +179,9 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   });
 }
 
+/** Default limit of virtual time per run, in ms. */
+const DEFAULT_LIMIT_MS = 600_000;
+
 const NO_DECISIONS: Omit<Decisions, 'clients'> = {
   profile: 'lab-reliable',
   disk: 'perfect',
@@ -189,3 +191,13 @@ const NO_DECISIONS: Omit<Decisions, 'clients'> = {
   faults: [],
   overrides: [],
 };
+
+/**
+ * Returns a run's limit of virtual time, in ms. The default limit is extended if the requested
+ * phases would not fit into it. A limit that the scenario chose is never changed.
+ */
+export function timeLimit(maxSimMs: number, params: Readonly<Record<string, unknown>>): number {
+  const phases = [params['warmUpMs'], params['chaosMs'], params['convergeMs']];
+  const phasesMs = phases.filter((ms) => typeof ms === 'number').reduce((a, b) => a + b, 0);
+  return maxSimMs === DEFAULT_LIMIT_MS && phasesMs >= maxSimMs ? phasesMs + maxSimMs : maxSimMs;
+}

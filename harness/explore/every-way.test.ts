@@ -3,9 +3,8 @@ import { nodeHost } from '../run/node-host.ts';
 import type { Env } from '../../sim/index.ts';
 import { ours } from '../define/implementation.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
-import type { JobReport } from '../run/job.ts';
+import { runJob, type JobReport } from '../run/job.ts';
 import { makePlan } from '../run/make-plan.ts';
-import { runJob } from '../run/run-job.ts';
 import { everyWay, type RunAll, type Scope } from './every-way.ts';
 
 /** A scenario in which one node sends two messages to another in quick succession. */

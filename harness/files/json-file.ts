@@ -1,5 +1,6 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { FileError } from './file-error.ts';
+import type { CodeRuntime } from '../define/code-runtime.ts';
 
 /** Describes one of Faultlab's JSON file formats. */
 export interface JsonFormat<T> {
@@ -60,3 +61,9 @@ export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string):
   });
   throw new FileError(file, problems.join('; '));
 }
+
+/** The `runtime` field of plan files and sweep headers. */
+export const runtimeSchema: z.ZodType<CodeRuntime> = z.strictObject({
+  version: z.string(),
+  variables: z.record(z.string(), z.string()),
+});

@@ -2,9 +2,15 @@ import { z } from 'zod';
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import { faultAction, nodeId } from './fault-file.ts';
 import { FileError } from './file-error.ts';
-import { kindOf, parseJson, readAs, validate, type JsonFormat } from './json-file.ts';
+import {
+  kindOf,
+  parseJson,
+  readAs,
+  runtimeSchema,
+  validate,
+  type JsonFormat,
+} from './json-file.ts';
 import type { Intent, Json, Plan } from '../define/plan.ts';
-import { runtimeSchema } from './runtime-schema.ts';
 
 /** The version of plan files that this Faultlab reads and writes. */
 export const PLAN_FORMAT = 1;

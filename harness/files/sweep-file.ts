@@ -1,9 +1,8 @@
 import { z } from 'zod';
-import { parseJson, readAs, type JsonFormat } from './json-file.ts';
+import { parseJson, readAs, runtimeSchema, type JsonFormat } from './json-file.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import { isSeedRange } from '../define/seed-range.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
-import { runtimeSchema } from './runtime-schema.ts';
 
 /** The version of sweep files that this Faultlab reads and writes. */
 export const SWEEP_FORMAT = 1;

@@ -71,7 +71,7 @@ export function sweepLineParser(
   { scenario, probes }: SweepHeader,
   file: string,
 ): (text: string, line: number) => RunResult {
-  const said = { format: 1, scenario, repro: '' } as const;
+  const common = { format: 1, scenario, repro: '' } as const;
   const everyProbe = probes.map(({ name }) => name);
   return (text, line) => {
     const value = parseLine(text, file, line);
@@ -82,7 +82,7 @@ export function sweepLineParser(
     if (verdict !== 'pass' || expected !== 'pass') {
       validate(otherFields, result, `${file}: line ${line}`);
     }
-    return Object.assign(result, said, { expected, awaited });
+    return Object.assign(result, common, { expected, awaited });
   };
 }
 

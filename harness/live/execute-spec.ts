@@ -4,9 +4,8 @@ import type { Plan } from '../define/plan.ts';
 import { UnknownNameError, type Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { Specimen } from '../define/specimen.ts';
-import type { JobReport } from '../run/job.ts';
+import { runJob, type JobReport, type Platform } from '../run/job.ts';
 import { makePlan } from '../run/make-plan.ts';
-import { runJob, type Platform } from '../run/run-job.ts';
 import { applyMoves, isMessageMove, MOVE_ID, withLateClients } from './moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
 

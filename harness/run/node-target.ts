@@ -1,4 +1,13 @@
-import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from './job.ts';
+import {
+  runJob,
+  type CodeInfo,
+  type Job,
+  type JobReport,
+  type JobRun,
+  type Platform,
+  type TargetInfo,
+  type TargetSpec,
+} from './job.ts';
 import { existsSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -26,7 +35,6 @@ import {
   type UserCode,
 } from '../user-code/node-user-code.ts';
 import { loadUserPack, type UserPack } from '../user-code/node-user-packs.ts';
-import { runJob, type JobRun, type Platform } from './run-job.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 
 /**
@@ -159,7 +167,7 @@ export class Target {
       if (!(error instanceof UserCodeError)) throw error;
       throw new UserCodeError(this.mapStack(error.message), { cause: error });
     } finally {
-      this.refuseChanges();
+      this.assertBuiltinsUnchanged();
     }
   }
 
@@ -176,8 +184,8 @@ export class Target {
   }
 
   /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
-  private refuseChanges(): void {
-    for (const code of this.code) code.refuseChanges();
+  private assertBuiltinsUnchanged(): void {
+    for (const code of this.code) code.assertBuiltinsUnchanged();
   }
 
   private mapStack(stack: string): string {
@@ -280,11 +288,11 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
     );
   }
   requireWholeContract(code, scenario, given);
-  const odd = given.find((name) => typeof exported[name] !== typeof ownLayers[name]);
-  if (odd !== undefined) {
-    const expected = typeof ownLayers[odd];
+  const mistyped = given.find((name) => typeof exported[name] !== typeof ownLayers[name]);
+  if (mistyped !== undefined) {
+    const expected = typeof ownLayers[mistyped];
     throw new UserCodeError(
-      `${code.name}: ${odd}: expected a ${expected}, got ${typeof exported[odd]}`,
+      `${code.name}: ${mistyped}: expected a ${expected}, got ${typeof exported[mistyped]}`,
     );
   }
   const evaluate = (): Record<string, unknown> => {

@@ -25,10 +25,9 @@ import type { Scenario, Selector } from '../define/scenario.ts';
 import type { Revealed } from '../define/view.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
-import { measureOperations } from './operation-metrics.ts';
+import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
-import { underFaults } from './under-faults.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions {

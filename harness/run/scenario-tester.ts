@@ -11,12 +11,11 @@ import {
 } from '../../sim/index.ts';
 import { History } from '../define/history.ts';
 import { hasCourseRules } from '../define/params.ts';
-import { mostEvents, type Implementation } from '../define/implementation.ts';
+import { eventLimit, type Implementation } from '../define/implementation.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
-import type { Layers, Scenario } from '../define/scenario.ts';
+import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
-import { timeLimit } from '../define/time-limit.ts';
 import type { Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
@@ -91,7 +90,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.history = new History(world.kernel);
     this.implementation = implementation;
     this.maxSimMs = timeLimit(scenario.maxSimMs, plan.params);
-    this.maxEvents = mostEvents(implementation, this.maxSimMs);
+    this.maxEvents = eventLimit(implementation, this.maxSimMs);
     this.heapBytes = heapBytes;
     this.readInput = readInput;
     this.isPictured = isPictured;

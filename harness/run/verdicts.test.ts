@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Env, Program } from '../../sim/index.ts';
 import type { Check } from '../judge/check.ts';
-import { mostEvents, ours } from '../define/implementation.ts';
+import { eventLimit, ours } from '../define/implementation.ts';
 import { finishAfterHealing, phaseFields } from '../define/phases.ts';
 import { defineScenario, type Scenario, type ScenarioDefinition } from '../define/scenario.ts';
 import { isSameFailure, type RunResult } from '../judge/result.ts';
@@ -192,9 +192,9 @@ describe('a run that does not finish is a liveness violation', () => {
 
   test('the event limit is lower for slow code and higher for long runs', () => {
     const slow = { ...ours, isSlow: true };
-    expect(mostEvents(ours, 600_000)).toBe(20_000_000);
-    expect(mostEvents(slow, 600_000)).toBe(2_000_000);
-    expect(mostEvents(slow, 3_600_000)).toBe(7_200_000);
+    expect(eventLimit(ours, 600_000)).toBe(20_000_000);
+    expect(eventLimit(slow, 600_000)).toBe(2_000_000);
+    expect(eventLimit(slow, 3_600_000)).toBe(7_200_000);
   });
 
   test('the message counts the pending operations', async () => {

@@ -1,5 +1,5 @@
 /** Validates the argument of `defineSystem`, because a user's file is not type-checked. */
-import { fieldProblem, strangerIn, type Needed } from '../define/needed.ts';
+import { fieldProblem, unknownNameProblem, type Needed } from '../define/needed.ts';
 import { standardScenarios } from './standard-scenarios.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -67,7 +67,7 @@ export function definitionProblem(
   const known = new Set([...Object.keys(REQUIRED), ...Object.keys(OPTIONAL), ...packFields]);
   const given = Object.entries(OPTIONAL).filter(([field]) => fields[field] !== undefined);
   return (
-    strangerIn(Object.keys(fields), [...known], 'a system') ??
+    unknownNameProblem(Object.keys(fields), [...known], 'a system') ??
     fieldProblem(fields, { ...REQUIRED, ...Object.fromEntries(given) }) ??
     inField('workload', fieldProblem(fields['workload'] as object, WORKLOAD)) ??
     rolesProblem(fields['roles'] as Fields) ??
@@ -87,7 +87,7 @@ function rolesProblem(roles: Fields): string | undefined {
       ? undefined
       : `"crashes" is "${crashes}"; choose one of ${TOLERANCES.join(', ')}`;
     return (
-      strangerIn(Object.keys(role), ROLE_FIELDS, 'a role') ??
+      unknownNameProblem(Object.keys(role), ROLE_FIELDS, 'a role') ??
       fieldProblem(role, ROLE) ??
       badTolerance
     );
@@ -98,10 +98,14 @@ function rolesProblem(roles: Fields): string | undefined {
 function namesProblem({ contract, layers, without = {} }: Fields): string | undefined {
   const keysOf = (value: unknown): string[] => Object.keys(value as object);
   return (
-    inField('contract', strangerIn(keysOf(contract), keysOf(layers), '"layers"')) ??
+    inField('contract', unknownNameProblem(keysOf(contract), keysOf(layers), '"layers"')) ??
     inField(
       'without',
-      strangerIn(keysOf(without), keysOf(standardScenarios), 'the list of standard scenarios'),
+      unknownNameProblem(
+        keysOf(without),
+        keysOf(standardScenarios),
+        'the list of standard scenarios',
+      ),
     )
   );
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { definePack, PACK_FIELDS, type PackDefinition } from '../define/define-pack.ts';
 import type { Hint, Pack } from '../define/pack.ts';
-import { PackError } from '../define/pack-error.ts';
+import { PackError } from '../define/check-packs.ts';
 import { type ParamsSchema, withDefaults } from '../define/params.ts';
 import { phaseFields, type Phases } from '../define/phases.ts';
 import { defineScenario, type Layers, type Scenario } from '../define/scenario.ts';

@@ -6,7 +6,7 @@ import { Script } from 'node:vm';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import type { Message, Plugin } from 'esbuild';
 import { describeThrown, guarded, isA } from '../../sim/index.ts';
-import { PackError } from '../define/pack-error.ts';
+import { PackError } from '../define/check-packs.ts';
 import type { Edit } from '../define/specimen.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
@@ -53,7 +53,7 @@ export interface UserCode {
    * after the code has run.
    * @throws UserCodeError if a builtin was modified
    */
-  refuseChanges(): void;
+  assertBuiltinsUnchanged(): void;
   /**
    * Called with the result of each run.
    * @throws UserCodeError if the run has failed because Faultlab does not support this code
@@ -130,7 +130,7 @@ export async function loadUserCode(
   };
   const mapStack = (stack: string): string =>
     mapFrames(stack, filename, new TraceMap(map), dirname(file));
-  const refuseChanges = (): void => {
+  const assertBuiltinsUnchanged = (): void => {
     const change = shared.change();
     if (change === undefined) return;
     shared.restore();
@@ -144,11 +144,11 @@ export async function loadUserCode(
   const load = (): Record<string, unknown> => {
     try {
       const exported = guarded(path, evaluate);
-      refuseChanges();
+      assertBuiltinsUnchanged();
       return exported;
     } catch (error) {
       if (isA(error, UserCodeError)) throw error;
-      refuseChanges();
+      assertBuiltinsUnchanged();
       if (isA(error, PackError)) throw new PackError(path, error.problem);
       const { stack, message } = describeThrown(error);
       // Cut off the loader's own stack frames.
@@ -168,7 +168,16 @@ export async function loadUserCode(
     const place = definitionOf(exported, code);
     return place && `    at ${exported} (${filename}:${place})`;
   };
-  return { name: path, hash, evaluate, load, mapStack, variables, frameOf, refuseChanges };
+  return {
+    name: path,
+    hash,
+    evaluate,
+    load,
+    mapStack,
+    variables,
+    frameOf,
+    assertBuiltinsUnchanged,
+  };
 }
 
 async function bundle(

@@ -186,8 +186,8 @@ export class Workers {
     const { message, stack = '' } = answer.finding;
     const place = /\bat .*?(bundle-\S+:\d+:\d+)/.exec(stack)?.[1];
     const where = place === undefined ? '' : `\n    at ${await this.inSources(place, impl)}`;
-    const whose = impl === undefined ? '' : `${impl}: `;
-    throw new WorkerError({ name: 'UserCodeError', message: `${whose}${message}${where}` });
+    const prefix = impl === undefined ? '' : `${impl}: `;
+    throw new WorkerError({ name: 'UserCodeError', message: `${prefix}${message}${where}` });
   }
 
   private async ask(at: number, order: Order): Promise<Reply> {

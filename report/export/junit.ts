@@ -2,6 +2,7 @@ import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { checkLabel } from '../failed-check.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { attributes, escaped } from './xml.ts';
+import { sum } from '../lists.ts';
 
 /** One seed as a JUnit test case. */
 export interface JunitCase {
@@ -61,7 +62,7 @@ export function junitSuite(
     failures: count('failure'),
     errors: count('error'),
     skipped: 0,
-    time: inSeconds(cases.reduce((sum, { wallMs }) => sum + wallMs, 0)),
+    time: inSeconds(sum(cases, ({ wallMs }) => wallMs)),
   };
   const rows = cases.map((one) => caseElement(scenario, one));
   return `  <testsuite${attributes(suite)}>\n${rows.join('')}  </testsuite>\n`;

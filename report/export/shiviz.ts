@@ -62,7 +62,10 @@ function line(
 
 /** Escapes whitespace in a node's name, because ShiViz ends a host name there. */
 export function hostName(node: string): string {
-  return node.replace(/[\s%]/gu, (odd) => `%${odd.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return node.replace(
+    /[\s%]/gu,
+    (character) => `%${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 /** Tracks the vector clocks of nodes, in-flight messages and scheduled events along a trace. */

@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 import { describeKind, type Figure, referenceLabel } from '../../harness/define/figure.ts';
+import { alignColumns } from '../text/table.ts';
 import type { MeasuredCurve, MeasuredPoint } from './measured.ts';
 
 /** Formats a value with at least three significant digits. */
@@ -17,16 +18,15 @@ export function signed(fraction: number): string {
   return `${fraction < 0 ? '-' : '+'}${percent(Math.abs(fraction))}`;
 }
 
-function row({ x, measured, between, expected, deviation }: MeasuredPoint): string {
-  const [lo, hi] = between;
-  const sure = Number.isFinite(hi - lo) ? `${short(lo)} to ${short(hi)}` : '';
-  return [
-    String(x).padStart(8),
-    short(measured).padStart(10),
-    short(expected).padStart(10),
-    signed(deviation).padStart(10),
-    pc.dim(sure.padStart(18)),
-  ].join('');
+/** Formats the points of a curve as a table. `reference` is the heading of the expected values. */
+function pointLines(points: readonly MeasuredPoint[], reference: string): string[] {
+  const rows = points.map(({ x, measured, between: [low, high], expected, deviation }) => {
+    const interval = Number.isFinite(high - low) ? `${short(low)} to ${short(high)}` : '';
+    return [String(x), short(measured), short(expected), signed(deviation), interval];
+  });
+  const table = [['', 'measured', reference, 'deviation', '95 % interval'], ...rows];
+  const [heading = '', ...lines] = alignColumns(table, { isRight: () => true });
+  return [pc.dim(heading), ...lines].map((line) => `  ${line}`);
 }
 
 /** Formats one line that says whether a curve matches the paper. */
@@ -62,14 +62,10 @@ export function figureText(
     ...notes.filter((note) => note !== undefined),
   ];
   if (!withPoints) return [...summary, pc.dim('Add --points to see the values.')].join('\n');
-  const heading = ['', 'measured', reference, 'deviation'].map((word, i) =>
-    word.padStart(i ? 10 : 8),
-  );
   const tables = curves.flatMap((curve) => [
     '',
     pc.bold(curve.curve),
-    pc.dim(`${heading.join('')}${'95 % interval'.padStart(18)}`),
-    ...curve.points.map(row),
+    ...pointLines(curve.points, reference),
   ]);
   return [...summary, '', pc.dim(`${axes.y}, by ${axes.x}`), ...tables].join('\n');
 }

@@ -4,7 +4,7 @@ import { cleanRunsText } from './clean-runs.ts';
 test.each([30, 31, 300, 10_001])(
   '%i clean runs rule out the reported failure rate with 95% confidence',
   (runs) => {
-    const among = Number(/rarer than 1 in (\d+)$/.exec(cleanRunsText(runs))![1]);
+    const among = Number(/below 1 in (\d+)$/.exec(cleanRunsText(runs))![1]);
     const missed = (1 - 1 / among) ** runs;
 
     expect(missed).toBeLessThan(0.05);

@@ -7,6 +7,6 @@ const FEW = 30;
  */
 export function cleanRunsText(runs: number): string {
   const clean = `${runs} clean ${runs === 1 ? 'run' : 'runs'}`;
-  if (runs < FEW) return `${clean}: too few to say how rare a failure is (--count runs more)`;
-  return `${clean}: a failure of such runs is probably rarer than 1 in ${Math.floor(runs / 3)}`;
+  if (runs < FEW) return `${clean}: too few to estimate a failure rate (use --count to run more)`;
+  return `${clean}: the failure rate is probably below 1 in ${Math.floor(runs / 3)}`;
 }

@@ -23,9 +23,9 @@ export function gradesCsv(grades: readonly Grade[]): string {
     // Do not write 0, which would be mistaken for a real score.
     if (notJudged !== undefined) figures.splice(0, 3, 'not judged', '', '');
     const why = notJudged ?? (grade.isInterrupted ? 'interrupted' : undefined);
-    const remarked = [...remarks, ...(why === undefined ? [] : [why])].join('; ');
+    const warnings = [...remarks, ...(why === undefined ? [] : [why])].join('; ');
     const { about = '' } = grade;
-    return [asName(file), code, ...figures, ...shares, failures, remarked, error ?? '', about];
+    return [asName(file), code, ...figures, ...shares, failures, warnings, error ?? '', about];
   });
   return [heading, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }

@@ -154,7 +154,7 @@ export function gradeRow(
     passed: results.length - failed.length,
     failed: failed.map(({ seed }) => seed),
     failures: failed.map((run) => ({ ...failureOf(run), where: placeIn(run.stack) })),
-    remark: remarkOn(results.length, seeds, summary),
+    remark: warningFor(results.length, seeds, summary),
   };
 }
 
@@ -180,7 +180,7 @@ export function placeIn(stack: string | undefined): string | undefined {
   return frames.find((frame) => !frame.includes('node_modules/')) ?? frames[0];
 }
 
-function remarkOn(ran: number, seeds: number, summary: SweepSummary): string | undefined {
+function warningFor(ran: number, seeds: number, summary: SweepSummary): string | undefined {
   if (summary.failures > 0) return undefined;
   if (ran === 0) return 'not run';
   if (ran < seeds) return `only ${ran} of ${seeds} seeds were run`;

@@ -95,7 +95,7 @@ export function suiteRow(
     wallMs: middle((result) => result.wallMs),
     course,
     failure: failed && failureOf(failed),
-    remarks: remarksOn(summary),
+    remarks: warningsFor(summary),
     digest,
     exitCode,
   };
@@ -112,7 +112,7 @@ export function failureOf(result: RunResult): SuiteFailure {
   return { seed, verdict, class: kind, check, checkTitle, reason, signature, event, repro };
 }
 
-function remarksOn({ failures, tooLow, probes, drift }: SweepSummary): string[] {
+function warningsFor({ failures, tooLow, probes, drift }: SweepSummary): string[] {
   if (drift !== undefined) return [drift];
   // A failed test stops early, so warnings about missing activity would be misleading.
   if (failures > 0) return [];

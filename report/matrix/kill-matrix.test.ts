@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   killOf,
-  mostOften,
+  byFrequency,
   officialKillOf,
   soonest,
   summariseMatrix,
@@ -114,7 +114,7 @@ describe('the fastest scenario', () => {
 });
 
 test('names are ordered by frequency, and ties keep their order', () => {
-  expect(mostOften(['b', 'a', undefined, 'c', 'a', 'c'])).toEqual(['a', 'c', 'b']);
+  expect(byFrequency(['b', 'a', undefined, 'c', 'a', 'c'])).toEqual(['a', 'c', 'b']);
 });
 
 describe('the summary', () => {

@@ -94,7 +94,7 @@ export interface MatrixRow {
 export function killOf(scenario: string, view: boolean | null, hunts: readonly SeedSearch[]): Kill {
   const seeds = hunts.map((hunt) => hunt.seeds ?? Infinity);
   const walls = hunts.map(({ wallMs }) => wallMs);
-  const checks = mostOften(hunts.map(({ check }) => check));
+  const checks = byFrequency(hunts.map(({ check }) => check));
   return {
     scenario,
     view,
@@ -113,8 +113,8 @@ export function officialKillOf(passes: readonly OfficialPass[]): OfficialKill {
   const counted = found.length === 0 ? passes : found;
   return {
     killed: found.length > 0,
-    test: mostOften(found.map(({ test }) => test))[0] ?? null,
-    check: mostOften(found.map(({ check }) => check))[0] ?? null,
+    test: byFrequency(found.map(({ test }) => test))[0] ?? null,
+    check: byFrequency(found.map(({ check }) => check))[0] ?? null,
     seeds: found.length === 0 ? null : median(found.map(({ tests }) => tests)),
     passes: passes.length,
     found: found.length,
@@ -225,11 +225,11 @@ function falseAlarmsOf({ kills, official }: MatrixRow): number {
 
 function countsOf(checks: readonly string[]): MatrixSummary['checks'] {
   const count = (check: string): number => checks.filter((other) => other === check).length;
-  return mostOften(checks).map((check) => ({ check, specimens: count(check) }));
+  return byFrequency(checks).map((check) => ({ check, specimens: count(check) }));
 }
 
 /** Returns the distinct names, the most frequent first. Ties keep their original order. */
-export function mostOften(names: readonly (string | undefined)[]): string[] {
+export function byFrequency(names: readonly (string | undefined)[]): string[] {
   const counts = new Map<string, number>();
   for (const name of names) {
     if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);

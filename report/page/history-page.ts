@@ -11,6 +11,7 @@ import {
 import { packNumbers, packTexts } from './packed.ts';
 import { areWhole, packStamps } from './packed-stamps.ts';
 import { writePage } from './page-file.ts';
+import { sum } from '../lists.ts';
 
 /** A checked history file with its verdict, as input for {@link historyPage}. */
 export interface CheckedFile extends Pick<
@@ -153,7 +154,7 @@ function partTables(
   renumbered: (indices: readonly number[]) => number[],
   shortener: Shortener,
 ): { counts: Omit<HistoryAbout['counts'], 'operations'>; tables: Record<string, Uint8Array> } {
-  const size = parts.reduce((sum, { operations }) => sum + operations.length, 0);
+  const size = sum(parts, ({ operations }) => operations.length);
   const partOf = new Uint32Array(size);
   const [orderCounts, stateCounts]: [number[], number[]] = [[], []];
   const [lengths, shared, places, after]: number[][] = [[], [], [], []] as number[][];

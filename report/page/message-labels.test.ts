@@ -48,10 +48,10 @@ test('a reply is labelled with its request and the state of its sender', () => {
     revealed('keys', 4, []),
   ];
   const words = { 'ask.reply': (answer: number, sent: Sent) => JSON.stringify([answer, sent]) };
-  const { said, remarks } = labelMessages(asked('why?', 42).toColumns(), told, views(words));
+  const { labels, remarks } = labelMessages(asked('why?', 42).toColumns(), told, views(words));
   expect(remarks).toEqual([]);
-  expect([...said.keys()]).toEqual([3]);
-  expect(JSON.parse(said.get(3)!.short)).toEqual([
+  expect([...labels.keys()]).toEqual([3]);
+  expect(JSON.parse(labels.get(3)!.short)).toEqual([
     42,
     {
       from: 'b',
@@ -67,8 +67,8 @@ test('a label function that fails produces a warning instead of a label', () => 
     ask: ({ term }: { term: number }) => `term ${term}`,
     'ask.reply': ({ entries }: { entries: string[] }) => `${entries.length} entries`,
   };
-  const { said, remarks } = labelMessages(asked({ t: 1 }, {}).toColumns(), [], views(words));
-  expect(said.size).toBe(0);
+  const { labels, remarks } = labelMessages(asked({ t: 1 }, {}).toColumns(), [], views(words));
+  expect(labels.size).toBe(0);
   expect(remarks).toEqual([
     'Cannot label ask messages: "term undefined".',
     expect.stringMatching(/^Cannot label ask.reply messages: TypeError: .*length/),
@@ -78,7 +78,7 @@ test('a label function that fails produces a warning instead of a label', () => 
 test('binary payloads from other languages are not labelled', () => {
   const words = { ask: () => 'never' };
   expect(labelMessages(asked('\0\u0001', 1).toColumns(), [], views(words))).toMatchObject({
-    said: new Map(),
+    labels: new Map(),
     remarks: [],
   });
 });

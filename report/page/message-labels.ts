@@ -1,11 +1,17 @@
 import { Trace, type TraceColumns } from '../../sim/index.ts';
-import type { MessageWords, Revealed, Said, Sent, View } from '../../harness/define/view.ts';
+import type {
+  MessageWords,
+  Revealed,
+  MessageLabel,
+  Sent,
+  View,
+} from '../../harness/define/view.ts';
 import { REPLY, requestOf } from '../trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 
 /** The labels of a run's messages, by the index of each message's `send` record. */
 export interface RunLabels {
-  readonly said: ReadonlyMap<number, Said>;
+  readonly labels: ReadonlyMap<number, MessageLabel>;
   /** Warnings about label functions that failed on a message. */
   readonly remarks: readonly string[];
 }
@@ -16,16 +22,16 @@ export function labelMessages(
   revealed: readonly Revealed[],
   views: readonly View[],
 ): RunLabels {
-  const said = new Map<number, Said>();
-  const misfits = new Map<string, string>();
+  const labels = new Map<number, MessageLabel>();
+  const problems = new Map<string, string>();
   const words = new Map(
     views.flatMap((view) => (view.kind === 'messages' ? Object.entries(view.words) : [])),
   );
-  if (words.size === 0) return { said, remarks: [] };
+  if (words.size === 0) return { labels, remarks: [] };
   const trace = Trace.from(columns);
   const shown = new Shown(revealed, views);
   /** The latest request for each link and message type. */
-  const asked = new Map<string, unknown>();
+  const lastRequests = new Map<string, unknown>();
   for (let i = 0; i < trace.length;) {
     const event = columns.numbers.event[i]!;
     const records = trace.of(event);
@@ -33,18 +39,25 @@ export function labelMessages(
     for (const record of records) {
       const place = i++;
       const { from = '', to = '', label } = record;
-      if (record.kind === 'message') asked.set(`${from} ${to} ${label}${REPLY}`, record.payload);
-      const say = record.kind === 'send' ? words.get(record.label) : undefined;
-      if (say === undefined || !isReadable(record.payload)) continue;
+      if (record.kind === 'message')
+        lastRequests.set(`${from} ${to} ${label}${REPLY}`, record.payload);
+      const labelOf = record.kind === 'send' ? words.get(record.label) : undefined;
+      if (labelOf === undefined || !isReadable(record.payload)) continue;
       // Fall back to the latest request, because batched replies have no causal chain to their own.
-      const request = requestOf(record, trace)?.payload ?? asked.get(`${to} ${from} ${label}`);
-      const answer = ask(say, record.payload, { from, to, request, sender: shown.of(from) });
-      if (typeof answer === 'string') misfits.set(label, answer);
-      else said.set(place, answer);
+      const request =
+        requestOf(record, trace)?.payload ?? lastRequests.get(`${to} ${from} ${label}`);
+      const result = tryLabel(labelOf, record.payload, {
+        from,
+        to,
+        request,
+        sender: shown.of(from),
+      });
+      if (typeof result === 'string') problems.set(label, result);
+      else labels.set(place, result);
     }
   }
-  const remarks = [...misfits].map(([type, why]) => `Cannot label ${type} messages: ${why}.`);
-  return { said, remarks };
+  const remarks = [...problems].map(([type, why]) => `Cannot label ${type} messages: ${why}.`);
+  return { labels, remarks };
 }
 
 /** Returns false for missing content, and for binary strings from programs in other languages. */
@@ -53,13 +66,13 @@ function isReadable(content: unknown): boolean {
 }
 
 /** Calls a label function. Returns the label, or a string that describes why it failed. */
-function ask(say: MessageWords, content: unknown, sent: Sent): Said | string {
+function tryLabel(labelOf: MessageWords, content: unknown, sent: Sent): MessageLabel | string {
   try {
-    const answer = say(content as never, sent as never) ?? '';
-    const said = typeof answer === 'string' ? { short: answer } : answer;
+    const result = labelOf(content as never, sent as never) ?? '';
+    const label = typeof result === 'string' ? { short: result } : result;
     // The code under test may use other field names, which shows up as `undefined` or `NaN`.
-    const text = `${said.short} ${said.told ?? ''}`;
-    return /\b(undefined|NaN)\b/.test(text) ? `"${text.trim()}"` : said;
+    const text = `${label.short} ${label.told ?? ''}`;
+    return /\b(undefined|NaN)\b/.test(text) ? `"${text.trim()}"` : label;
   } catch (error) {
     return String(error);
   }

@@ -1,7 +1,7 @@
 import type { TraceColumns } from '../../sim/index.ts';
 import type { NumberColumns } from '../../sim/trace/columns.ts';
 import { VERSION } from '../../harness/define/version.ts';
-import type { Said, View } from '../../harness/define/view.ts';
+import type { MessageLabel, View } from '../../harness/define/view.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { clusterData } from '../cluster/cluster-data.ts';
 import { toJson } from '../export/json.ts';
@@ -41,7 +41,7 @@ export function runPage(
   const { plan, result, history, trace, spans, picture } = report;
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
   const { checked = [], revealed: told = [] } = picture ?? {};
-  const { said, remarks: misfits } = labelMessages(trace, told, views);
+  const { labels, remarks: misfits } = labelMessages(trace, told, views);
   const cluster = clusterData(report, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const about: RunAbout = {
@@ -64,7 +64,7 @@ export function runPage(
   );
   return writePage(
     { kind: 'run', faultlab: VERSION, about: JSON.parse(toJson(about)) },
-    { ...traceSections(trace), ...saidSections(said, about.records), ...json },
+    { ...traceSections(trace), ...labelSections(labels, about.records), ...json },
   );
 }
 
@@ -88,14 +88,14 @@ function traceSections({ numbers, payloads }: TraceColumns): Record<string, Uint
 }
 
 /** Encodes message labels as two columns of indexes into a string table. Index 0 means no label. */
-function saidSections(
-  said: ReadonlyMap<number, Said>,
+function labelSections(
+  labels: ReadonlyMap<number, MessageLabel>,
   records: number,
 ): Record<'short' | 'told' | 'words', Uint8Array> {
   const ids = new Map<string, number>([['', 0]]);
-  const columnOf = (name: keyof Said): Uint8Array => {
+  const columnOf = (name: keyof MessageLabel): Uint8Array => {
     const column = new Uint32Array(records);
-    for (const [record, { [name]: text = '' }] of said) {
+    for (const [record, { [name]: text = '' }] of labels) {
       const cut = text.length > MAX_LABEL_LENGTH ? `${text.slice(0, MAX_LABEL_LENGTH)}…` : text;
       if (!ids.has(cut)) ids.set(cut, ids.size);
       column[record] = ids.get(cut)!;

@@ -10,6 +10,7 @@ import { seconds, shortMs, spelled } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
 import { failureTitle } from '../failed-check.ts';
+import { sum } from '../lists.ts';
 
 /** One of the slowest runs of a sweep. */
 export interface SlowRun {
@@ -28,8 +29,8 @@ export interface SweepOnPage extends EndedSweep {
  * Renders one HTML report for all sweeps, with their verdicts, failures, activity and slowest runs.
  */
 export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
-  const seeds = sweeps.reduce((sum, { summary }) => sum + summary.seeds, 0);
-  const failures = sweeps.reduce((sum, { summary }) => sum + summary.failures, 0);
+  const seeds = sum(sweeps, ({ summary }) => summary.seeds);
+  const failures = sum(sweeps, ({ summary }) => summary.failures);
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
   const title = `${spelled(verdict)}: ${seeds} seeds of ${sweeps.length} scenarios`;

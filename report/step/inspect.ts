@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import type { Trace } from '../../sim/index.ts';
 import { compact } from '../../harness/define/compact.ts';
-import { callText, lifeText, operationText } from '../text/state.ts';
+import { callText, statusText, operationText } from '../text/state.ts';
 import { statesAfter, type NodeState } from '../trace/state-at.ts';
 import { clean, fold } from '../text/fold.ts';
 
@@ -94,7 +94,7 @@ function line(mark: string, text: string, width: number): string[] {
 function itemsOf(state: NodeState): Item[] {
   const { fields, operations, calls, files } = state;
   return [
-    { name: 'status', text: lifeText(state) },
+    { name: 'status', text: statusText(state) },
     ...Object.entries(fields).map(([name, value]) => ({
       name,
       text: `${name} = ${compact([value], VALUE_ROOM).slice(1, -1)}`,

@@ -99,7 +99,7 @@ test('a file that is truncated in its first line counts as not started', () => {
   const file = path.join(root, 'sweep.jsonl');
   for (const text of ['', JSON.stringify(HEADER)]) {
     writeFileSync(file, text);
-    expect(StoredSweep.openIfBegun(file)).toBeUndefined();
+    expect(StoredSweep.openIfStarted(file)).toBeUndefined();
     expect(() => StoredSweep.open(file)).toThrow('cut off in its first line');
   }
 });

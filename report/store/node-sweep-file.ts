@@ -117,7 +117,7 @@ export class StoredSweep {
 
   /** @throws FileError if the file is missing or is not a sweep file */
   static open(path: string): StoredSweep {
-    const stored = StoredSweep.openIfBegun(path);
+    const stored = StoredSweep.openIfStarted(path);
     if (stored !== undefined) return stored;
     throw new FileError(
       path,
@@ -126,7 +126,7 @@ export class StoredSweep {
   }
 
   /** Like {@link open}, but returns undefined if the header line is incomplete. */
-  static openIfBegun(path: string): StoredSweep | undefined {
+  static openIfStarted(path: string): StoredSweep | undefined {
     const [first] = linesOf(path);
     if (first?.isWhole !== true) return undefined;
     return new StoredSweep(path, parseSweepHeader(first.text, path), first.end);

@@ -96,6 +96,7 @@ export function mixHex(digest: Digest, hex: string): void {
   digest.mix(Number.parseInt(hex.slice(8) || '0', 16));
 }
 
+/** Returns the lower middle value, so that the median of counts is an integer. 0 if empty. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;

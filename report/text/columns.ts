@@ -3,8 +3,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { Gutter } from './gutter.ts';
 import type { Messages } from '../trace/messages.ts';
 import { clean, cut, fold, padded } from './fold.ts';
-import { rule } from './rule.ts';
-import type { TraceForm } from './trace-form.ts';
+import { rule, type TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../trace/words.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 

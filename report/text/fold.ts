@@ -1,5 +1,5 @@
 /** Characters that can disturb a terminal: control and format characters, and lone surrogates. */
-const ODD = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
+const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 /** Characters that take two columns: East Asian scripts, full-width forms and emoji. */
 const WIDE =
@@ -15,8 +15,8 @@ function escaped(hex: string): string {
 
 /** Escapes newlines and control characters, using escapes that a shell understands. */
 export function clean(text: string): string {
-  return text.replace(ODD, (odd) =>
-    odd === '\n' ? '\\n' : escaped(odd.codePointAt(0)!.toString(16)),
+  return text.replace(UNPRINTABLE, (character) =>
+    character === '\n' ? '\\n' : escaped(character.codePointAt(0)!.toString(16)),
   );
 }
 

@@ -6,6 +6,7 @@ import type { PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { clean } from './fold.ts';
 import { counted } from './run.ts';
+import { alignColumns } from './table.ts';
 
 /** Maximum number of lines about clients. The plan file has the rest. */
 const MAX_CLIENT_LINES = 20;
@@ -22,13 +23,13 @@ const ROWS: readonly (readonly [name: string, count: keyof PlanSize])[] = [
 export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: number): string {
   const clients = plan.clients.flatMap(clientLines);
   const hidden = clients.splice(MAX_CLIENT_LINES).length;
+  const rows = ROWS.map(([name, count]) => [`  ${name}`, `${before[count]}`, `${after[count]}`]);
+  const table = [['', 'before', 'after'], ...rows];
+  const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });
   const lines = [
     `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
-    pc.dim(`${''.padEnd(16)}${'before'.padStart(7)}${'after'.padStart(7)}`),
-    ...ROWS.map(([name, count]) => {
-      const [had, has] = [before[count], after[count]].map((n) => String(n).padStart(7));
-      return `  ${name.padEnd(14)}${had}${has}`;
-    }),
+    pc.dim(heading),
+    ...sizes,
     `  network profile: ${plan.profile}`,
     ...section('Remaining faults:', plan.faults.map(faultLine)),
     ...section('Remaining message faults:', plan.overrides.map(overrideLine)),

@@ -42,7 +42,7 @@ function statusPaint({ status }: NodeState): (text: string) => string {
 function detailsOf(state: NodeState): string[] {
   const { fields, operations, calls, files } = state;
   return [
-    lifeText(state),
+    statusText(state),
     ...(Object.keys(fields).length === 0 ? [] : [`shows ${compact(fields, VALUE_ROOM)}`]),
     ...operations.map((record) => operationText(record, VALUE_ROOM)),
     ...calls.map(callText),
@@ -51,7 +51,7 @@ function detailsOf(state: NodeState): string[] {
 }
 
 /** Formats a node's status, such as `up, incarnation 2`. */
-export function lifeText({ status, incarnation }: NodeState): string {
+export function statusText({ status, incarnation }: NodeState): string {
   return incarnation === 0 ? status : `${status}, incarnation ${incarnation}`;
 }
 

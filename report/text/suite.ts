@@ -145,8 +145,8 @@ export class SuiteTable {
       const what = reason === undefined ? `unexpected ${failure.verdict}` : failureLine(failure);
       lines.push(...wrap(`seed ${seed}: ${what}`, '   ', this.width), `   ${repro}`);
     }
-    const remarked = remarks.flatMap((text) => wrap(text, '   ', this.width));
-    return [...lines, ...remarked.map((line) => pc.yellow(line))];
+    const warnings = remarks.flatMap((text) => wrap(text, '   ', this.width));
+    return [...lines, ...warnings.map((line) => pc.yellow(line))];
   }
 
   private verdictOf({ verdict, passed, seeds }: SuiteRow, width: number): string {

@@ -6,7 +6,7 @@ import { Registry } from '../../harness/define/registry.ts';
 import { executeSpec, isSwitch } from '../../harness/live/execute-spec.ts';
 import { parseRunSpec } from '../../harness/live/parse-run-spec.ts';
 import { playgroundSpec } from '../../harness/live/playground-spec.ts';
-import type { Platform } from '../../harness/run/run-job.ts';
+import type { Platform } from '../../harness/run/job.ts';
 import { runPage } from '../../report/page/run-page.ts';
 import { browserHost } from './browser-host.ts';
 import type { SystemInfo, WorkerReply, WorkerRequest } from './protocol.ts';

@@ -26,7 +26,7 @@ test.each([
   const page = runPage(report, registry.viewsOf(scenario));
   const data = new RunData(new PageFile(page));
   expect(data.about.remarks).toEqual([]);
-  const said = new Set<string>();
-  for (let i = 0; i < data.length; i++) if (data.kindAt(i) === 'send') said.add(data.labelOf(i));
-  expect([...said].some((text) => expected.test(text))).toBe(true);
+  const labels = new Set<string>();
+  for (let i = 0; i < data.length; i++) if (data.kindAt(i) === 'send') labels.add(data.labelOf(i));
+  expect([...labels].some((text) => expected.test(text))).toBe(true);
 });

@@ -20,7 +20,7 @@ import {
   duplicateWarnings,
 } from '../../../harness/judge/history-messages.ts';
 import { visible } from '../../../report/text/fold.ts';
-import { verdictText, wrap } from '../../../report/text/run.ts';
+import { counted, verdictText, wrap } from '../../../report/text/run.ts';
 import { textWidth } from '../../terminal/output.ts';
 
 /** The text shows this many warnings about the input, and this many about duplicate values. */
@@ -169,6 +169,3 @@ export function outcomeJson(
 }
 
 /** Formats a count with a singular or plural noun. */
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}

@@ -6,7 +6,7 @@ import type { SweepSummary } from '../../../report/sweep/summary.ts';
 import { summarise } from '../../../report/sweep/tally.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { Runs } from '../../runs.ts';
-import { takeWhile } from '../../take-while.ts';
+import { takeWhile } from '../../../report/lists.ts';
 import { sweep, wholeRange } from '../sweep/sweep-runs.ts';
 
 const COURSE_RULES = 'rules=course';

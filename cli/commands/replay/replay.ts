@@ -33,7 +33,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     // A scenario that measures the heap runs without a trace, which would distort the measurement.
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
-    if (!isTraced) refuseExports(runs.info.name, options);
+    if (!isTraced) rejectExports(runs.info.name, options);
     const report = await runs.run({ ...job, isTraced, isMetered }).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
@@ -59,7 +59,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
 }
 
 /** @throws UsageError if an export was requested for a scenario that runs without a trace */
-function refuseExports(name: string, { perfetto, shiviz }: ExportOptions): void {
+function rejectExports(name: string, { perfetto, shiviz }: ExportOptions): void {
   if (perfetto === undefined && shiviz === undefined) return;
   throw new UsageError(`${name} measures heap usage, so it has no trace to export`);
 }

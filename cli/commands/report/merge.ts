@@ -10,6 +10,7 @@ import { differencesOfParts } from '../../../report/sweep/same-sweep.ts';
 import { drifted, type SweepSummary } from '../../../report/sweep/summary.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
+import { sum } from '../../../report/lists.ts';
 
 /**
  * Groups shards by scenario and sorts them by seed.
@@ -121,7 +122,7 @@ function addCompleteShard(part: StoredSweep, progress: SweepProgress): void {
 }
 
 function summaryOf(parts: readonly StoredSweep[], progress: SweepProgress): SweepSummary {
-  const wallMs = parts.reduce((sum, { summary }) => sum + (summary?.wallMs ?? 0), 0);
+  const wallMs = sum(parts, ({ summary }) => summary?.wallMs ?? 0);
   const whole = { ...progress.summary(false), wallMs };
   // Report only the first nondeterministic failure, as an unsharded sweep does.
   const drift = parts.find(({ summary }) => summary?.drift !== undefined)?.summary?.drift;

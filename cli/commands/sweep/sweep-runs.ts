@@ -12,12 +12,11 @@ import {
 } from '../../../report/store/node-sweep-file.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { failedSeeds } from './failed.ts';
-import { earlierSweep } from './resume.ts';
+import { earlierSweep, failedSeeds } from './saved-sweep.ts';
 import { Runs } from '../../runs.ts';
 import { sweepHeader, type SweepPart } from './header.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
-import { takeWhile } from '../../take-while.ts';
+import { takeWhile } from '../../../report/lists.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 
 /** The seeds and limits for sweeping one scenario. */
