@@ -199,7 +199,7 @@ export async function loadGo(
     mapStack: (stack) => stack.replaceAll(`(${module.name}/`, `(${relative('.', module.root)}/`),
     frameOf: () => undefined,
     variables: () => [],
-    assertBuiltinsUnchanged: () => {},
+    checkBuiltins: () => {},
     rejectUnsupported: (result) => rejectUnsupported(path, result),
   };
 }

@@ -167,7 +167,7 @@ export class Target {
       if (!(error instanceof UserCodeError)) throw error;
       throw new UserCodeError(this.mapStack(error.message), { cause: error });
     } finally {
-      this.assertBuiltinsUnchanged();
+      this.checkBuiltins();
     }
   }
 
@@ -184,8 +184,8 @@ export class Target {
   }
 
   /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
-  private assertBuiltinsUnchanged(): void {
-    for (const code of this.code) code.assertBuiltinsUnchanged();
+  private checkBuiltins(): void {
+    for (const code of this.code) code.checkBuiltins();
   }
 
   private mapStack(stack: string): string {

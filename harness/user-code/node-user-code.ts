@@ -53,7 +53,7 @@ export interface UserCode {
    * after the code has run.
    * @throws UserCodeError if a builtin was modified
    */
-  assertBuiltinsUnchanged(): void;
+  checkBuiltins(): void;
   /**
    * Called with the result of each run.
    * @throws UserCodeError if the run has failed because Faultlab does not support this code
@@ -130,7 +130,7 @@ export async function loadUserCode(
   };
   const mapStack = (stack: string): string =>
     mapFrames(stack, filename, new TraceMap(map), dirname(file));
-  const assertBuiltinsUnchanged = (): void => {
+  const checkBuiltins = (): void => {
     const change = shared.change();
     if (change === undefined) return;
     shared.restore();
@@ -144,11 +144,11 @@ export async function loadUserCode(
   const load = (): Record<string, unknown> => {
     try {
       const exported = guarded(path, evaluate);
-      assertBuiltinsUnchanged();
+      checkBuiltins();
       return exported;
     } catch (error) {
       if (isA(error, UserCodeError)) throw error;
-      assertBuiltinsUnchanged();
+      checkBuiltins();
       if (isA(error, PackError)) throw new PackError(path, error.problem);
       const { stack, message } = describeThrown(error);
       // Cut off the loader's own stack frames.
@@ -168,16 +168,7 @@ export async function loadUserCode(
     const place = definitionOf(exported, code);
     return place && `    at ${exported} (${filename}:${place})`;
   };
-  return {
-    name: path,
-    hash,
-    evaluate,
-    load,
-    mapStack,
-    variables,
-    frameOf,
-    assertBuiltinsUnchanged,
-  };
+  return { name: path, hash, evaluate, load, mapStack, variables, frameOf, checkBuiltins };
 }
 
 async function bundle(
