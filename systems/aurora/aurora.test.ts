@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { quorums } from './figure.ts';
 import { durablePrefix } from './recovery.ts';
+import { makeClient } from './reference.ts';
 import { aurora } from './system.ts';
 
 testSystem(aurora, { seeds: 1 });
@@ -26,6 +28,14 @@ test('three copies cannot be read without a zone and one more node', async () =>
     'zone and one node: cases': 3,
     'zone and one node: can read': 0,
   });
+});
+
+test.each([
+  [{ key: '', add: 1 }, 'must be a non-empty string'],
+  [{ key: 'k0', add: 0.5 }, 'must be an integer'],
+  [{ key: 'session of c0', add: 1 }, 'is reserved for the writer'],
+])('the step %j is rejected before anything is sent', (step, message) => {
+  expect(() => makeClient({} as Env)([step])).toThrow(message);
 });
 
 test('recovery stops at the last consistency point before a gap', () => {

@@ -4,7 +4,7 @@ import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { MakeAuroraWriter, Volume } from './contract.ts';
 import { ReadReplica, type ReplicaConfig } from './replica.ts';
 import { type StorageConfig, StorageNode } from './storage.ts';
-import { Writer } from './writer.ts';
+import { SESSION_PREFIX, Writer } from './writer.ts';
 
 /** The replaceable parts of Aurora. Only the writer belongs to the contract. */
 export interface AuroraLayers {
@@ -54,6 +54,13 @@ export function makeClient(
   let number = 0;
   return (steps) => {
     checkSteps(steps);
+    const reserved = steps.find(({ key }) => key.startsWith(SESSION_PREFIX));
+    if (reserved !== undefined) {
+      throw new RangeError(
+        `the key "${reserved.key}" is reserved for the writer; use a key that does not start ` +
+          `with "${SESSION_PREFIX}"`,
+      );
+    }
     const nodes = steps.every(({ add }) => add === undefined) ? readers : WRITERS;
     const request = { client: env.id, number: ++number, steps };
     return new Promise((resolve) => caller.ask(nodes, 'transact', request, resolve));

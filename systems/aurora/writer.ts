@@ -16,6 +16,9 @@ interface Session {
   readonly values: readonly number[];
 }
 
+/** The start of the name of each {@link Session} page. No account may have such a name. */
+export const SESSION_PREFIX = 'session of ';
+
 type Reply = (values: readonly number[]) => void;
 
 /** The writer. It sends only redo records to storage, and never pages (§3.2). */
@@ -195,5 +198,5 @@ export class Writer implements AuroraWriter {
 }
 
 function sessionPage({ client }: AuroraRequest): string {
-  return `session of ${client}`;
+  return `${SESSION_PREFIX}${client}`;
 }

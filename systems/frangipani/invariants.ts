@@ -83,7 +83,9 @@ export const logsKeepUncompletedChanges: EventInvariant<FrangipaniEvent, Frangip
     /** The highest version of each block that has reached Petal, even if it was overwritten. */
     const written = new Map<string, number>();
     return (event) => {
-      const { blocks, logs } = observer.petal!;
+      // The lock service may report events before Petal has started.
+      if (observer.petal === undefined) return undefined;
+      const { blocks, logs } = observer.petal;
       if (event.type === 'written' && event.name !== undefined) {
         const { name } = event;
         written.set(name, Math.max(written.get(name) ?? 0, blocks.get(name)?.version ?? 0));

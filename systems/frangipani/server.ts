@@ -13,8 +13,11 @@ import {
 
 /** Each lease allocates inode numbers from its own range, which replaces the paper's bitmaps. */
 const INODES_PER_LEASE = 1_000_000;
-/** An absolute path. A name has up to 255 characters, and is neither `.` nor `..`. */
-const PATH = /^(\/(?!\.\.?(\/|$))[^/\s]{1,255})+$/;
+/**
+ * An absolute path. A name has up to 255 characters without spaces, and is neither `.` nor `..`.
+ * It cannot be `__proto__` either, because a directory is an object that messages carry.
+ */
+const PATH = /^(\/(?!(\.\.?|__proto__)(\/|$))[^/\s]{1,255})+$/;
 
 /** The result of looking up a name in a directory. */
 export interface Lookup {
