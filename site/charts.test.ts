@@ -27,7 +27,9 @@ function section(measured: MeasuredFigure): string {
   const sentences = [
     sourceSentence(figure),
     describeKind(figure),
-    deviations[0] === undefined ? undefined : `The largest deviation is ${signed(deviations[0])}.`,
+    deviations[0] === undefined
+      ? undefined
+      : `The largest deviation of a checked point is ${signed(deviations[0])}.`,
     figure.brokenBy && `\`--bug ${figure.brokenBy}\` breaks it.`,
   ];
   const text = sentences

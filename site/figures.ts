@@ -19,7 +19,7 @@ export interface MeasuredFigure {
   readonly curves: readonly MeasuredCurve[];
 }
 
-/** The page with the figures of all systems. */
+/** Renders the page that shows the figures of all systems. */
 export function figuresPage(figures: readonly MeasuredFigure[]): string {
   const packs = [...new Set(figures.map(({ pack }) => pack))];
   const body = html`<h1>Figures from the papers, measured again</h1>
@@ -45,15 +45,15 @@ export function figureCard({ pack, figure, curves }: MeasuredFigure, up: string)
       <table>
         <tr>
           <th>curve</th>
-          <th class="n">largest deviation</th>
-          <th>tolerance</th>
+          <th class="n">largest checked deviation</th>
+          <th>result</th>
         </tr>
         ${curves.map(
           (curve) =>
             html`<tr>
               <td>${curve.curve}</td>
               <td class="n">${curve.worst === undefined ? '' : signed(curve.worst)}</td>
-              <td>${toleranceVerdict(curve)}</td>
+              <td>${toleranceVerdict(figure, curve)}</td>
             </tr>`,
         )}
       </table>

@@ -3,7 +3,7 @@ import { html, type Markup } from '../report/page/document.ts';
 import { counted } from '../report/text/run.ts';
 import { FIRST_SYSTEM, layout, PLAY, playgroundFrame } from './layout.ts';
 
-/** The home page: a running Raft cluster, followed by all systems with their lessons. */
+/** Renders the home page: a running Raft cluster, followed by all systems with their lessons. */
 export function frontPage(packs: readonly Pack[]): string {
   const labs = packs.filter(({ lab }) => lab !== undefined);
   const papers = packs.filter(({ lab }) => lab === undefined);

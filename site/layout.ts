@@ -2,13 +2,13 @@ import { html, Markup } from '../report/page/document.ts';
 import { SITE_LINKS } from '../report/page/site-links.ts';
 import { STYLE } from '../report/page/style.ts';
 
-/** The playground. Its URL fragment selects what it shows, such as `#lesson=figure-8`. */
+/** The file name of the playground. A URL fragment such as `#lesson=figure-8` selects a run. */
 export const PLAY = 'play.html';
 
-/** The page that checks a history. */
+/** The file name of the page that checks a history. */
 export const CHECK = 'check.html';
 
-/** The pack that the home page and the playground show first. */
+/** The name of the pack that the home page and the playground show first. */
 export const FIRST_SYSTEM = 'lab3-raft';
 
 const SITE_STYLE = `
@@ -74,7 +74,7 @@ export interface Page {
   readonly up: string;
 }
 
-/** Renders a page of the site. It runs no script, and loads only other files of the site. */
+/** Renders a page of the site. The page runs no script, and loads only other files of the site. */
 export function layout({ title, body, up }: Page): string {
   // A page on disk has no origin that 'self' could match, so `file:` is allowed too.
   const policy =

@@ -2,7 +2,7 @@ import { Marked, type Tokens } from 'marked';
 import { escaped } from '../report/export/xml.ts';
 import { Markup } from '../report/page/document.ts';
 
-/** A Markdown file as HTML, and its first heading. */
+/** The HTML of a Markdown file, and the text of its first heading. */
 export interface Rendered {
   readonly title: string;
   readonly body: Markup;
@@ -42,7 +42,7 @@ export function renderMarkdown(text: string, hrefOf: (to: string) => string | un
         const body = rows.map((row) => `<tr>${row}</tr>`).join('\n');
         return `<div class="scroll" tabindex="0"><table><tr>${head}</tr>${body}</table></div>\n`;
       },
-      // The docs contain no HTML, so anything that looks like a tag is text.
+      // The docs contain no HTML, so anything that looks like a tag is escaped and shown as text.
       html: ({ text: markup }: Tokens.HTML | Tokens.Tag) => escaped(markup),
     },
   });

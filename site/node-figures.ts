@@ -6,7 +6,7 @@ import type { MeasuredFigure } from './figures.ts';
 
 /**
  * Returns the figures of all packs with the measurements that are saved in `docs/figures/`.
- * @throws Error that gives the command to run if a figure has no measurements
+ * @throws Error if a figure has no saved measurements. The message says how to create them.
  */
 export function measuredFigures(): MeasuredFigure[] {
   return packs.flatMap((pack) =>
@@ -24,7 +24,7 @@ export function measuredFigures(): MeasuredFigure[] {
   );
 }
 
-/** Restores the infinite values, which JSON stores as null. */
+/** Converts a saved curve's nulls back to Infinity, which JSON cannot represent. */
 function restored(curve: MeasuredCurve): MeasuredCurve {
   const [below, above] = curve.tolerance;
   return {

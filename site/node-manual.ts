@@ -10,7 +10,7 @@ export interface Source {
   readonly text: string;
 }
 
-/** Returns the path in the site of a Markdown file, such as `docs/faults.html`. */
+/** Returns the path of the page for a Markdown file, such as `docs/faults.html`. */
 function pathOf(file: string): string {
   if (file === 'README.md') return 'docs/index.html';
   return `docs/${path.basename(file, '.md').toLowerCase()}.html`;
@@ -39,7 +39,7 @@ export function manual(sources: readonly Source[]): Map<string, string> {
   );
 }
 
-/** Matches the images of the docs, which have the same paths in the site. */
+/** Matches the path of an image in the docs. The site stores each image under the same path. */
 export const IMAGE: RegExp = /^docs\/.+\.(png|svg)$/;
 
 /**

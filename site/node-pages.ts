@@ -24,7 +24,7 @@ const FIRST_PAGES = [
 /** The pages about the project itself, which the manual lists last. */
 const LAST_PAGES = ['ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 
-/** Returns the pages of the site that run no script, by path. */
+/** Returns the HTML of every page except the playground and the history checker, by path. */
 export function pages(): ReadonlyMap<string, string> {
   const figures = measuredFigures();
   const sources = manualSources();

@@ -9,8 +9,8 @@ import { counted } from '../report/text/run.ts';
 import { layout, PLAY, playgroundFrame } from './layout.ts';
 
 /**
- * The page of one system: the playground, its lessons, figures, known bugs and scenarios.
- * @param readme the README in the system's folder
+ * Renders the page of one system: the playground, its lessons, figures, known bugs and scenarios.
+ * @param readme the rendered README of the system's folder, or undefined if it has none
  */
 export function systemPage(
   pack: Pack,
@@ -45,7 +45,10 @@ function lessonCards({ name, title, source, challenge }: Lesson): Markup {
   ${challenge && card(`challenge=${name}`, challenge.title, 'Challenge')}`;
 }
 
-/** Lists the known bugs. Those that edit a source file cannot run in a browser and have no link. */
+/**
+ * Lists the known bugs. A bug that edits a source file has no link, because a browser cannot
+ * compile it.
+ */
 function bugTable(bugs: readonly Specimen[]): Markup {
   const rows = bugs.map((bug) => {
     const id = isSwitch(bug) ? html`<a href="../${PLAY}#bug=${bug.id}">${bug.id}</a>` : bug.id;

@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import type { Pack } from '../harness/define/pack.ts';
 import { Registry } from '../harness/define/registry.ts';
+import { attemptSpec } from '../harness/live/challenge.ts';
 import { executeSpec } from '../harness/live/execute-spec.ts';
-import { isPlayable } from '../harness/live/playground-spec.ts';
+import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
+import type { RunSpec } from '../harness/live/run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
@@ -14,8 +17,19 @@ import { describePages } from './testing/node-pages.ts';
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
-/** Matches most scenarios of labs 4 and 5, which take long and all run the same code. */
-const SLOW = /^(kvraft|shardkv)\/(?!.*basic)/;
+/**
+ * Returns the runs of a pack to compare: the one that the playground opens, each challenge's
+ * solution, which adds moves and a known bug, and one chaos scenario, which adds random faults. The
+ * other scenarios run the same system on the same simulator.
+ */
+function specsOf(pack: Pack): RunSpec[] {
+  const solutions = (pack.lessons ?? []).flatMap(({ challenge }) =>
+    challenge === undefined ? [] : [attemptSpec(challenge, challenge.solution)],
+  );
+  const chaos = pack.scenarios.find(({ name, once }) => once !== true && name.includes('chaos'));
+  expect(chaos, `${pack.name} has a chaos scenario`).toBeDefined();
+  return [playgroundSpec(pack), ...solutions, { scenario: chaos!.name, seed: '2' }];
+}
 
 function scriptOf(name: string): string {
   const base64 = readFileSync(packageFile(`dist/viewer/scripts/${name}.base64`), 'latin1');
@@ -46,11 +60,8 @@ async function digestsOf({ scripts, requests }: WorkerInput): Promise<string[]> 
 }
 
 describePages("a page's worker computes the same runs as Node.js", (pages) => {
-  test.each(packs.filter(isPlayable))('$name', async ({ name: pack, scenarios }) => {
-    const specs = scenarios
-      .filter(({ name, once }) => once !== true && !SLOW.test(name))
-      .map(({ name }) => ({ scenario: name, seed: '2' }));
-    expect(specs.length).toBeGreaterThan(0);
+  test.each(packs.filter(isPlayable))('$name', async (pack) => {
+    const specs = specsOf(pack);
     const inNode: string[] = [];
     for (const spec of specs) {
       // oxlint-disable-next-line no-await-in-loop -- the guards of a run are global
@@ -58,12 +69,12 @@ describePages("a page's worker computes the same runs as Node.js", (pages) => {
       inNode.push(report.result.digest);
     }
     const page = await pages.open('<title>no policy</title>');
-    const inBrowser = await page.evaluate(digestsOf, {
-      scripts: [CORE_SCRIPT, pack].map(scriptOf),
+    const inBrowser = await page.evaluate<string[], WorkerInput>(digestsOf, {
+      scripts: [CORE_SCRIPT, pack.name].map(scriptOf),
       requests: specs.map((spec) => ({ kind: 'verdict', spec }) as const),
     });
     const byScenario = (digests: readonly string[]): object =>
-      Object.fromEntries(specs.map(({ scenario }, i) => [scenario, digests[i]]));
+      Object.fromEntries(specs.map(({ scenario }, i) => [`${i}: ${scenario}`, digests[i]]));
     expect(byScenario(inBrowser)).toEqual(byScenario(inNode));
   });
 });

@@ -159,4 +159,28 @@ describePages('the checker page', (pages) => {
     await page.getByRole('alert').getByText('expected add or read').waitFor();
     expect(await page.getByRole('textbox', { name: 'History' }).inputValue()).toBe(text);
   });
+
+  test('checks the level that the user selects', async () => {
+    const staleRead = [
+      { client: 'c0', input: { op: 'write', value: 1 }, output: {} },
+      { client: 'c0', input: { op: 'write', value: 2 }, output: {} },
+      { client: 'c1', input: { op: 'read' }, output: { value: 1 } },
+    ].map((line, id) =>
+      JSON.stringify({ id, status: 'ok', invoked: 2 * id, completed: 2 * id + 1, ...line }),
+    );
+    const page = await pages.open(checkerPage('check'));
+    const check = async (level: string): Promise<void> => {
+      await page.getByLabel('Level').selectOption(level);
+      await page.getByRole('button', { name: 'Check' }).click();
+    };
+    await page.getByRole('textbox', { name: 'History' }).fill(staleRead.join('\n'));
+    await page.getByLabel('Model').selectOption('register');
+    await check('serializable');
+    await page.getByRole('alert').getByText('has no level "serializable"').waitFor();
+    await check('linearizable');
+    expect(await page.locator('header .verdict').innerText()).toMatch(/violation/i);
+    await page.goBack();
+    await check('sequential');
+    expect(await page.locator('header .verdict').innerText()).toMatch(/pass/i);
+  });
 });

@@ -146,8 +146,8 @@ export type DataCell = string | number | (Styled & { readonly text: string });
 /** A tree or a forest, such as znodes or a chain of blocks with forks. */
 export interface Tree {
   /**
-   * `outline` indents children below their parent, like a file browser. `branches` draws boxes from
-   * left to right, and keeps only the last levels of a deep tree. Default: `outline`.
+   * `outline` indents children below their parent, like a file browser. `branches` draws linked
+   * boxes, and abridges a deep tree to its forks and last levels. Default: `outline`.
    */
   readonly shape?: 'outline' | 'branches' | undefined;
   /** The items. Siblings are drawn in this order. */

@@ -72,7 +72,8 @@ export interface NodeHighlight {
 
 /**
  * Keeps messages on screen as labelled arrows after they have arrived. For each link, the last
- * matching message that was sent during the step is drawn.
+ * matching message that was sent during the step is drawn. To draw the last two, repeat the
+ * highlight.
  */
 export interface MessageHighlight {
   /** The message type or RPC method. Replies have the type `<method>.reply`. */

@@ -88,3 +88,21 @@ test('a figure is rendered as CSV, SVG and HTML', () => {
   expect(svg.match(/<circle class="reference"/g)).toHaveLength(4);
   expect(figurePage(figure, curves)).toContain('<svg xmlns="http://www.w3.org/2000/svg"');
 });
+
+test('a page says which points are not checked', () => {
+  const curve = { ...figure.curves[1]!, tolerance: 0, judged: [1] };
+  const partly = { ...figure, curves: [curve] };
+  const page = figurePage(partly, measuredCurves(partly, [[100], [500]]));
+
+  expect(page).toContain('equal to the paper</span> at 1; the other points are not checked');
+  expect(page).toContain('+400.0 % (not checked)');
+});
+
+test('a curve is wider where another one covers it', () => {
+  const twins = { ...figure, curves: ['a', 'b'].map((name) => ({ ...figure.curves[1]!, name })) };
+  const svgOf = (last: number): string =>
+    figureSvg(twins, measuredCurves(twins, [[100], [100], [100], [last]]));
+
+  expect(svgOf(100)).toContain('stroke-width="5.5"');
+  expect(svgOf(50)).not.toContain('stroke-width="5.5"');
+});

@@ -72,6 +72,11 @@ export function measuredCurves(
   });
 }
 
+/** Returns true if the point of a curve at `x` must be within the curve's tolerance. */
+export function isChecked({ curves }: Figure, curve: string, x: number): boolean {
+  return curves.find(({ name }) => name === curve)?.judged?.includes(x) !== false;
+}
+
 type Estimate = readonly [value: number, between: readonly [number, number]];
 
 /** Student's t for 95% confidence, by sample count. Larger samples use the normal distribution. */

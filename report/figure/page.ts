@@ -1,6 +1,6 @@
 import { describeKind, referenceLabel, type Figure } from '../../harness/define/figure.ts';
 import { html, htmlDocument, Markup } from '../page/document.ts';
-import type { MeasuredCurve } from './measured.ts';
+import { isChecked, type MeasuredCurve } from './measured.ts';
 import { figureSvg } from './svg.ts';
 import { percent, short, signed } from './text.ts';
 
@@ -29,19 +29,30 @@ export function figureChart(figure: Figure, curves: readonly MeasuredCurve[]): M
   return html`<div class="scroll" tabindex="0">${new Markup(figureSvg(figure, curves))}</div>`;
 }
 
-/** Renders whether a curve is within its tolerance. */
-export function toleranceVerdict({ worst, isWithin, tolerance }: MeasuredCurve): Markup {
+/** Describes the values that a tolerance allows, such as `within 5.0 %`. */
+function toleranceText(figure: Figure, [below, above]: MeasuredCurve['tolerance']): string {
+  const reference = `the ${referenceLabel(figure)}`;
+  if (below === 0 && above === 0) return `equal to ${reference}`;
+  if (below >= 1 && above === 0) return `at most ${reference}`;
+  if (below === 0 && above === Infinity) return `at least ${reference}`;
+  if (below === above) return `within ${percent(above)}`;
+  return `within -${percent(below)} to +${percent(above)}`;
+}
+
+/** Renders whether a curve is within its tolerance, and at which points that was checked. */
+export function toleranceVerdict(figure: Figure, measured: MeasuredCurve): Markup {
+  const { curve, points, worst, isWithin, tolerance } = measured;
   if (worst === undefined) return html`<span class="dim">not checked</span>`;
-  const [below, above] = tolerance.map(percent);
-  const range = below === above ? above : `-${below} to +${above}`;
-  return html`<span class="${isWithin ? 'good' : 'bad'}"
-    >${isWithin ? 'within' : 'outside'} ${range}</span
-  >`;
+  const verdict = `${isWithin ? '' : 'not '}${toleranceText(figure, tolerance)}`;
+  const xs = points.map(({ x }) => x).filter((x) => isChecked(figure, curve, x));
+  const scope =
+    xs.length === points.length ? '' : ` at ${xs.join(', ')}; the other points are not checked`;
+  return html`<span class="${isWithin ? 'good' : 'bad'}">${verdict}</span>${scope}`;
 }
 
 /** Renders the measured and reference values of a curve. */
 export function pointsTable(figure: Figure, curve: MeasuredCurve): Markup {
-  return html`<p>${toleranceVerdict(curve)}</p>
+  return html`<p>${toleranceVerdict(figure, curve)}</p>
     <div class="scroll" tabindex="0">
       <table>
         <tr>
@@ -56,7 +67,9 @@ export function pointsTable(figure: Figure, curve: MeasuredCurve): Markup {
               <td class="n">${x}</td>
               <td class="n">${short(measured)}</td>
               <td class="n">${short(expected)}</td>
-              <td class="n">${signed(deviation)}</td>
+              <td class="n">
+                ${signed(deviation)}${isChecked(figure, curve.curve, x) ? '' : ' (not checked)'}
+              </td>
             </tr>`,
         )}
       </table>

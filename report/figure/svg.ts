@@ -1,6 +1,6 @@
 import { referenceLabel, type Figure } from '../../harness/define/figure.ts';
 import { escaped } from '../export/xml.ts';
-import type { MeasuredCurve } from './measured.ts';
+import { isChecked, type MeasuredCurve } from './measured.ts';
 
 const WIDTH = 600;
 const PLOT = { left: 58, right: 580, top: 58, bottom: 318 };
@@ -31,6 +31,7 @@ const STYLE = [
   '.chart .paper{fill:var(--card,#fff)}.chart .grid{stroke:var(--line,#d9dee4)}',
   '.chart .series{fill:none;stroke:currentColor;stroke-width:2}',
   '.chart .reference{stroke-width:1.25}.chart .dot{fill:currentColor;stroke:none}',
+  '.chart .unchecked{stroke-dasharray:2 2.3}.chart .gap{stroke-width:1;opacity:.45}',
 ].join('');
 
 /** An axis: its ticks, and the position of a value from 0 to 1. */
@@ -68,7 +69,11 @@ function text(x: number, y: number, content: string, attributes: string = ''): s
 }
 
 /** Draws the legend in rows below the plot. Returns its elements and its lower edge. */
-function legend(figure: Figure, curves: readonly MeasuredCurve[]): [string[], number] {
+function legend(
+  figure: Figure,
+  curves: readonly MeasuredCurve[],
+  hasOverlap: boolean,
+): [string[], number] {
   let [x, y] = [PLOT.left, PLOT.bottom + 66];
   const entry = (
     label: string,
@@ -89,19 +94,82 @@ function legend(figure: Figure, curves: readonly MeasuredCurve[]): [string[], nu
     entry('measured', grey, (left, top) => line(left, top) + dot(left + 11, top)),
     entry(referenceLabel(figure), grey, (left, top) => ring(left + 11, top)),
   ];
+  if (curves.some(({ curve, points }) => points.some(({ x }) => !isChecked(figure, curve, x)))) {
+    const label = `${referenceLabel(figure)} (not checked)`;
+    kinds.push(entry(label, grey, (left, top) => ring(left + 11, top, 0, false)));
+  }
   if (curves.length === 1) return [kinds, y + 14];
   [x, y] = [PLOT.left, y + LEGEND_ROW];
   const names = curves.map(({ curve }, i) =>
     entry(curve, COLOURS[i % COLOURS.length]!, (left, top) => line(left, top, dashOf(i))),
   );
-  return [[...kinds, ...names], y + 14];
+  if (!hasOverlap) return [[...kinds, ...names], y + 14];
+  const note = 'Where curves coincide, the lower one is drawn wider.';
+  const noted = text(PLOT.left, y + LEGEND_ROW, note, ' class="axis"');
+  return [[...kinds, ...names, noted], y + LEGEND_ROW + 14];
 }
 
 /** Curves that reuse a colour are dashed. */
 const dashOf = (curve: number): string => (curve < COLOURS.length ? '' : ' stroke-dasharray="6 3"');
-const dot = (x: number, y: number): string => `<circle class="dot" cx="${x}" cy="${y}" r="2.75"/>`;
-const ring = (x: number, y: number): string =>
-  `<circle class="reference" cx="${x}" cy="${y}" r="5.5"/>`;
+/** The growth of a mark's radius, in px, for each mark that is drawn on top of it. */
+const GROWTH = 1.75;
+/** Marks that are closer than this, in px, hide each other. */
+const NEAR = 2.5;
+
+const dot = (x: number, y: number, covers: number = 0): string =>
+  `<circle class="dot" cx="${x}" cy="${y}" r="${2.75 + covers * GROWTH}"/>`;
+
+function ring(x: number, y: number, covers: number = 0, isJudged: boolean = true): string {
+  const classes = isJudged ? 'reference' : 'reference unchecked';
+  return `<circle class="${classes}" cx="${x}" cy="${y}" r="${5.5 + covers * GROWTH}"/>`;
+}
+
+/** A point in px: its x, the y of its measured value, and the y of its reference value. */
+interface Plotted {
+  readonly x: number;
+  readonly y: number;
+  readonly referenceY: number;
+  readonly isJudged: boolean;
+}
+
+/**
+ * Draws curve `i`. Its lines and marks are wider where later curves are drawn on top of them, so
+ * that every curve stays visible.
+ */
+function drawSeries(
+  all: readonly (readonly Plotted[])[],
+  i: number,
+): { svg: string; isCovered: boolean } {
+  const own = all[i]!;
+  const coversOf = (key: 'y' | 'referenceY', ...points: Plotted[]): number =>
+    all
+      .slice(i + 1)
+      .filter((other) =>
+        points.every((a) => other.some((b) => Math.hypot(a.x - b.x, a[key] - b[key]) < NEAR)),
+      ).length;
+  const widened = own.slice(1).flatMap((to, k) => {
+    const from = own[k]!;
+    const width = 2 + 2 * GROWTH * coversOf('y', from, to);
+    return width > 2
+      ? [`<path d="M${from.x} ${from.y}L${to.x} ${to.y}" stroke-width="${width}"/>`]
+      : [];
+  });
+  const marks = own.map((point) => {
+    const { x, y, referenceY, isJudged } = point;
+    // A thin line joins a measurement to a reference value that is far from it.
+    const gap =
+      Math.abs(y - referenceY) > 9 ? `<path class="gap" d="M${x} ${y}V${referenceY}"/>` : '';
+    return (
+      gap +
+      ring(x, referenceY, coversOf('referenceY', point), isJudged) +
+      dot(x, y, coversOf('y', point))
+    );
+  });
+  const line = `<polyline points="${own.map(({ x, y }) => `${x},${y}`).join(' ')}"${dashOf(i)}/>`;
+  const drawn = [line, ...widened, ...marks].join('');
+  const svg = `<g class="series" style="color:${COLOURS[i % COLOURS.length]}">${drawn}</g>`;
+  return { svg, isCovered: widened.length > 0 };
+}
 
 /** Renders a figure as SVG, with the measurements as lines and the reference values as rings. */
 export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): string {
@@ -121,16 +189,18 @@ export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): str
     rounded(PLOT.bottom - ys.shareOf(y) * (PLOT.bottom - PLOT.top));
   const titleOf = (name: string, { isLogarithmic }: Scale): string =>
     isLogarithmic ? `${name} (log scale)` : name;
-  const series = curves.map(({ points: own }, i) => {
-    const line = own.map(({ x, measured }) => `${atX(x)},${atY(measured)}`).join(' ');
-    const marks = own.map(
-      ({ x, measured, expected }) => ring(atX(x), atY(expected)) + dot(atX(x), atY(measured)),
-    );
-    const colour = COLOURS[i % COLOURS.length]!;
-    const drawn = `<polyline points="${line}"${dashOf(i)}/>${marks.join('')}`;
-    return `<g class="series" style="color:${colour}">${drawn}</g>`;
-  });
-  const [keys, height] = legend(figure, curves);
+  const plotted = curves.map(({ curve, points: own }) =>
+    own.map(({ x, measured, expected }): Plotted => {
+      const isJudged = isChecked(figure, curve, x);
+      return { x: atX(x), y: atY(measured), referenceY: atY(expected), isJudged };
+    }),
+  );
+  const series = plotted.map((_, i) => drawSeries(plotted, i));
+  const [keys, height] = legend(
+    figure,
+    curves,
+    series.some(({ isCovered }) => isCovered),
+  );
   // A long title is squeezed to fit.
   const squeeze =
     figure.title.length * CHAR_WIDTH > WIDTH - 28
@@ -155,7 +225,7 @@ export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): str
       titleOf(figure.axes.x, xs),
       ' class="axis" text-anchor="middle"',
     ),
-    ...series,
+    ...series.map(({ svg }) => svg),
     ...keys,
     '</svg>',
     '',

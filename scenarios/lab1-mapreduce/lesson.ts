@@ -44,8 +44,9 @@ export const lastTask: Lesson = {
         'gives map 1 to w0. This is safe even if w2 was only slow, because only the first ' +
         'report counts.',
       highlight: [
-        { message: 'assign.reply', to: 'w0' },
-        { panel: 'Tasks', ids: ['map 1'], note: 'second attempt' },
+        { message: 'assign.reply', to: 'w0', note: 'run map 1' },
+        { node: 'w2', note: 'silent for one second' },
+        { panel: 'Tasks', ids: ['map 1'], note: 'second attempt, now on w0' },
       ],
     },
     {

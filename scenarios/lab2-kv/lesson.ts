@@ -68,9 +68,10 @@ export const errMaybe: Lesson = {
         'The server sees the put for the first time. It applies the put, which creates version ' +
         '1.',
       highlight: [
-        { message: 'put' },
+        { message: 'put', note: 'put, lost' },
+        { message: 'put', note: 'same put again' },
         { message: 'put.reply' },
-        { panel: 'Keys on the server', ids: ['k0'] },
+        { panel: 'Keys on the server', ids: ['k0'], note: 'applied once' },
       ],
     },
     {
@@ -89,7 +90,9 @@ export const errMaybe: Lesson = {
         'also have created that version. c0 cannot tell which happened, so its clerk returns ' +
         'ErrMaybe.',
       highlight: [
-        { message: 'put' },
+        { message: 'put', note: 'put' },
+        { message: 'put.reply', note: 'OK, lost' },
+        { message: 'put', note: 'same put again' },
         { message: 'put.reply' },
         { panel: 'Client operations', ids: ['c0'], note: 'the outcome is unknown to c0' },
       ],
@@ -108,7 +111,12 @@ export const errMaybe: Lesson = {
       say:
         'ErrVersion promises that the put had no effect, and yet the next get returns its ' +
         'value. That promise is true only if the first transmission was rejected.',
-      highlight: [{ panel: 'Client operations', ids: ['c0'], note: 'a rejected put is visible' }],
+      highlight: [
+        { panel: 'Client operations', ids: ['c0'], note: 'a rejected put is visible' },
+        { message: 'put.reply', note: 'OK, lost' },
+        { message: 'put.reply' },
+        { message: 'get.reply', note: 'get: version 1' },
+      ],
       reason: 'read version 1 of key "k0"',
     },
   ],

@@ -50,6 +50,9 @@ export const readsAreLogged: Lesson = {
         'majority. c0 waits until the partition heals, which is correct.',
       highlight: [
         { panel: 'Logs', ids: ['s0'], indexes: [3], note: "c0's get is never committed" },
+        { message: 'get', from: 'c0', to: 's0' },
+        { message: 'put.reply', from: 's2', to: 'c1', note: 'put: OK' },
+        { node: 'c0', note: 'still waiting' },
       ],
     },
     {
@@ -67,7 +70,8 @@ export const readsAreLogged: Lesson = {
         'c0 reads version 1 after version 2 was acknowledged, so the history is not ' +
         'linearizable. Only a majority can confirm that a leader has not been replaced.',
       highlight: [
-        { message: 'get.reply', to: 'c0' },
+        { message: 'put.reply', to: 'c1', note: 'OK, version 2' },
+        { message: 'get.reply', to: 'c0', note: 'version 1' },
         { panel: 'Keys on each replica', ids: ['s0'], note: 's0 is stale' },
       ],
       reason: 'k0',

@@ -54,7 +54,10 @@ export const movingShard: Lesson = {
       say:
         'The move is complete. At every moment, at least one group stored each shard, and at ' +
         'most one served it.',
-      highlight: [{ message: 'deleteShard' }, { panel: 'Shards', ids: ['Group 2'] }],
+      highlight: [
+        { message: 'deleteShard' },
+        { panel: 'Shards', ids: ['Group 2'], note: 'one copy of each shard again' },
+      ],
     },
     {
       act: 'Discard the keys when freezing',
@@ -68,9 +71,14 @@ export const movingShard: Lesson = {
       },
       windowMs: [1005, 1007],
       say:
-        'If that reply is lost or the controller crashes, the keys are gone. The checker ' +
-        'reports this at once, because no group stores an acknowledged write.',
-      highlight: [{ message: 'freezeShard' }],
+        'The key k0 of shard 2 now exists only in the reply. If that reply is lost or the ' +
+        'controller crashes, k0 is gone. The checker reports this at once, because no group ' +
+        'stores an acknowledged write.',
+      highlight: [
+        { message: 'freezeShard.reply', note: 'the only copy of k0' },
+        { node: 'g1.s0', note: 'has discarded k0' },
+        { panel: 'Shards', ids: ['2'], note: 'shard 2 is frozen, but its key k0 is gone' },
+      ],
       reason: 'no group stores version 1',
     },
   ],

@@ -89,6 +89,7 @@ export const zonePlusOne: Lesson = {
       highlight: [
         { node: 'w0', note: 'needs a fourth ack' },
         { panel: PANEL, ids: ['volume'] },
+        { message: 'store.reply' },
       ],
     },
     {
@@ -117,6 +118,7 @@ export const zonePlusOne: Lesson = {
       highlight: [
         { node: 's3', note: 'in both quorums' },
         { node: 'w1', note: 'found LSN 104' },
+        { message: 'fence.reply', from: 's3', note: 'records up to 104' },
       ],
       shows: [{ node: 'w1', fields: { role: 'recovering', vdl: 104 }, byMs: 760 }],
     },

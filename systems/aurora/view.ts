@@ -106,7 +106,9 @@ const cluster = clusterView<Shown>({
     {
       kind: 'table',
       title: 'Newest log records',
-      caption: 'A record is durable once it and all earlier records are on four nodes.',
+      caption:
+        'A record is durable once it and all earlier records are on four nodes. ' +
+        'The VDL is the highest durable LSN.',
       read: recordTable,
     },
   ],

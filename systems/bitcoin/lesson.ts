@@ -55,7 +55,11 @@ export const longestChain: Lesson = {
         'No honest node has seen the secret branch. For them, the payment is in the best chain ' +
         'and has three confirmations.',
       reason: 'not in the best chain',
-      highlight: [{ node: 'x0' }, { panel: 'Block tree' }],
+      highlight: [
+        { message: 'submit' },
+        { node: 'x0', note: 'hides the red branch' },
+        { panel: 'Block tree', note: 'the honest miners know only the green branch' },
+      ],
     },
     {
       act: 'Publish the secret branch',
@@ -69,7 +73,10 @@ export const longestChain: Lesson = {
         'They cannot tell an attack from a healed partition. The payment now conflicts with the ' +
         'best chain and is lost. Bitcoin assumes that honest miners have most of the power.',
       reason: 'not in the best chain',
-      highlight: [{ panel: 'Block tree' }],
+      highlight: [
+        { message: 'block', from: 'x0', note: 'secret blocks' },
+        { panel: 'Block tree', note: 'the longer branch wins, and the payment is undone' },
+      ],
     },
   ],
   challenge,

@@ -53,7 +53,7 @@ const cluster: ClusterView = clusterView<ShownNode>({
     {
       kind: 'tree',
       title: 'Block tree',
-      caption: 'each block shows its miner; green = in the best chain of m0',
+      caption: 'box = a block and its miner; green = the best chain of m0, red = attack',
       read(state) {
         const blocks = state.node('').revealed<ShownBlock>('blocks');
         const best = new Set<string>();

@@ -49,7 +49,13 @@ export const namesOnAChain: Lesson = {
       say:
         'The miners include both registrations. The name nodes ignore that of x0, because no ' +
         'earlier block has a preorder by x0. The preorder of c0 did not reveal the name.',
-      highlight: [{ panel: 'Names' }, { panel: 'Blocks with operations' }],
+      highlight: [
+        { message: 'submit', from: 'c0', to: 'x0', note: 'register' },
+        { message: 'submit', from: 'x0', to: 'm0', note: 'its own copy' },
+        { message: 'submit', from: 'x0', to: 'm0', note: "c0's original" },
+        { panel: 'Names', ids: ['n0', 'n1'], note: 'c0 owns the name' },
+        { panel: 'Blocks with operations', note: 'x0 registered first, but never preordered' },
+      ],
     },
     {
       act: 'Partition the miners for a long time',
@@ -65,7 +71,12 @@ export const namesOnAChain: Lesson = {
       say:
         'Each name node trusts its own chain after ten blocks, ' +
         'and cannot know that another one exists.',
-      highlight: [{ panel: 'Names', ids: ['n0', 'n1'] }],
+      highlight: [
+        { node: 'n0', note: 'follows m0' },
+        { node: 'n1', note: 'follows m1' },
+        { panel: 'Names', ids: ['n0', 'n1'], note: 'one name with two owners' },
+        { panel: 'Blocks with operations', note: 'two branches' },
+      ],
     },
     {
       act: 'Reconnect the miners',
@@ -82,7 +93,10 @@ export const namesOnAChain: Lesson = {
         'In the surviving chain, the name has the other owner. ' +
         'Users may already have relied on the ' +
         'old one, so the node stops and leaves the repair to people.',
-      highlight: [{ node: 'n0' }, { panel: 'Names' }],
+      highlight: [
+        { node: 'n0', note: 'its chain was replaced' },
+        { panel: 'Names', ids: ['n0'], note: 'n0 stays at block 14 of the abandoned branch' },
+      ],
     },
   ],
   challenge,

@@ -25,7 +25,7 @@ function describeOperation({ data }: Transaction): string {
 }
 
 const ownersText = (owners: ShownNode['owners'] = []): string =>
-  owners.map(([name, owner]) => `${name}: ${owner}`).join(', ');
+  owners.map(([name, owner]) => `${name} → ${owner}`).join(', ');
 
 const cluster: ClusterView = clusterView<ShownNode>({
   layout: 'groups',
@@ -45,7 +45,7 @@ const cluster: ClusterView = clusterView<ShownNode>({
     if (ignored !== before.ignored) return `${id} ignores an operation: ${ignored}.`;
     return ownersText(owners) === ownersText(before.owners)
       ? undefined
-      : `${id} now has ${ownersText(owners)}.`;
+      : `${id} now lists these owners: ${ownersText(owners)}.`;
   },
   requests: [
     { label: 'Register bob.id', intent: { op: 'register', name: 'bob.id', via: 'x0' } },
@@ -57,7 +57,7 @@ const cluster: ClusterView = clusterView<ShownNode>({
       kind: 'table',
       title: 'Names',
       read: ({ servers }) => ({
-        columns: ['node', 'block', 'owners'],
+        columns: ['node', 'block', 'name → owner'],
         rows: servers
           .filter(({ id }) => id.startsWith('n'))
           .map(({ id, fields: { height = 0, owners } }) => ({
@@ -69,7 +69,7 @@ const cluster: ClusterView = clusterView<ShownNode>({
     {
       kind: 'tree',
       title: 'Blocks with operations',
-      caption: 'each block is below the last earlier one of its branch',
+      caption: 'a block is indented below the previous one of its branch',
       read(state) {
         const blocks = new Map(
           state

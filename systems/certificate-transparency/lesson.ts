@@ -65,7 +65,18 @@ export const splitView: Lesson = {
       say:
         'The log accepts anything, and b0 checks only that it has done so. After the merge ' +
         'delay, the monitor finds the certificate in the log, and tells the owner.',
-      highlight: [{ node: 'monitor' }, { panel: 'The leaves of the tree', ids: ['monitor'] }],
+      highlight: [
+        { message: 'add' },
+        { message: 'visit.reply' },
+        { message: 'getEntries.reply', note: 'new entry' },
+        { node: 'monitor' },
+        {
+          panel: 'The leaves of the tree',
+          ids: ['monitor'],
+          indexes: [3],
+          note: 'the monitor sees the forgery',
+        },
+      ],
     },
     {
       act: 'Give the victim its own tree',
@@ -80,8 +91,14 @@ export const splitView: Lesson = {
         'Each tree only grows, so every proof is valid. The two sides have different roots, but ' +
         'they cannot compare them.',
       highlight: [
-        { panel: 'The leaves of the tree' },
-        { panel: 'Accepted heads', ids: ['b0', 'monitor'] },
+        { message: 'getInclusion.reply', to: 'b0', note: 'valid proof' },
+        {
+          panel: 'The leaves of the tree',
+          ids: ['b0'],
+          indexes: [3],
+          note: 'only in the tree of b0',
+        },
+        { panel: 'Accepted heads', ids: ['b0', 'monitor'], note: 'different roots' },
       ],
     },
     {
@@ -97,7 +114,16 @@ export const splitView: Lesson = {
         'No consistency proof connects the two heads, and ' +
         'both are signed. They are evidence that ' +
         'any auditor can check for itself.',
-      highlight: [{ node: 'b0' }, { node: 'monitor' }],
+      highlight: [
+        { node: 'b0' },
+        { node: 'monitor' },
+        { message: 'gossip', from: 'b0', note: 'evidence' },
+        {
+          panel: 'Accepted heads',
+          ids: ['b0', 'monitor'],
+          note: 'two signed heads, and neither extends the other',
+        },
+      ],
     },
   ],
   challenge,

@@ -70,7 +70,13 @@ export const cutOffTail: Lesson = {
         'The update passes s0 and s1 before it reaches s2. ' +
         'When the tail replies, every server has ' +
         'the update, so no vote is needed.',
-      highlight: [{ message: 'forward' }, { message: 'reply', from: 's2' }, { panel: 'Histories' }],
+      highlight: [
+        { message: 'update' },
+        { message: 'forward', from: 's0' },
+        { message: 'forward', from: 's1' },
+        { message: 'reply', from: 's2', note: 'done' },
+        { panel: 'Histories', indexes: [1], note: 'on every server before the reply' },
+      ],
     },
     {
       act: 'Cut the tail off from the other servers',
@@ -87,6 +93,8 @@ export const cutOffTail: Lesson = {
       highlight: [
         { node: 's1', note: 'new tail' },
         { node: 's2', note: 'lease expired' },
+        { message: 'reply', from: 's1', note: 'done' },
+        { panel: 'Histories', ids: ['s2'], note: 's2 never got the update' },
       ],
       shows: [{ node: 's1', fields: { role: 'tail', epoch: 2 }, byMs: 640 }],
     },
@@ -109,7 +117,9 @@ export const cutOffTail: Lesson = {
         'No message can tell s2 that it was replaced. A lease stops it without a message.',
       highlight: [
         { node: 's2', note: 'still replies' },
+        { message: 'reply', from: 's1', note: 'append done' },
         { message: 'reply', from: 's2', note: 'stale value' },
+        { panel: 'Histories', ids: ['s2'], note: 's2 lacks updates 3 and 4' },
       ],
       reason: 'c1',
     },

@@ -67,12 +67,21 @@ export const wholeEpochs: Lesson = {
         options: ['Before its first lock', 'While it holds all locks', 'After it has committed'],
         answer: 'While it holds all locks',
       },
-      windowMs: [199, 215],
+      windowMs: [199, 209.8],
       say:
-        'c1 locks both accounts, reads the epoch, and prepares at both ranges with that ' +
-        'number. Any transaction that gets one of these locks later reads the same epoch or a ' +
-        'later one.',
-      highlight: [{ message: 'prepare' }, { panel: 'Latest transaction' }],
+        'c1 first locks both accounts. Then it reads the epoch, 21, and prepares at both ' +
+        'ranges with that number. Any transaction that gets one of these locks later reads ' +
+        'the same epoch or a later one.',
+      highlight: [
+        { message: 'lock' },
+        { message: 'ask.reply', from: 'epochs', to: 'c1' },
+        { message: 'prepare' },
+        {
+          panel: 'Latest transaction',
+          ids: ['r0-0', 'r1-0'],
+          note: 'both ranges have it in epoch 21',
+        },
+      ],
       shows: [{ node: 'r1-0', fields: { state: 'COMMITTED' }, byMs: 215 }],
     },
     {
@@ -84,7 +93,7 @@ export const wholeEpochs: Lesson = {
         options: ['It returns the old balance', 'It waits for the decision'],
         answer: 'It waits for the decision',
       },
-      windowMs: [224, 245],
+      windowMs: [208, 245],
       say:
         'The transfer belongs to the snapshot if it commits, so r1 must wait. r1 never waits ' +
         'for a transaction that locks k1 after the read has arrived, because that one has a ' +
@@ -92,6 +101,8 @@ export const wholeEpochs: Lesson = {
       highlight: [
         { node: 'r1-0', note: 'waits' },
         { panel: 'Latest snapshot', ids: ['r1-0'] },
+        { message: 'decision', to: 'r1-0', note: 'commit, delayed' },
+        { message: 'snapshot', to: 'r1-0' },
       ],
       shows: [{ node: 'r1-0', fields: { readers: 'waiting' }, byMs: 245 }],
     },
@@ -107,7 +118,15 @@ export const wholeEpochs: Lesson = {
       say:
         'r0 returns k0 after the transfer, and r1 returns k1 before it. The end of an epoch ' +
         'means that no transaction can join it, not that all of its writes have arrived.',
-      highlight: [{ message: 'snapshot.reply', to: 'c2' }, { panel: 'Latest snapshot' }],
+      highlight: [
+        { message: 'snapshot.reply', from: 'r0-0', to: 'c2', note: 'k0 = 99' },
+        { message: 'snapshot.reply', from: 'r1-0', to: 'c2', note: 'k1 = 100' },
+        {
+          panel: 'Latest snapshot',
+          ids: ['r0-0', 'r1-0'],
+          note: 'the total is 199 instead of 200',
+        },
+      ],
       reason: 'read skew',
     },
   ],

@@ -29,7 +29,7 @@ const challenge: Challenge = {
 export const fourLevels: Lesson = {
   name: 'four-levels',
   title: 'One partition at four consistency levels',
-  source: 'Terry et al., PDIS 1994; Bailis et al., VLDB 2012',
+  source: 'Terry 1994, Bailis 2012',
   text:
     'c0 in the US posts a question, and c1 in Europe answers it. c2 in Asia reads both and posts ' +
     'a note, but Asia is cut off from the other replicas. Each step runs these same operations ' +
@@ -48,7 +48,12 @@ export const fourLevels: Lesson = {
       say:
         's2 cannot know whether it has missed a write, so c2 completes none of its four ' +
         'operations. Even c1, which is not cut off, pays a 90 ms round trip for each operation.',
-      highlight: [{ node: 's2', note: 'waits for s0' }, { panel: 'Operations' }],
+      highlight: [
+        { node: 's2', note: 'waits for s0' },
+        { message: 'read', from: 'c2' },
+        { message: 'order', from: 's2' },
+        { panel: 'Operations', ids: ['c2 #1'], note: 'blocked by the partition' },
+      ],
     },
     {
       act: 'Sequential',
@@ -62,7 +67,16 @@ export const fourLevels: Lesson = {
       say:
         'Two reads take 1 ms each, but miss writes that completed long ago. One order still ' +
         'explains all results: the reads of c2 come first. The write needs the log, so it waits.',
-      highlight: [{ node: 's2', note: 'stale, but fast' }, { panel: 'Operations' }],
+      highlight: [
+        { node: 's2', note: 'stale, but fast' },
+        { message: 'read.reply', from: 's2' },
+        { message: 'order', from: 's2' },
+        {
+          panel: 'Operations',
+          ids: ['c2 #1', 'c2 #2', 'c2 #3'],
+          note: 'two stale reads, and then a blocked write',
+        },
+      ],
     },
     {
       act: 'Causal',
@@ -74,10 +88,18 @@ export const fourLevels: Lesson = {
       },
       windowMs: [490, 750],
       say:
-        'Every operation takes 1 ms. But c0 wrote the question ' +
-        'and then missed the note, while c2 ' +
-        'wrote the note and then missed the question. Neither write can have been first.',
-      highlight: [{ panel: 'Replicas', ids: ['question', 'note'], note: 'neither side has both' }],
+        'Every operation takes 1 ms. But c0 wrote the question and then missed the note, so ' +
+        'the question came first. c2 wrote the note and then missed the question, so the note ' +
+        'came first. No single order has both.',
+      highlight: [
+        { message: 'update', from: 's0', to: 's2' },
+        { message: 'update', from: 's2', to: 's0' },
+        {
+          panel: 'Operations',
+          ids: ['c0 #1', 'c0 #2', 'c2 #3', 'c2 #4'],
+          note: "each client writes, and then misses the other's write",
+        },
+      ],
     },
     {
       act: 'Eventual',
@@ -87,14 +109,16 @@ export const fourLevels: Lesson = {
         options: ['Nothing', 'The question and the answer', 'Only the answer'],
         answer: 'Only the answer',
       },
-      windowMs: [490, 750],
+      windowMs: [0, 750],
       say:
-        'c2 sees an answer without its question, which the ' +
-        'three stronger levels forbid. It is no ' +
-        'faster than with the causal register. During the partition, c2 completed 0, 2, 4 and 4 ' +
-        'operations at the four levels.',
+        'The question of c0 cannot reach s2, but the answer of c1 can. So c2 sees an answer ' +
+        'without its question, which the three stronger levels forbid. It is no faster than ' +
+        'with the causal register.',
       highlight: [
+        { message: 'store', from: 'c0', to: 's2' },
+        { message: 'store', from: 'c1', to: 's2' },
         { panel: 'Replicas', ids: ['question', 'answer'], note: 's2 has only the answer' },
+        { panel: 'Operations', ids: ['c2 #1', 'c2 #2'], note: 'an answer without its question' },
       ],
     },
   ],

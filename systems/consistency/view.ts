@@ -16,7 +16,10 @@ interface ShownReplica {
   readonly stored: { readonly key: string; readonly value: string };
 }
 
-const regionOf = (id: string): string => regionNames[Number(id.slice(1))]!.toUpperCase();
+/** The titles of the regions, in the order of `regionNames`. */
+const REGION_TITLES = ['US', 'Europe', 'Asia'];
+
+const regionOf = (id: string): string => REGION_TITLES[Number(id.slice(1))] ?? id;
 
 const regions: ClusterView = clusterView<ShownReplica>({
   layout: 'regions',
@@ -52,7 +55,7 @@ const regions: ClusterView = clusterView<ShownReplica>({
         });
         const keys = [...new Set(stores.flatMap((store) => [...store.keys()]))].slice(0, 8);
         return {
-          columns: ['key', ...servers.map(({ id }) => `${id} (${regionOf(id)})`)],
+          columns: ['key', ...servers.map(({ id }) => regionOf(id))],
           rows: keys.map((key = '') => {
             return { id: key, cells: stores.map((store) => valueCell(store.get(key))) };
           }),

@@ -50,8 +50,12 @@ export const photoAndAlbum: Lesson = {
         'entry depends on the photo. eu1 asks ' +
         'eu0 for it, and holds the entry back. Gets do not wait: they return the older state.',
       highlight: [
+        { message: 'replicate', from: 'us0', note: 'photo, delayed' },
+        { message: 'replicate', from: 'us1', note: 'album entry' },
         { message: 'dep_check' },
+        { message: 'get_by_version.reply', from: 'eu1', note: 'album: empty' },
         { panel: 'Visible values', ids: ['album'], note: 'received, but not visible in Europe' },
+        { panel: 'Operations', ids: ['c2 #1'] },
       ],
     },
     {
@@ -66,8 +70,13 @@ export const photoAndAlbum: Lesson = {
         'eu0 commits the photo and replies to the waiting ' +
         'dep_check. Only then is the entry visible.',
       highlight: [
-        { message: 'dep_check.reply' },
-        { panel: 'Visible values', ids: ['photo', 'album'] },
+        { message: 'dep_check.reply', note: 'I have the photo' },
+        { node: 'eu1', note: 'shows the entry' },
+        {
+          panel: 'Visible values',
+          ids: ['photo', 'album'],
+          note: 'both are now visible in Europe',
+        },
       ],
     },
     {
@@ -83,9 +92,18 @@ export const photoAndAlbum: Lesson = {
       },
       windowMs: [90, 2120],
       say:
-        'c1 read the list before both puts, and its slow get read the album after them. Each get ' +
-        'was correct, but "public" and "private" never existed together.',
-      highlight: [{ panel: 'Operations', ids: ['c1 #1'], note: 'old list, new album' }],
+        'c1 read the list (acl) while it was "public". c0 then changed it to "friends" and ' +
+        'made the album "private", which the slow second get of c1 returned. Each get was ' +
+        'correct, but that pair never existed.',
+      highlight: [
+        { message: 'get_by_version.reply', from: 'us0', to: 'c1', note: 'acl: public' },
+        { message: 'get_by_version.reply', from: 'us1', to: 'c1', note: 'album: private' },
+        {
+          panel: 'Operations',
+          ids: ['c1 #1', 'c0 #2', 'c0 #4'],
+          note: 'c1 got the list from before c0 #2, and the album from after c0 #4',
+        },
+      ],
       reason: 'c1',
     },
     {
@@ -101,7 +119,8 @@ export const photoAndAlbum: Lesson = {
         'The second round asks for the exact version that the album depends on. The newest list ' +
         'depends on a cleaned album, so it would expose the private one again.',
       highlight: [
-        { message: 'get_by_version', from: 'c1', to: 'us0' },
+        { message: 'get_by_version', from: 'c1', to: 'us0', note: 'get that version of acl' },
+        { message: 'get_by_version.reply', from: 'us0', to: 'c1' },
         { panel: 'Operations', ids: ['c1 #1'], note: 'a consistent pair' },
       ],
     },

@@ -35,7 +35,7 @@ function cellsOf(servers: readonly NodeState<ShownServer>[]): Map<string, DataCe
   }
   const cells = new Map([...values].map(([key, value]) => [key, valueCell(value)]));
   for (const key of servers.flatMap(({ fields }) => fields.held ?? [])) {
-    cells.set(key, { text: `${values.get(key) ?? 'empty'} (new one held)`, tone: 'warn' });
+    cells.set(key, { text: `${values.get(key) ?? 'empty'} (update waits)`, tone: 'warn' });
   }
   return cells;
 }
@@ -47,7 +47,7 @@ const datacenters: ClusterView = clusterView<ShownServer>({
   isHidden: (id) => id.startsWith('auditor'),
   node({ isClient, fields: { held = [] } }) {
     if (isClient) return {};
-    return held.length > 0 ? { role: `holds ${held[0]}`, tone: 'warn' } : { role: 'server' };
+    return held.length > 0 ? { role: `holds ${held[0]} back`, tone: 'warn' } : { role: 'server' };
   },
   narrate({ id, fields: { stored, held = [] } }, before) {
     if (stored !== undefined && stored.value !== before.stored?.value) {

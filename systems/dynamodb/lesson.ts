@@ -31,7 +31,7 @@ const challenge: Challenge = {
 export const oldRequest: Lesson = {
   name: 'old-request',
   title: 'A request that arrives again much later',
-  source: 'Distributed Transactions at Scale in Amazon DynamoDB, §3.2, §3.3',
+  source: 'DynamoDB (ATC 2023) §3.2, §3.3',
   text:
     'The network may deliver a second copy of a request long after its transaction has ended. A ' +
     'partition keeps no list of old transactions, so it needs another way to recognize the copy.',
@@ -63,8 +63,9 @@ export const oldRequest: Lesson = {
         'A prepare needs a timestamp above that of the item. k1 already has exactly this ' +
         'timestamp, so p1 replies "too late". The repeated commit then finds nothing to apply.',
       highlight: [
-        { message: 'prepare.reply', from: 'p1' },
-        { panel: 'Items', ids: ['k1'] },
+        { node: 'p1', note: 'got the old prepare' },
+        { message: 'prepare.reply', from: 'p1', note: 'no, too late' },
+        { panel: 'Items', ids: ['k1'], note: 'k1 already has the timestamp of this prepare' },
       ],
     },
     {
@@ -80,7 +81,12 @@ export const oldRequest: Lesson = {
       say:
         'p1 takes the copy for a new transfer, and withdraws the money a second time. The next ' +
         'audit finds that the total has changed.',
-      highlight: [{ panel: 'Items', ids: ['k1'], note: 'withdrawn twice' }],
+      highlight: [
+        { panel: 'Items', ids: ['k1'], note: 'withdrawn twice' },
+        { node: 'p1', note: 'got the old prepare' },
+        { message: 'prepare.reply', from: 'p1' },
+        { message: 'commit.reply', from: 'p1', note: 'committed again' },
+      ],
       reason: 'audit',
     },
   ],

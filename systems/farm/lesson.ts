@@ -81,7 +81,11 @@ export const oneSided: Lesson = {
       say:
         'A primary must compare the versions and set the locks, which needs its CPU. For all ' +
         "other records, the acknowledgement of the receiver's network card is enough.",
-      highlight: [{ message: 'LOCK' }, { panel: 'Latest commit', ids: ['LOCK'] }],
+      highlight: [
+        { message: 'LOCK' },
+        { node: 's1', note: 'coordinator' },
+        { panel: 'Latest commit', ids: ['LOCK'], note: 'the only record that needs a remote CPU' },
+      ],
     },
     {
       act: 'Cut off s2, the primary of k0',
@@ -98,7 +102,8 @@ export const oneSided: Lesson = {
         'configuration 2.',
       highlight: [
         { node: 's2', note: 'lease expired' },
-        { panel: 'Regions', ids: ['r1'] },
+        { node: 's3', note: 'new primary' },
+        { panel: 'Regions', ids: ['r1'], note: 's2 is no longer a replica of r1' },
       ],
       shows: [{ node: 's3', fields: { configuration: 2, is: 'member' }, byMs: 330 }],
     },
@@ -117,7 +122,9 @@ export const oneSided: Lesson = {
         'prevents that.',
       highlight: [
         { node: 's2', note: 'stale memory' },
-        { message: 'transact.reply', to: 'c2', note: 'old balance' },
+        { node: 's3', note: 'k0 = 99' },
+        { message: 'transact.reply', to: 'c1', note: 'transfer done' },
+        { message: 'transact.reply', to: 'c2', note: 'k0 = 100' },
       ],
       reason: 'stale read',
     },

@@ -74,7 +74,13 @@ export const cachesAndLogs: Lesson = {
       say:
         's0 changes the directory in its cache, and keeps the exclusive lock. ' +
         'Petal has the log record, but its directory is still empty.',
-      highlight: [{ message: 'log' }, { panel: TREE, note: 'no /f0 yet' }],
+      highlight: [
+        { message: 'call' },
+        { message: 'log' },
+        { message: 'call.reply' },
+        { node: 's0', note: '/f0 is in its cache' },
+        { panel: TREE, note: 'no /f0 yet' },
+      ],
     },
     {
       act: 'List the directory on s1',
@@ -88,7 +94,14 @@ export const cachesAndLogs: Lesson = {
       say:
         's1 needs the lock of the directory, so the lock service revokes it. s0 writes the ' +
         'directory to Petal before it downgrades the lock, and s1 reads it there.',
-      highlight: [{ message: 'revoke' }, { message: 'write' }, { panel: TREE, ids: ['/f0'] }],
+      highlight: [
+        { message: 'request', from: 's1' },
+        { message: 'revoke' },
+        { message: 'write' },
+        { message: 'read.reply', to: 's1', note: '/ with f0' },
+        { message: 'call.reply', note: 'f0' },
+        { panel: TREE, ids: ['/f0'] },
+      ],
     },
     {
       act: 'Crash s0 first',
@@ -107,6 +120,10 @@ export const cachesAndLogs: Lesson = {
       highlight: [
         { node: 's1', note: 'replayed the log' },
         { panel: TREE, ids: ['/f0'] },
+        { message: 'fence', note: 'lease of s0 expired' },
+        { message: 'read-log.reply', note: 'log of s0' },
+        { message: 'write', note: 'write /f0' },
+        { message: 'call.reply', note: 'f0' },
       ],
       shows: [{ node: 's1', fields: { recovering: 0 }, byMs: 900 }],
     },

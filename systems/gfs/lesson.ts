@@ -72,7 +72,12 @@ export const tableOne: Lesson = {
       say:
         'The primary, s0, chooses the offsets, and the secondaries write ' +
         'each record exactly there. Both regions are defined.',
-      highlight: [{ node: 's0', note: 'chooses the offsets' }, { panel: PANEL }],
+      highlight: [
+        { node: 's0', note: 'chooses the offsets' },
+        { message: 'mutate.reply', to: 'c1' },
+        { message: 'mutate.reply', to: 'c2' },
+        { panel: PANEL, indexes: [1, 2], note: 'the same order on every replica' },
+      ],
     },
     {
       act: 'Make an append fail on one replica',
@@ -95,7 +100,12 @@ export const tableOne: Lesson = {
         'GFS does not undo the failed attempt. s0 and s1 keep it, ' +
         'and s2 has padding there, so that region ' +
         'is inconsistent. The retry is defined. Readers must skip padding and duplicates.',
-      highlight: [{ panel: PANEL, indexes: [2], note: 'the failed attempt' }],
+      highlight: [
+        { message: 'mutate.reply', note: 'failed' },
+        { message: 'mutate.reply', note: 'retry succeeded' },
+        { node: 's2', note: 'missed the first attempt' },
+        { panel: PANEL, indexes: [1], note: 'the failed attempt' },
+      ],
     },
     {
       act: 'Write to overlapping regions at once',
@@ -112,7 +122,11 @@ export const tableOne: Lesson = {
         'All replicas apply the mutations in the order of the ' +
         'primary, so the region is consistent. ' +
         'It is not defined, because it contains only fragments of the write of c1.',
-      highlight: [{ panel: PANEL, indexes: [6, 7, 8, 9, 10], note: 'consistent, but not defined' }],
+      highlight: [
+        { message: 'mutate', from: 'c1', note: 'write 5 to 9' },
+        { message: 'mutate', from: 'c2', note: 'write 6 to 7' },
+        { panel: PANEL, indexes: [5, 6, 7, 8, 9], note: 'consistent, but not defined' },
+      ],
     },
   ],
   challenge,

@@ -57,8 +57,8 @@ function rowsOf(state: ClusterState<Shown>): LogRow[] {
   const startOf = (chunk: string): number => Number(chunk.split('.')[1]) * chunkBlocks;
   const cellsOf = (replica: (typeof replicas)[number]): LogCell[] =>
     replica.blocks.map((block, i) => ({
-      index: startOf(replica.chunk) + i + 1,
-      text: block.split(':')[0]!,
+      index: startOf(replica.chunk) + i,
+      text: block === '' ? 'pad' : block.split('.')[0]!,
       color: block === '' ? 0 : Number(/\d+/.exec(block)?.[0] ?? 0) + 1,
       isFinal: currentOf(replica.chunk).includes(replica),
       detail: `${block || 'padding'}, version ${replica.version}`,
@@ -69,7 +69,7 @@ function rowsOf(state: ClusterState<Shown>): LogRow[] {
       currentOf(chunk).map(({ blocks }) => blocks),
       (block) => mingled.has(block),
     ).map((region, i) => ({
-      index: startOf(chunk) + i + 1,
+      index: startOf(chunk) + i,
       ...REGION_CELLS[region],
       isFinal: true,
       detail: region,
@@ -128,8 +128,8 @@ const cluster = clusterView<Shown>({
       kind: 'log',
       title: 'Replicas of the file',
       caption:
-        'box = block, named after its writer; grey = padding; dashed = ' +
-        'stale; D = defined, C = consistent, I = inconsistent',
+        'column = offset, box = the writer of a block, dashed = stale; ' +
+        'D = defined, C = consistent, I = inconsistent or padding',
       read: (state) => ({ rows: rowsOf(state) }),
     },
   ],

@@ -63,8 +63,9 @@ export const readsWithoutARound: Lesson = {
         'promises that no new configuration starts. ' +
         'Its values are therefore still current.',
       highlight: [
-        { message: 'reply', from: 's2' },
-        { panel: 'Read leases', ids: ['s2'] },
+        { message: 'reply', from: 's2', note: 'current value' },
+        { node: 's2', note: 'still has a lease' },
+        { panel: 'Read leases', ids: ['s2'], note: 'valid for almost another second' },
       ],
     },
     {
@@ -78,7 +79,11 @@ export const readsWithoutARound: Lesson = {
       say:
         'The configuration service waits until the last lease has expired on every clock. Only ' +
         'then does the new epoch get a primary. This delay is the price of local reads.',
-      highlight: [{ panel: 'Read leases', ids: ['s2'], note: 'expired before epoch 2 started' }],
+      highlight: [
+        { panel: 'Read leases', ids: ['s2'], note: 'expired before epoch 2 started' },
+        { message: 'writeConfig.reply', note: 'epoch 2 may start' },
+        { message: 'becomePrimary' },
+      ],
     },
     {
       act: 'Do not wait for the lease',
@@ -92,7 +97,13 @@ export const readsWithoutARound: Lesson = {
       say:
         'The new configuration acknowledges appends while s2 still holds a valid lease, so c0 ' +
         'reads a value that has been overwritten.',
-      highlight: [{ node: 's2', note: 'returns stale data' }, { panel: 'Writes' }],
+      highlight: [
+        { node: 's2', note: 'still has a lease' },
+        { message: 'reply', from: 's1', note: 'append done' },
+        { message: 'reply', from: 's2', note: 'stale value' },
+        { panel: 'Read leases', note: 'the leases of two epochs overlap' },
+        { panel: 'Writes', ids: ['s2'], note: 's2 lacks two writes' },
+      ],
       reason: 'c0',
     },
   ],

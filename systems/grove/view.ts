@@ -68,7 +68,7 @@ const cluster: ClusterView = clusterView<ShownFields>({
           const { epoch = 0, leaseUntil: untilMs } = grant.fields;
           return {
             id,
-            bars: [{ fromMs: grant.atMs, untilMs, color: epoch, label: `epoch ${epoch}` }],
+            bars: [{ fromMs: grant.atMs, untilMs, color: epoch, label: `lease of epoch ${epoch}` }],
           };
         }),
       }),

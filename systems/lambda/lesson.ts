@@ -44,7 +44,7 @@ const challenge: Challenge = {
 export const coldStart: Lesson = {
   name: 'cold-start',
   title: 'Starting an image that no worker has',
-  source: 'Lambda: deduplication and tiered caching',
+  source: 'Lambda (ATC 2023)',
   text:
     'A function must start within milliseconds, on any worker. Its image is therefore split into ' +
     'chunks, which workers load on demand through two tiers of caches.',
@@ -61,7 +61,10 @@ export const coldStart: Lesson = {
       say:
         'Four stripes hold the data, and the fifth is their parity. Any four of them restore the ' +
         'chunk, at a cost of 25% more memory.',
-      highlight: [{ message: 'putStripe' }, { panel: PANEL, ids: ['w0'] }],
+      highlight: [
+        { message: 'putStripe', note: 'stripe' },
+        { panel: PANEL, ids: ['w0'], note: 'w0 got all five chunks from the origin' },
+      ],
     },
     {
       act: 'Pause a cache server, and start the image on w1',
@@ -77,8 +80,9 @@ export const coldStart: Lesson = {
         'four replies. It never has to decide ' +
         'whether z0 is slow or dead, and no read is delayed.',
       highlight: [
+        { message: 'getStripe.reply' },
         { node: 'z0', note: 'not needed' },
-        { panel: PANEL, ids: ['w1'] },
+        { panel: PANEL, ids: ['w1'], note: 'w1 got all five chunks from the zone' },
       ],
     },
     {
@@ -92,7 +96,14 @@ export const coldStart: Lesson = {
       say:
         "A chunk's key is derived from its content, so equal chunks have equal ciphertexts and " +
         'names. The origin stores them once, and w1 already has them in its own cache.',
-      highlight: [{ message: 'findMissing.reply' }, { panel: PANEL, ids: ['w1'] }],
+      highlight: [
+        { message: 'findMissing.reply' },
+        {
+          panel: PANEL,
+          ids: ['w1'],
+          note: 'second image: 3 from its own cache, 2 from the origin',
+        },
+      ],
     },
   ],
   challenge,

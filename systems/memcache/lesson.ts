@@ -1,6 +1,23 @@
-import type { Challenge, Lesson, RunSpec } from '../../harness/index.ts';
+import {
+  type Challenge,
+  type Lesson,
+  type RunSpec,
+  scriptedSessions,
+} from '../../harness/index.ts';
 
 const run: RunSpec = { scenario: 'memcache/stale-set', seed: '1' };
+
+/** c0 in the US writes a key. c1 in Europe reads it before the write has reached its replica. */
+const laggingReplica: Partial<RunSpec> = {
+  scenario: 'memcache/lagging-replica',
+  params: { clusters: 1 },
+  edits: {
+    clients: scriptedSessions(
+      [0, { op: 'write', key: 'name', value: 'Ann', atMs: 100 }],
+      [1, { op: 'read', key: 'name', atMs: 300 }],
+    ),
+  },
+};
 
 const challenge: Challenge = {
   title: 'Make the cache wrong forever',
@@ -30,7 +47,7 @@ const challenge: Challenge = {
 export const staleForever: Lesson = {
   name: 'stale-forever',
   title: 'How a cache becomes wrong forever',
-  source: 'Scaling Memcache at Facebook §3.2.1, §5',
+  source: 'Memcache §3.2.1, §5',
   text:
     'Web servers fill the cache after a miss, and delete the key after a write. A value that is ' +
     'stale for a moment is acceptable. This lesson shows two races that make it stale forever.',
@@ -51,6 +68,9 @@ export const staleForever: Lesson = {
         'The set of c1 arrives after the deletes. No further ' +
         'delete is coming, so the cache keeps "Ann".',
       highlight: [
+        { message: 'select.reply', to: 'c1', note: 'Ann, delayed' },
+        { message: 'commit' },
+        { message: 'delete', from: 'c0' },
         { message: 'set', from: 'c1' },
         { panel: 'Copies', ids: ['us-a0'], note: 'stale until the next write' },
       ],
@@ -68,13 +88,15 @@ export const staleForever: Lesson = {
         'The delete voided the token, so the cache rejects the ' +
         'set. The next reader misses and fetches "Bob".',
       highlight: [
-        { message: 'set.reply', to: 'c1' },
-        { panel: 'Copies', ids: ['us-a0'] },
+        { message: 'get.reply', to: 'c1', note: 'miss, with a token' },
+        { message: 'delete', from: 'c0' },
+        { message: 'set.reply', to: 'c1', note: 'set rejected' },
+        { panel: 'Copies', ids: ['us-a0'], note: 'the stale value stays out' },
       ],
     },
     {
       act: 'Let the master region delete keys in Europe',
-      change: { scenario: 'memcache/lagging-replica', specimen: 'MC3' },
+      change: { ...laggingReplica, specimen: 'MC3' },
       ask: {
         question:
           'The delete reaches Europe before the write does, and then c1 misses. Do leases help?',
@@ -83,20 +105,25 @@ export const staleForever: Lesson = {
       },
       windowMs: [95, 800],
       say:
-        'c1 got its token after the delete, so its set was valid. ' +
-        'But it had read the old value from the replica.',
+        'The delete arrives first. c1 then misses, gets a valid token, and caches the old, ' +
+        'empty value of the lagging replica. When "Ann" reaches the replica, no further ' +
+        'delete follows.',
       highlight: [
+        { message: 'delete', from: 'us-daemon', to: 'eu-a0' },
+        { message: 'select.reply', from: 'eu-db', note: 'old value: empty' },
+        { message: 'set', from: 'c1' },
+        { node: 'eu-db', note: 'gets the write last' },
         {
           panel: 'Copies',
           ids: ['eu-db', 'eu-a0'],
-          note: 'the replica has the new name, but the cache does not',
+          note: 'the replica now has "Ann", but the cache stays empty',
         },
       ],
       reason: 'name',
     },
     {
       act: "Send the deletes from each region's own log",
-      change: { scenario: 'memcache/lagging-replica' },
+      change: laggingReplica,
       ask: {
         question: 'c1 caches the old value again. How long does it stay?',
         options: ['Forever', 'Until the replica has the write'],
@@ -107,8 +134,10 @@ export const staleForever: Lesson = {
         "Europe's daemon deletes the key when the write appears in the " +
         "replica's log. Every later miss reads the new value.",
       highlight: [
+        { message: 'set', from: 'c1' },
         { message: 'delete', from: 'eu-daemon', to: 'eu-a0' },
-        { panel: 'Copies', ids: ['eu-db', 'eu-a0'] },
+        { node: 'eu-db', note: 'has the write' },
+        { panel: 'Copies', ids: ['eu-db', 'eu-a0'], note: 'the stale value has been deleted' },
       ],
     },
   ],

@@ -24,9 +24,9 @@ interface Shown {
 
 const ROLES: Readonly<Record<string, string>> = {
   db: 'database',
-  daemon: 'mcsqueal',
+  daemon: 'sends deletes',
   marker: 'markers',
-  gutter: 'gutter',
+  gutter: 'spare cache',
 };
 
 const roleOf = (id: string): string => ROLES[id.slice(3)] ?? 'cache';

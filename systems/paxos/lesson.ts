@@ -64,7 +64,10 @@ export const chosenValue: Lesson = {
       say:
         'All three acceptors have accepted proposal 1.0, so c0.0 is chosen. Their replies are ' +
         'still on their way, so no server knows that yet.',
-      highlight: [{ panel: 'Proposals', note: 'chosen, but not yet learned' }],
+      highlight: [
+        { panel: 'Proposals', note: 'chosen, but not yet learned' },
+        { message: 'accepted' },
+      ],
     },
     {
       act: 'Crash s0 before it learns the result',
@@ -78,7 +81,11 @@ export const chosenValue: Lesson = {
       say:
         'Any majority includes an acceptor of the chosen value. Here s1 reports c0.0 in its ' +
         'promise, so s2 must propose c0.0 instead of its own value.',
-      highlight: [{ message: 'promise', from: 's1', to: 's2' }, { panel: 'Proposals' }],
+      highlight: [
+        { message: 'promise', from: 's1', to: 's2', note: 'I have accepted c0.0' },
+        { message: 'accept', from: 's2', to: 's1', note: 'accept c0.0 as 2.2' },
+        { panel: 'Proposals', note: 'both proposals have the same value' },
+      ],
       shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
     },
     {
@@ -93,7 +100,11 @@ export const chosenValue: Lesson = {
       say:
         's1 and s2 have accepted nothing, which proves that no value is chosen. Their promises ' +
         'also keep proposal 1.0 from ever reaching a majority, so s2 may propose its own value.',
-      highlight: [{ panel: 'Acceptors', ids: ['s0'], note: 'accepted, but never chosen' }],
+      highlight: [
+        { panel: 'Acceptors', ids: ['s0'], note: 'accepted, but never chosen' },
+        { message: 'promise', from: 's1', to: 's2', note: 'I have accepted nothing' },
+        { message: 'accept', from: 's2', to: 's1', note: 'accept c1.0 as 2.2' },
+      ],
       shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
     },
     {
@@ -124,7 +135,12 @@ export const chosenValue: Lesson = {
       say:
         's0 and s1 chose c0.0, but s1 has forgotten its part. Its promise reports nothing, so s1 ' +
         'and s2 choose a second value. Majorities help only if acceptors remember.',
-      highlight: [{ panel: 'Proposals', note: 'two values are chosen' }],
+      highlight: [
+        { panel: 'Proposals', note: 'two values are chosen' },
+        { node: 's1', note: 'forgot c0.0' },
+        { message: 'promise', from: 's1', to: 's2', note: 'I have accepted nothing' },
+        { message: 'accept', from: 's2', to: 's1', note: 'accept c1.0 as 2.2' },
+      ],
       reason: '"c0.0" was chosen, then "c1.0"',
     },
   ],

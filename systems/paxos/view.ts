@@ -72,7 +72,7 @@ const peers: ClusterView = clusterView<ShownServer>({
     return {
       role: proposer === 'idle' ? 'acceptor' : `proposer, ${proposer}`,
       tone: TONES[proposer],
-      detail: learned === undefined ? undefined : `knows #${learned}`,
+      detail: learned === undefined ? undefined : 'learned',
     };
   },
   narrate({ id, fields: { proposer, learned } }, before) {
@@ -183,7 +183,7 @@ const messageLabels: MessagesView = {
       const told = `rejects a request of ${to} in instance ${seq}, because it promised ${promised}`;
       return { short: `no, promised ${promised}`, told };
     },
-    decided: ({ seq }: Envelope<'decided'>) => `#${seq} is chosen`,
+    decided: ({ seq }: Envelope<'decided'>) => `instance ${seq} chosen`,
   },
 };
 

@@ -53,7 +53,10 @@ export const twoFacedPrimary: Lesson = {
       say:
         'The request passed the pre-prepare, prepare and commit phases, and every replica has ' +
         'replied. Two equal replies suffice, because one of them comes from a correct replica.',
-      highlight: [{ message: 'reply' }, { panel: 'Phases' }],
+      highlight: [
+        { message: 'reply', note: 'reply' },
+        { panel: 'Votes', note: 'all four replicas agree' },
+      ],
       shows: [{ node: 'r3', fields: { executed: 1 }, byMs: 2 }],
     },
     {
@@ -67,11 +70,15 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [0, 1],
       say:
-        'A request prepares only if two backups accept it, and each backup accepts one request ' +
-        'per number. r1 is alone with #1, so it can never commit that request as number 2.',
+        'A request prepares only with the votes of three replicas, and a correct replica ' +
+        'votes for one request per number. #1 has only the votes of r0 and r1, so it can ' +
+        'never commit as number 2.',
       highlight: [
-        { message: 'pre-prepare', from: 'r0' },
+        { message: 'pre-prepare', from: 'r0', to: 'r1', note: 'number 2 is #1' },
+        { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #0' },
+        { message: 'pre-prepare', from: 'r0', to: 'r3', note: 'number 2 is #0' },
         { panel: 'Sequence numbers', indexes: [2] },
+        { panel: 'Votes', note: 'only #0 has a quorum' },
       ],
     },
     {
@@ -99,9 +106,16 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [0, 3],
       say:
-        'Any two quorums share a correct replica, but that helps only if it votes once. The ' +
-        'checker stops the run as soon as a backup accepts a second request for number 2.',
-      highlight: [{ panel: 'Sequence numbers', indexes: [2] }],
+        'Any two quorums share a correct replica, but that helps only if it votes once. r2 ' +
+        'votes for both #0 and #1 as number 2, so each request has three votes. The checker ' +
+        'stops the run.',
+      highlight: [
+        { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #0' },
+        { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #1' },
+        { node: 'r2', note: 'voted for both' },
+        { panel: 'Sequence numbers', ids: ['r2'], indexes: [2] },
+        { panel: 'Votes', note: 'r2 is in both quorums' },
+      ],
       reason: 'number 2 of view 0',
     },
     {
@@ -115,9 +129,15 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [0, 2],
       say:
-        'The liars and one correct replica form a quorum. The liars can do the same with the ' +
-        'other correct replica for another request, so tolerating two liars takes seven replicas.',
-      highlight: [{ panel: 'Phases' }],
+        'The liars r0 and r2 form a quorum with r3 alone, which prepares #0. They can do the ' +
+        'same with r1 for #1. Tolerating two liars takes seven replicas.',
+      highlight: [
+        { message: 'pre-prepare', from: 'r0', to: 'r3', note: 'number 2 is #0' },
+        { message: 'pre-prepare', from: 'r0', to: 'r1', note: 'number 2 is #1' },
+        { message: 'prepare', from: 'r2', to: 'r3', note: 'vote for #0' },
+        { panel: 'Sequence numbers', indexes: [2] },
+        { panel: 'Votes', note: 'r3 is the only correct replica in this quorum' },
+      ],
       reason: 'fewer than f + 1 honest replicas agree',
     },
   ],

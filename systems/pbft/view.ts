@@ -7,6 +7,7 @@ import {
   type MessagesView,
   type NodeState,
   type PackView,
+  type QuorumCounters,
   type Sent,
   type Tone,
 } from '../../harness/index.ts';
@@ -37,7 +38,14 @@ const votesOf = (replica: NodeState<ShownReplica>): readonly VoteEvent[] =>
 /** Returns one cell per sequence number, with the digest that the replica accepted last. */
 function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
   const cells = new Map<number, LogCell>();
+  const accepted = new Map<string, string>();
   for (const { type, view, n, digest } of votesOf(replica)) {
+    const first = accepted.get(`${view} ${n}`) ?? digest;
+    accepted.set(`${view} ${n}`, first);
+    if (first !== digest) {
+      cells.set(n, { index: n, text: `${first} ${digest}`, tone: 'bad', detail: 'accepted both' });
+      continue;
+    }
     const isFinal = type === 'committed' || cells.get(n)?.isFinal === true;
     const detail = `${type} in view ${view}`;
     cells.set(n, { index: n, text: digest, color: Number(digest.slice(1)) + 1, isFinal, detail });
@@ -49,6 +57,36 @@ function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
 function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefined {
   const recent = servers.flatMap((replica) => votesOf(replica).slice(-10));
   return recent.toSorted((a, b) => a.view - b.view || a.n - b.n).at(-1);
+}
+
+/** The number of recent messages that are searched for the votes of liars. */
+const RECENT_MESSAGES = 120;
+
+/** Returns one counter for each request that has votes for the latest sequence number. */
+function readVotes(state: ClusterState<ShownReplica>): QuorumCounters {
+  const latest = latestVote(state);
+  if (latest === undefined) return { counters: [] };
+  // A liar reveals nothing about itself, so its votes are known only from its messages.
+  const sent = state.messages
+    .slice(-RECENT_MESSAGES)
+    .filter(({ type }) => type === 'pre-prepare' || type === 'prepare')
+    .map(({ content }) => content as Signed<messages.Vote>)
+    .map(({ by, content: { view, n, digest } }) => ({ by, view, n, digest }));
+  const revealed = state.servers.flatMap((replica) =>
+    votesOf(replica)
+      .slice(-10)
+      .map(({ view, n, digest }) => ({ by: replica.id, view, n, digest })),
+  );
+  const votes = [...revealed, ...sent].filter(
+    ({ view, n }) => view === latest.view && n === latest.n,
+  );
+  const counters = [...new Set(votes.map(({ digest }) => digest))].toSorted().map((digest) => ({
+    label: `Request ${digest} as number ${latest.n}`,
+    members: state.servers.map(({ id }) => id),
+    yes: votes.filter((vote) => vote.digest === digest).map(({ by }) => by),
+    needed: 2 * Number(state.params['f']) + 1,
+  }));
+  return { counters };
 }
 
 const replicas: ClusterView = clusterView<ShownReplica>({
@@ -79,31 +117,16 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'log',
       title: 'Sequence numbers',
-      caption: "box = a request's digest, solid = committed; a liar's row is empty",
+      caption: "#0, #1, ... are requests; solid = committed; a liar's row is empty",
       read: ({ servers }) => ({
         rows: servers.map((replica) => ({ id: replica.id, cells: cellsOf(replica) })),
       }),
     },
     {
       kind: 'quorum',
-      title: 'Phases',
-      caption: "correct replicas only; a liar's vote can complete a quorum",
-      read(state) {
-        const latest = latestVote(state);
-        if (latest === undefined) return { counters: [] };
-        const { view, n, digest } = latest;
-        const isMatch = (vote: VoteEvent): boolean =>
-          vote.view === view && vote.n === n && vote.digest === digest;
-        const counters = (['accepted', 'prepared'] as const).map((type) => ({
-          label: `${type} ${digest} as number ${n}`,
-          members: state.servers.map(({ id }) => id),
-          yes: state.servers
-            .filter((replica) => votesOf(replica).some((v) => v.type === type && isMatch(v)))
-            .map(({ id }) => id),
-          needed: 2 * Number(state.params['f']) + 1,
-        }));
-        return { counters };
-      },
+      title: 'Votes',
+      caption: 'the primary votes with its pre-prepare, and a backup with its prepare',
+      read: readVotes,
     },
   ],
 });
@@ -128,11 +151,11 @@ const messageLabels: MessagesView = {
     request: ({ by, content }: Signed<messages.Request>) =>
       `${by}: ${content.text === undefined ? 'get' : 'append to'} ${content.key}`,
     'pre-prepare': ({ content }: Signed<messages.PrePrepare>, { to }: Sent) => ({
-      short: `pre-prepare ${content.n} ${content.digest}`,
+      short: `pre-prepare ${content.digest} as ${content.n}`,
       told: `proposes request ${content.digest} to ${to} as number ${content.n}`,
     }),
-    prepare: ({ content }: Signed<messages.Vote>) => `prepare ${content.n} ${content.digest}`,
-    commit: ({ content }: Signed<messages.Vote>) => `commit ${content.n} ${content.digest}`,
+    prepare: ({ content }: Signed<messages.Vote>) => `prepare ${content.digest} as ${content.n}`,
+    commit: ({ content }: Signed<messages.Vote>) => `commit ${content.digest} as ${content.n}`,
     reply: ({ content }: Signed<messages.Reply>) => `reply ${content.t}`,
     checkpoint: ({ content }: Signed<messages.Checkpoint>) =>
       `checkpoint ${content.n} ${content.digest}`,

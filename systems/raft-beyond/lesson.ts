@@ -22,7 +22,11 @@ const lostWrite: Lesson = {
         'A server uses the latest configuration in its log, ' +
         'committed or not. s0 and s4 now count ' +
         'five voters, while the other three still count four.',
-      highlight: [{ panel: 'Logs', ids: ['s0', 's4'], indexes: [2], note: 'not committed' }],
+      highlight: [
+        { panel: 'Logs', ids: ['s0', 's4'], indexes: [2], note: 'not committed' },
+        { message: 'AppendEntries', from: 's0', note: 'add s4' },
+        { panel: 'Configurations', ids: ['s0', 's4'] },
+      ],
       reason: 'without the committed entry',
     },
     {
@@ -37,7 +41,11 @@ const lostWrite: Lesson = {
         'The voters are now s1, s2 and s3, so s1 and s2 alone ' +
         'commit the change and a write. This ' +
         'buggy leader did not wait for an entry of its own term to reach three of the old four.',
-      highlight: [{ panel: 'Logs', ids: ['s1', 's2'], note: 'committed by two of three' }],
+      highlight: [
+        { panel: 'Logs', ids: ['s1', 's2'], indexes: [3, 4], note: 'committed by two of three' },
+        { panel: 'Configurations', ids: ['s1', 's2'] },
+        { message: 'append.reply', from: 's1', note: 'write committed' },
+      ],
       reason: 'without the committed entry',
     },
     {
@@ -49,9 +57,20 @@ const lostWrite: Lesson = {
       },
       windowMs: [1590, 3600],
       say:
-        'The two configurations differ by two servers, and their majorities do not overlap. The ' +
-        'new leader lacks the acknowledged write.',
-      highlight: [{ panel: 'Configurations', ids: ['s0', 's1'] }],
+        's0 counts five voters, so s0, s3 and s4 elect it. s1 counted three, so s1 and s2 ' +
+        'committed the write. These majorities do not overlap, and the new leader lacks the ' +
+        'acknowledged write.',
+      highlight: [
+        { node: 's0', note: 'wins term 3' },
+        { message: 'RequestVote.reply', to: 's0', note: 'vote' },
+        {
+          panel: 'Logs',
+          ids: ['s1', 's2'],
+          indexes: [4],
+          note: 'the new leader s0 lacks this committed write',
+        },
+        { panel: 'Configurations', ids: ['s0', 's1'] },
+      ],
       reason: 'without the committed entry',
     },
     {
@@ -67,7 +86,15 @@ const lostWrite: Lesson = {
         'Only s2 receives entries, so s1 waits. Once three ' +
         'of the old four had an entry of term 2, ' +
         'the uncommitted configuration of term 1 could no longer win an election.',
-      highlight: [{ panel: 'Logs', ids: ['s1', 's2'], note: 'nothing new is committed' }],
+      highlight: [
+        { node: 's1', note: 'waits for a third copy' },
+        {
+          panel: 'Logs',
+          ids: ['s1', 's2'],
+          indexes: [2],
+          note: 'on two of four voters, so nothing is committed',
+        },
+      ],
     },
   ],
 };
@@ -129,8 +156,8 @@ const slowClock: Lesson = {
         'heartbeat. s0 therefore reads alone for ' +
         '818 ms, which leaves a margin for clocks that drift by 10%.',
       highlight: [
-        { message: 'read.reply', from: 's0' },
-        { panel: 'Configurations', ids: ['s0'] },
+        { message: 'read.reply', from: 's0', note: 'read served' },
+        { panel: 'Configurations', ids: ['s0'], note: 'the lease lets s0 reply alone' },
       ],
       reason: 'c0',
     },
@@ -142,11 +169,17 @@ const slowClock: Lesson = {
         options: ['The new value', 'A stale value', 'Nothing'],
         answer: 'A stale value',
       },
-      windowMs: [340, 1870],
+      windowMs: [340, 1841],
       say:
         'The followers have elected a new leader and committed a write, but by its own clock s0 ' +
         'still holds its lease. The code is correct. Its assumption about the clocks is not.',
-      highlight: [{ node: 's0', note: 'returns stale data' }, { panel: 'Logs' }],
+      highlight: [
+        { node: 's0', note: 'slow clock' },
+        { message: 'append.reply', from: 's1', note: 'write committed' },
+        { message: 'read.reply', from: 's0', note: 'stale value' },
+        { panel: 'Logs', ids: ['s1', 's2'], indexes: [3], note: 's0 lacks this write' },
+        { panel: 'Configurations', ids: ['s0', 's1'], note: 'two leaders hold a lease at once' },
+      ],
       reason: 'c0',
     },
     {
@@ -162,7 +195,16 @@ const slowClock: Lesson = {
         'No follower replies to s0, so the read waits. This ' +
         'costs a round trip per read, but it is ' +
         'safe with any clocks.',
-      highlight: [{ node: 'c0', note: 'waiting' }],
+      highlight: [
+        { node: 'c0', note: 'waiting' },
+        { message: 'Heartbeat', from: 's0' },
+        {
+          panel: 'Logs',
+          ids: ['s1', 's2'],
+          indexes: [3],
+          note: 's0 lacks this write, but returns nothing',
+        },
+      ],
     },
   ],
   challenge,

@@ -1,5 +1,7 @@
 import {
+  type ClusterState,
   type ClusterView,
+  type DataTable,
   clusterView,
   type MessagesView,
   type NodeState,
@@ -69,6 +71,19 @@ function labelOf(entry: Entry): string {
     .join('');
 }
 
+/** Returns each server's voters and the size of their majority, and its lease if reads use one. */
+function readConfigurations({ servers, params }: ClusterState): DataTable {
+  const usesLeases = params['reads'] === 'lease';
+  const rows = servers.map((server) => {
+    const { voters = [], hasLease } = replicaOf(server) ?? {};
+    const majority = voters.length === 0 ? '' : `${(voters.length >> 1) + 1} of ${voters.length}`;
+    const lease = hasLease ? { text: 'held', tone: 'good' as const } : '';
+    const cells = [voters.toSorted().join(' '), majority, ...(usesLeases ? [lease] : [])];
+    return { id: server.id, cells };
+  });
+  return { columns: ['server', 'voters', 'majority', ...(usesLeases ? ['lease'] : [])], rows };
+}
+
 const cluster: ClusterView = clusterView({
   isHidden: (id) => id === 'auditor',
   background: ['Heartbeat'],
@@ -115,14 +130,7 @@ const cluster: ClusterView = clusterView({
     {
       kind: 'table',
       title: 'Configurations',
-      read: ({ servers }) => ({
-        columns: ['server', 'voters', 'lease on its own clock'],
-        rows: servers.map((server) => {
-          const { voters = [], hasLease } = replicaOf(server) ?? {};
-          const lease = hasLease ? { text: 'held', tone: 'good' as const } : '';
-          return { id: server.id, cells: [voters.toSorted().join(' '), lease] };
-        }),
-      }),
+      read: readConfigurations,
     },
   ],
 });

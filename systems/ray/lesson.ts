@@ -32,7 +32,7 @@ const challenge: Challenge = {
 export const ownership: Lesson = {
   name: 'ownership',
   title: 'Who is responsible for a future?',
-  source: 'Ray: ownership and failure recovery',
+  source: 'Ownership (NSDI 2021)',
   text:
     'Tasks call other tasks and pass futures around. Some node must know where each value is, ' +
     'when to remove it, and how to compute it again. Ray gives this job to the caller.',
@@ -52,8 +52,11 @@ export const ownership: Lesson = {
         'lineage. The driver was not involved in the call. ' +
         'The task consume now borrows the future.',
       highlight: [
-        { node: 'w0', note: 'owner of block' },
-        { panel: 'Object stores', ids: ['block'] },
+        { message: 'request', from: 'driver', to: 'w0' },
+        { message: 'reply', from: 'w0', to: 'driver', note: 'future of block' },
+        { node: 'w0', note: 'owns block' },
+        { node: 'w1', note: 'stores block' },
+        { panel: 'Object stores', ids: ['block'], note: 'stored on w1, but owned by w0' },
       ],
     },
     {
@@ -69,7 +72,11 @@ export const ownership: Lesson = {
       say:
         'The owner is alive, so it still has the lineage. It runs map1 again, and first load1, ' +
         'because that argument was lost too. The values on the other workers are reused.',
-      highlight: [{ panel: 'Tasks', ids: ['c0.0/load1', 'c0.0/map1'], note: 'reconstructed' }],
+      highlight: [
+        { panel: 'Tasks', ids: ['c0.0/load1', 'c0.0/map1'], note: 'reconstructed' },
+        { node: 'driver', note: 'has the lineage' },
+        { message: 'request', from: 'driver', to: 'w2' },
+      ],
     },
     {
       act: 'Crash the owner instead',
@@ -83,7 +90,11 @@ export const ownership: Lesson = {
       say:
         'Only w0 knew about the future, so the value and its borrower share its fate. The ' +
         'driver, which is the nearest live caller, runs produce again and gets a new future.',
-      highlight: [{ panel: 'Tasks', ids: ['c0.0/block', 'c0.0/produce'], note: 'ran again' }],
+      highlight: [
+        { panel: 'Tasks', ids: ['c0.0/block', 'c0.0/produce'], note: 'ran again' },
+        { node: 'w0', note: 'owned block' },
+        { message: 'request', from: 'driver', to: 'w1' },
+      ],
     },
   ],
   challenge,

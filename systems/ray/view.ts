@@ -20,7 +20,12 @@ const cluster = clusterView<ShownNode>({
   layout: 'ring',
   background: ['heartbeat', 'view', 'hold', 'release', 'free', 'confirm', 'ok'],
   node: ({ id, isClient, fields: { owns = 0 } }) =>
-    isClient ? {} : { role: `owns ${owns}`, tone: id === 'driver' ? 'strong' : 'quiet' },
+    isClient
+      ? {}
+      : {
+          role: `owns ${owns} ${owns === 1 ? 'future' : 'futures'}`,
+          tone: id === 'driver' ? 'strong' : 'quiet',
+        },
   narrate: ({ fields: { dead } }, before) =>
     dead === undefined || dead === before.dead
       ? undefined
@@ -40,7 +45,7 @@ const cluster = clusterView<ShownNode>({
     {
       kind: 'shards',
       title: 'Object stores',
-      caption: 'large values, each with the name of its owner',
+      caption: 'the large values that each worker stores',
       read: ({ servers }) => ({
         owners: servers
           .filter(({ id }) => id !== 'driver')
@@ -48,7 +53,7 @@ const cluster = clusterView<ShownNode>({
             id,
             shards: (status === 'down' ? [] : store).map(({ task, owner }) => ({
               id: shortName(task),
-              detail: nodeOf(owner),
+              detail: `owner ${nodeOf(owner)}`,
             })),
           })),
       }),

@@ -72,7 +72,15 @@ export const commitWait: Lesson = {
       say:
         'Only TT.now().latest is certain not to be in the past. So s lies ahead of the true ' +
         'time, and after the timestamp of every transaction that has already finished.',
-      highlight: [{ panel: 'TrueTime', ids: ['g0-0', 'Commit'], note: 's is in the future' }],
+      highlight: [
+        { message: 'commit', to: 'g0-0', note: 'commit' },
+        { node: 'g0-0', note: 'chooses s' },
+        {
+          panel: 'TrueTime',
+          ids: ['TT.now() at g0-0', 'Commit timestamp'],
+          note: 's is in the future',
+        },
+      ],
     },
     {
       act: 'Wait until the timestamp has passed',
@@ -88,8 +96,12 @@ export const commitWait: Lesson = {
         'the end of every interval is after s. Better clocks shorten the wait, and change ' +
         'nothing else.',
       highlight: [
-        { panel: 'TrueTime', ids: ['g0-0', 'Wait'], note: 'earliest has passed s' },
-        { message: 'commit.reply', from: 'g0-0' },
+        {
+          panel: 'TrueTime',
+          ids: ['TT.now() at g0-0', 'Commit wait'],
+          note: 'the whole interval of g0-0 has passed s',
+        },
+        { message: 'commit.reply', from: 'g0-0', note: 'committed at s' },
       ],
     },
     {
@@ -103,12 +115,18 @@ export const commitWait: Lesson = {
       },
       windowMs: [499, 507],
       say:
-        'c2 reads at the end of its own interval, t, which is still before s. Its snapshot ' +
-        'lacks a transfer that finished before the read started, which violates external ' +
-        'consistency.',
+        'The transfer raised k1 from 157 to 158, with timestamp s. c2 starts afterwards, but ' +
+        'reads at the end of its own interval, t, which is still before s. So it misses a ' +
+        'finished transfer, which violates external consistency.',
       highlight: [
-        { panel: 'TrueTime', ids: ['Commit', 'Read'], note: 't is before s' },
-        { message: 'snapshot.reply', to: 'c2', note: 'old balance' },
+        {
+          panel: 'TrueTime',
+          ids: ['Commit timestamp', 'Read timestamp'],
+          note: 'the read started later, but t is before s',
+        },
+        { message: 'commit.reply', from: 'g0-0', note: 'committed at s' },
+        { message: 'snapshot', note: 'k1 at t?' },
+        { message: 'snapshot.reply', to: 'c2', note: '157, not 158' },
       ],
       reason: 'returned before [c2: read(k1)',
     },

@@ -37,7 +37,7 @@ function clockRow(state: ClusterState<Shown>, id: string): IntervalRow[] {
   const clock = state.node(id).revealed<RevealedClock>('clock').at(-1);
   if (clock === undefined) return [];
   const bar = { fromMs: clock.earliestMs, untilMs: clock.latestMs, isRelative: true };
-  return [{ id, bars: [{ ...bar, label: 'TT.now()', color: id }] }];
+  return [{ id: `TT.now() at ${id}`, bars: [{ ...bar, label: 'earliest to latest', color: 5 }] }];
 }
 
 /** The time after a commit for which the axis stays on that commit. */
@@ -61,16 +61,18 @@ function readTrueTime(state: ClusterState<Shown>): TimeIntervals {
   const reply = later.find(({ type, content }) => type === 'commit.reply' && content === ts);
   const read = later.find(({ type }) => type === 'snapshot')?.content as
     SnapshotRequest | undefined;
-  const wait = { fromMs: commit.atMs, untilMs: reply?.atMs, label: 'commit wait' };
+  const isSkipped = reply !== undefined && reply.atMs < commit.tsMs;
+  const label = isSkipped ? 'skipped' : reply === undefined ? 'waiting' : 'waited';
+  const wait = { fromMs: commit.atMs, untilMs: reply?.atMs, label };
   const mark = (name: string, us: number) => ({
     atMs: us / 1000,
     label: `${name} = ${formatTs(us)}`,
   });
   const rows: IntervalRow[] = [
     ...clocks,
-    { id: 'Commit', marks: [{ ...mark('s', ts), tone: 'strong' }] },
-    { id: 'Wait', bars: [{ ...wait, tone: 'warn' }] },
-    ...(read === undefined ? [] : [{ id: 'Read', marks: [mark('t', read.ts)] }]),
+    { id: 'Commit timestamp', marks: [{ ...mark('s', ts), tone: 'strong' }] },
+    { id: 'Commit wait', bars: [{ ...wait, tone: 'warn' }] },
+    ...(read === undefined ? [] : [{ id: 'Read timestamp', marks: [mark('t', read.ts)] }]),
   ];
   return { rows, rangeMs: [commit.atMs - 25, commit.atMs + FOCUS_MS] };
 }
@@ -100,7 +102,7 @@ const cluster: ClusterView = clusterView<Shown>({
       kind: 'intervals',
       title: 'TrueTime',
       caption:
-        "TT.now() is each node's [earliest, latest], which contains the true time (the line). " +
+        "TT.now() is each node's [earliest, latest], which contains the true time, now. " +
         "The commit wait lasts until the coordinator's earliest has passed s.",
       read: readTrueTime,
     },
@@ -141,7 +143,7 @@ const messageLabels: MessagesView = {
     },
     vote: ({ tid, group, ts }: Vote) => {
       if (ts === undefined) return { short: 'no', told: `votes against ${tid} for ${group}` };
-      const told = `has prepared ${tid}, which must not commit before ${formatTs(ts)}`;
+      const told = `has prepared ${tid}, and sends its vote to the coordinator`;
       return { short: `prepared at ${formatTs(ts)}`, told };
     },
     'vote.reply': (outcome?: Outcome) => {

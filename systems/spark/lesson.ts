@@ -57,9 +57,16 @@ export const lineage: Lesson = {
       },
       windowMs: [0, 160],
       say:
-        'The first iteration reads the points and keeps them in memory. The driver sends each ' +
-        'later task to the worker that has its partition.',
-      highlight: [{ panel: 'Memory', note: 'read once, used three times' }],
+        'The first iteration, grad1, reads the points and keeps them in memory. The driver ' +
+        'sends the tasks of grad2 and grad3 to the workers that have their partitions.',
+      highlight: [
+        { message: 'task' },
+        {
+          panel: 'Lineage',
+          ids: ['c0.0/points[0]', 'c0.0/points[1]', 'c0.0/points[2]'],
+          note: 'read once, and used by all three iterations',
+        },
+      ],
     },
     {
       act: 'Crash w1 during the second iteration',
@@ -74,7 +81,14 @@ export const lineage: Lesson = {
         'When w1 has been silent for 400 ms, the driver gives its task to another worker, which ' +
         'follows the lineage back to the store. The dependency is narrow, so the other ' +
         'partitions are not affected.',
-      highlight: [{ panel: 'Lineage', ids: ['c0.0/points[1]'], note: 'computed again' }],
+      highlight: [
+        { node: 'w0', note: 'read points[1]' },
+        {
+          panel: 'Lineage',
+          ids: ['c0.0/points[1]'],
+          note: 'the only partition that is read again',
+        },
+      ],
     },
     {
       act: 'Crash w1 after it has finished a map task of PageRank',
@@ -88,7 +102,11 @@ export const lineage: Lesson = {
       say:
         'The dependency of sum1 is wide: each of its partitions needs a piece of every map ' +
         'output. The output of w1 is gone, so the whole stage waits until it is computed again.',
-      highlight: [{ panel: 'Lineage', ids: ['c0.0/map1[1]'], note: 'needed by all of sum1' }],
+      highlight: [
+        { panel: 'Lineage', ids: ['c0.0/map1[1]'], note: 'needed by all of sum1' },
+        { message: 'fetch', to: 'w1' },
+        { node: 'w0', note: 'ran map1[1] again' },
+      ],
     },
   ],
   challenge,

@@ -1,13 +1,27 @@
 import {
   clusterView,
+  type ClusterState,
+  type Graph,
   type MessagesView,
   type PackView,
+  type Panel,
   taskGraphPanel,
 } from '../../harness/index.ts';
 import type { Fetch, Location, Task, TaskResult } from './messages.ts';
 
 /** Removes the job's ID from the name of an RDD or a partition. */
 const shortName = (name: string): string => name.slice(name.indexOf('/') + 1);
+
+const tasks = taskGraphPanel('Lineage') as Extract<Panel, { kind: 'graph' }>;
+
+/** Returns the tasks of the latest job with one level per RDD, ordered by partition. */
+function readLineage(state: ClusterState): Graph {
+  const { vertices, edges } = tasks.read(state);
+  const rddOf = (id: string): string => id.slice(0, id.lastIndexOf('['));
+  const rdds = [...new Set(vertices.map(({ id }) => rddOf(id)))];
+  const placed = vertices.map((vertex) => ({ ...vertex, column: rdds.indexOf(rddOf(vertex.id)) }));
+  return { vertices: placed.toSorted((a, b) => (a.id < b.id ? -1 : 1)), edges };
+}
 
 const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
   layout: 'groups',
@@ -30,7 +44,7 @@ const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
     { label: 'Run logistic regression', intent: { op: 'regression', seed: 1, thinkMs: 0 } },
   ],
   panels: [
-    taskGraphPanel('Lineage'),
+    { ...tasks, read: readLineage },
     {
       kind: 'shards',
       title: 'Memory',
@@ -42,7 +56,7 @@ const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
             id,
             shards: (status === 'down' ? [] : cached).map((name) => ({
               id: shortName(name),
-              detail: name.split('/')[0],
+              detail: `job ${name.split('/')[0]}`,
             })),
           })),
       }),

@@ -58,7 +58,7 @@ export const forkForever: Lesson = {
       say:
         'Each user sees all earlier operations and adds one, ' +
         'so the structures form a single chain.',
-      highlight: [{ panel: 'Version structures' }],
+      highlight: [{ message: 'commit' }, { panel: 'Version structures', note: 'a single chain' }],
     },
     {
       act: 'Hide a modification from u1',
@@ -72,7 +72,13 @@ export const forkForever: Lesson = {
         'The old list is correctly signed, so u1 reads the ' +
         'old content. But its fetch signs a vector ' +
         "that lacks u0's modification, and the chain now has two branches.",
-      highlight: [{ node: 'u1', note: 'read stale data' }, { panel: 'Version structures' }],
+      highlight: [
+        { message: 'commit', from: 'u0', note: 'signs 2,1,1' },
+        { message: 'lock.reply', to: 'u1', note: 'old list' },
+        { message: 'commit', from: 'u1', note: 'signs 1,2,1' },
+        { node: 'u1', note: 'read stale data' },
+        { panel: 'Version structures', note: 'the chain has forked' },
+      ],
     },
     {
       act: 'Try to rejoin the two sides',
@@ -86,7 +92,11 @@ export const forkForever: Lesson = {
         'Neither 2,1,1 nor 1,2,1 is ≤ the other, and both ' +
         'are signed. That proves the lie. To stay ' +
         'undetected, the server would have to keep these users apart forever.',
-      highlight: [{ node: 'u1', note: 'alarm' }, { panel: 'Version structures' }],
+      highlight: [
+        { message: 'lock.reply', to: 'u1', note: 'list with 2,1,1' },
+        { node: 'u1', note: 'has signed 1,2,1' },
+        { panel: 'Version structures', note: 'the two branches can never be joined' },
+      ],
     },
   ],
   challenge,

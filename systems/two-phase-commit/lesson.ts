@@ -66,7 +66,13 @@ export const preparedMustWait: Lesson = {
         'tc0 collects both votes and forces a COMMITTED record to disk. Before that write, a ' +
         'crash of tc0 aborts the transfer. After it, nothing can, so tc0 replies to the client ' +
         'at once.',
-      highlight: [{ node: 'tc0', note: 'commit point' }, { message: 'commit' }, { panel: 'Votes' }],
+      highlight: [
+        { node: 'tc0', note: 'commit point' },
+        { message: 'prepare.reply' },
+        { message: 'commit' },
+        { message: 'transact.reply' },
+        { panel: 'Votes' },
+      ],
       shows: [{ node: 'w0', fields: { transaction: 'tc0.1.1', state: 'COMMITTED' }, byMs: 106 }],
     },
     {
@@ -82,8 +88,11 @@ export const preparedMustWait: Lesson = {
         'w1 has committed, but w0 would see exactly the same messages if w1 had voted no. So w0 ' +
         'asks every 100 ms, and its account stays locked until tc0 restarts.',
       highlight: [
+        { message: 'commit' },
+        { message: 'outcome' },
         { node: 'w0', note: 'holds its lock' },
         { panel: 'Transactions', ids: ['w0'] },
+        { panel: 'Accounts', ids: ['k1'], note: 'locked until tc0 restarts' },
       ],
       shows: [{ node: 'w0', fields: { state: 'BLOCKED' }, byMs: 320 }],
     },
@@ -103,6 +112,7 @@ export const preparedMustWait: Lesson = {
       highlight: [
         { node: 'w0', note: 'never credited' },
         { node: 'w1', note: 'debited' },
+        { panel: 'Accounts', ids: ['k0', 'k1'], note: 'the total was 200, and is now 199' },
       ],
       reason: 'ABORTED at w0, and COMMITTED at tc0',
     },

@@ -2,6 +2,7 @@ import {
   type ClusterState,
   type ClusterView,
   clusterView,
+  type DataCell,
   type DataTable,
   type FieldsView,
   type MessagesView,
@@ -66,6 +67,35 @@ function readVotes({ messages }: ClusterState<Shown>): QuorumCounters {
   return { counters: [{ label: `Votes on ${tid}`, members, yes, no, needed: members.length }] };
 }
 
+/** Returns the balances of the accounts that the latest transaction changes, before and now. */
+function readAccounts(state: ClusterState<Shown>): DataTable {
+  const { messages } = state;
+  const isChange = ({ type, request }: (typeof messages)[number]): boolean =>
+    type === 'do.reply' && (request as DoRequest | undefined)?.step.add !== undefined;
+  const end = messages.findLastIndex(isChange) + 1;
+  const changes = messages
+    .slice(Math.max(0, end - 100), end)
+    .filter(isChange)
+    .map(({ from, request, content }) => ({
+      from,
+      ...(request as DoRequest),
+      reply: content as DoReply,
+    }));
+  const latest = changes.filter(({ tid }) => tid === changes.at(-1)!.tid);
+  const rows = [...new Map(latest.map((change) => [change.step.key, change])).values()].flatMap(
+    ({ from, tid, step: { key, add = 0 }, reply }) => {
+      if (reply === 'ABORTED') return [];
+      const outcome = state.node(from).updates.findLast(({ fields }) => fields.transaction === tid)
+        ?.fields.state;
+      let now: DataCell = { text: 'locked', tone: 'warn' };
+      if (outcome === 'COMMITTED') now = { text: String(reply.value + add), tone: 'good' };
+      if (outcome === 'ABORTED') now = reply.value;
+      return [{ id: key, cells: [from, reply.value, add > 0 ? `+${add}` : add, now] }];
+    },
+  );
+  return { columns: ['account', 'worker', 'before', 'change', 'now'], rows };
+}
+
 const cluster: ClusterView = clusterView<Shown>({
   layout: 'groups',
   groupOf: (id) => (isWorker(id) ? 'Workers' : 'Coordinators'),
@@ -103,6 +133,12 @@ const cluster: ClusterView = clusterView<Shown>({
       title: 'Transactions',
       caption: 'a worker that is prepared or blocked holds its locks',
       read: readStates,
+    },
+    {
+      kind: 'table',
+      title: 'Accounts',
+      caption: 'those of the latest transfer',
+      read: readAccounts,
     },
   ],
 });

@@ -55,11 +55,17 @@ export const twoAlive: Lesson = {
         options: ['At once', 'When h1 has received the log', 'When h1 has computed it too'],
         answer: 'When h1 has received the log',
       },
-      windowMs: [99, 120],
+      windowMs: [99, 112],
       say:
         'h0 logs every input, and an entry for each output. It sends the reply when h1 has ' +
         'acknowledged that entry, because h1 could then reproduce the reply by replaying the log.',
-      highlight: [{ message: 'reply' }, { panel: 'Logging channel' }],
+      highlight: [
+        { message: 'packet', to: 'h0' },
+        { message: 'entry', note: 'log entry 29: output' },
+        { message: 'received', note: 'ack 29' },
+        { message: 'reply', note: 'reply' },
+        { panel: 'Logging channel', indexes: [29], note: 'the reply waited for this entry' },
+      ],
     },
     {
       act: 'Cut the hosts off from each other',
@@ -73,7 +79,12 @@ export const twoAlive: Lesson = {
       say:
         'The guest on h0 keeps running, but its write to the shared disk is an output. h0 must ' +
         'hold it, because h1 may take over without knowing about the request.',
-      highlight: [{ panel: 'Outputs', ids: ['h0'], note: 'waiting for an acknowledgement' }],
+      highlight: [
+        { panel: 'Outputs', ids: ['h0'], note: 'waiting for an acknowledgement' },
+        { message: 'packet', to: 'h0' },
+        { message: 'entry' },
+        { node: 'c1', note: 'no reply' },
+      ],
     },
     {
       act: 'Let the timeout expire',
@@ -87,7 +98,16 @@ export const twoAlive: Lesson = {
       say:
         'Both hosts try a test-and-set on the shared disk. The winner goes live and serves the ' +
         'request. The loser stops its guest, although it has not failed.',
-      highlight: [{ node: 'h0', note: 'won' }, { node: 'h1', note: 'lost' }, { message: 'reply' }],
+      highlight: [
+        { node: 'h0', note: 'goes live' },
+        { node: 'h1', note: 'stops its guest' },
+        { message: 'reply', note: 'reply' },
+        {
+          panel: 'Test-and-set on the shared disk',
+          ids: ['h0', 'h1'],
+          note: 'only one host can win',
+        },
+      ],
       shows: [{ node: 'h0', fields: { live: 1 }, byMs: 250 }],
     },
   ],

@@ -1,7 +1,9 @@
 import {
   type ClusterView,
   clusterView,
+  type DataCell,
   type FieldsView,
+  type NodeState,
   type MessagesView,
   type PackView,
   type Sent,
@@ -21,6 +23,8 @@ interface ShownHost {
   readonly entries: number;
   /** The number of outputs that the primary is holding. */
   readonly held: number;
+  /** The generation in which the host won the test-and-set. */
+  readonly live: number;
 }
 
 const TONES: Readonly<Record<HostRole, Tone>> = {
@@ -33,6 +37,17 @@ const TONES: Readonly<Record<HostRole, Tone>> = {
 function subjectOf({ kind, data }: Entry): string {
   const subject = kind === 'interrupt' ? (data as Interrupt).kind : kind;
   return subject === 'written' ? 'disk' : subject;
+}
+
+/** Returns the result of a host's latest test-and-set since it last joined a pair. */
+function testAndSetOf({ updates, fields }: NodeState<ShownHost>): DataCell {
+  if (fields.role === 'primary' && fields.isAlone === true && fields.live !== undefined) {
+    return { text: 'won', tone: 'good' };
+  }
+  // A host also is a spare when it starts, but then it shows all of its fields.
+  const change = updates.findLast(({ changed }) => changed.role !== undefined)?.changed;
+  const hasLost = change?.role === 'spare' && change.generation === undefined;
+  return hasLost ? { text: 'lost', tone: 'bad' } : 'not attempted';
 }
 
 const cluster: ClusterView = clusterView<ShownHost>({
@@ -101,6 +116,14 @@ const cluster: ClusterView = clusterView<ShownHost>({
           .map(({ id, fields: { entries = 0, held = 0 } }) => ({ id, cells: [entries, held] })),
       }),
     },
+    {
+      kind: 'table',
+      title: 'Test-and-set on the shared disk',
+      read: ({ servers }) => ({
+        columns: ['host', 'result'],
+        rows: servers.map((host) => ({ id: host.id, cells: [testAndSetOf(host)] })),
+      }),
+    },
   ],
 });
 
@@ -116,7 +139,7 @@ const messageLabels: MessagesView = {
   kind: 'messages',
   words: {
     packet: ({ key, text }: Packet) => `${text === undefined ? 'get' : 'append to'} ${key}`,
-    reply: ({ value }: Reply) => `token ${value.slice(0, value.indexOf('.'))}`,
+    reply: ({ value }: Reply) => `reply ${value.slice(0, value.indexOf('.'))}`,
     entry: ({ entry }: { readonly entry: Entry }) => `log: ${subjectOf(entry)}`,
     received: ({ sn }: { readonly sn: number }) => `ack ${sn}`,
     beat: () => 'heartbeat',

@@ -52,7 +52,10 @@ export const neverBack: Lesson = {
       say:
         'A majority keeps applying writes, while s0 stays at an old zxid. Every reply carries ' +
         "the server's zxid, and c0 remembers the last one.",
-      highlight: [{ panel: 'Positions in the log', ids: ['s0', 'c0'] }],
+      highlight: [
+        { panel: 'Positions in the log', ids: ['s0', 'c0'] },
+        { message: 'segment', from: 's1', to: 'c0', note: 'written, zxid 10' },
+      ],
     },
     {
       act: "Crash the client's server",
@@ -66,7 +69,15 @@ export const neverBack: Lesson = {
       say:
         'The connect request includes the last zxid that c0 has seen. s0 has not reached it, so ' +
         'it closes the connection, and c0 tries another server.',
-      highlight: [{ message: 'close', from: 's0', to: 'c0', note: 'rejected' }],
+      highlight: [
+        { message: 'segment', from: 'c0', to: 's0' },
+        { message: 'close', from: 's0', to: 'c0', note: 'rejected' },
+        {
+          panel: 'Positions in the log',
+          ids: ['s0', 'c0'],
+          note: 'c0 has seen zxid 10, but s0 has only 4',
+        },
+      ],
     },
     {
       act: 'Let s0 accept any client',
@@ -80,7 +91,16 @@ export const neverBack: Lesson = {
       say:
         's0 replies with a lower zxid than c0 has seen, so the writes that c0 made in between ' +
         'have vanished from its point of view.',
-      highlight: [{ node: 's0', note: 'behind' }],
+      highlight: [
+        { node: 's0', note: 'behind' },
+        { message: 'segment', from: 'c0', to: 's0' },
+        { message: 'segment', from: 's0', to: 'c0' },
+        {
+          panel: 'Positions in the log',
+          ids: ['s0', 'c0'],
+          note: 'c0 goes back from zxid 10 to 4',
+        },
+      ],
       reason: 'and then zxid',
     },
   ],

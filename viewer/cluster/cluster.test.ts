@@ -4,6 +4,7 @@ import { describeFault } from '../../sim/faults/kinds.ts';
 import { clusterView } from '../../harness/define/cluster-view.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { executeSpec } from '../../harness/live/execute-spec.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { runPage } from '../../report/page/run-page.ts';
@@ -12,15 +13,19 @@ import { cutsOf, sidesOf } from '../model/cuts.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel } from '../model/run-model.ts';
 import { dataOf } from '../testing/recorded.ts';
+import { pinnedMessages } from './emphasis.ts';
+import { faultText } from './fault-text.ts';
 import { arrange } from './layout.ts';
 import { placeGraph, placeTree } from './panels/graph-layout.ts';
 import { Scene } from './scene.ts';
+import { territoriesOf } from './territories.ts';
 
 const registry = new Registry(packs);
 
-async function sceneOf(scenario: string): Promise<Scene> {
+async function sceneOf(scenario: string, more: Partial<RunSpec> = {}): Promise<Scene> {
   const platform = { host: nodeHost(), clockMs: () => 0 };
-  const { report } = await executeSpec(registry, { scenario, seed: '1' }, 'picture', platform);
+  const spec = { scenario, seed: '1', ...more };
+  const { report } = await executeSpec(registry, spec, 'picture', platform);
   const page = runPage(report, registry.viewsOf(scenario));
   return new Scene(runModel(new RunData(new PageFile(page))));
 }
@@ -82,7 +87,7 @@ test.each(['ring', 'chain', 'groups', 'regions'] as const)(
         const { width, height, places } = arrange(
           layout,
           [...servers, { id: 'master' }],
-          ['c0', 'c1'],
+          [{ id: 'c0' }, { id: 'c1' }],
           size,
         );
         const all = [...places.values()];
@@ -108,6 +113,19 @@ test('a graph with a cycle is placed in columns', () => {
   const placed = placeGraph({ vertices, edges });
   expect(placed.vertices.map(({ column }) => column).toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
   expect(placed.edges).toHaveLength(3);
+});
+
+test('a deep tree keeps its fork, and counts the levels that it leaves out', () => {
+  const items = ['a', 'ba', 'xa', 'cb', 'dc', 'ed'].map(([id = '', parent]) => ({ id, parent }));
+  const { vertices, edges } = placeTree({ items }, 3);
+  expect(vertices.map(({ id }) => id)).toEqual(['a', 'b', 'e', 'x']);
+  expect(edges).toContainEqual({ from: 'b', to: 'e', label: '+2' });
+});
+
+test('a wall separates nodes of different sides, but not a node that reaches both', () => {
+  const sites = [0, 1, undefined].map((side, i) => ({ x: 10 + 20 * i, y: 5, side }));
+  const { walls } = territoriesOf(sites, { width: 60, height: 10 });
+  expect(walls.map((wall) => wall.map(({ x, y }) => `${x} ${y}`))).toEqual([['20 0', '20 10']]);
 });
 
 test('a deep tree keeps its last levels, and a fork gets its own row', () => {
@@ -140,4 +158,35 @@ describe("a pack's cluster view", () => {
       'In the cluster view, node() failed at 0 ms: Error: no such field.',
     ]);
   });
+});
+
+test.each<[object, string]>([
+  [{ kind: 'cut', from: ['a', 'b'], types: ['Vote'] }, 'drop Vote from a, b to any node'],
+  [{ kind: 'cut', between: ['a', 'b'] }, 'drop messages between a and b'],
+  [{ kind: 'crash', node: 'a' }, 'crash a'],
+])('the fault %j reads "%s"', (fields, expected) => {
+  expect(faultText(describeFault({ id: 'f', atMs: 0, ...fields } as FaultAction))).toBe(expected);
+});
+
+test('a failure lists the partition, but no message that was only far away', async () => {
+  const { run, bug, solution } = packs
+    .flatMap(({ lessons = [] }) => lessons)
+    .find(({ name }) => name === 'photo-and-album')!.challenge!;
+  const { model } = await sceneOf(run.scenario, { ...run, specimen: bug, moves: solution });
+  const faults = model.failure!.causes.filter(({ kind }) => kind === 'fault');
+  expect(faults.map(({ text }) => text)).toEqual(['partition us0 | eu0']);
+});
+
+test('highlighted messages are numbered in order, and a repeated highlight goes back', async () => {
+  const { run, steps } = packs
+    .flatMap(({ lessons = [] }) => lessons)
+    .find(({ name }) => name === 'err-maybe')!;
+  const scene = await sceneOf(run.scenario, { ...run, ...steps[1]!.change });
+  const highlights = ['put.reply', 'put.reply', 'put'].map((message) => ({ message }));
+  const pinned = pinnedMessages(scene, { highlights, fromUs: 0, untilUs: 152_000 });
+  expect(pinned.map(({ order, label, message }) => [order, label, message.fate])).toEqual([
+    [1, 'OK', 'lost'],
+    [3, 'ErrVersion', 'delivered'],
+    [2, 'put k0, version 0', 'delivered'],
+  ]);
 });

@@ -5,13 +5,14 @@ import type { ClusterNode } from '../../report/cluster/cluster-data.ts';
 import { useStore } from '../app/hooks.ts';
 import { sidesOf } from '../model/cuts.ts';
 import { operationText } from '../model/operations.ts';
-import { useSize } from './drawing.ts';
+import { gatherSides, homeGroupsOf, sideIndexesOf } from './client-places.ts';
+import { textWidth, useSize } from './drawing.ts';
 import { ringsOf, visibleMessages } from './emphasis.ts';
 import { arrange } from './layout.ts';
 import { MessageMarks } from './message-marks.tsx';
 import type { DrawnMessage } from './messages.ts';
 import { NetworkMarks } from './network-marks.tsx';
-import { NodeMark } from './member-mark.tsx';
+import { boxesOf, NodeMark, type NodeProps } from './member-mark.tsx';
 import type { Player } from './player.ts';
 
 /** Something in the diagram that the user has clicked. */
@@ -33,20 +34,48 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
   const lookOf = (node: ClusterNode): NodeLook => nodeLook(player, node);
   const placeable = servers.map((node) => ({ ...node, place: lookOf(node).place }));
   const [serverIds, clientIds] = [servers.map(({ id }) => id), clients.map(({ id }) => id)];
-  const arrangement = useMemo(
-    () => arrange(cluster.layout, placeable, clientIds, size),
-    [scene, size, placeable.map(({ place }) => place).join()],
-  );
-  const cuts = scene.cutsAfter(record);
   const isRegions = cluster.layout === 'regions';
+  const homes = useMemo(() => (isRegions ? homeGroupsOf(scene) : undefined), [scene]);
+  const cuts = scene.cutsAfter(record);
   const cutIds = cuts.map(({ fault }) => fault.id).join();
   const sides = useMemo(() => sidesOf(serverIds, cuts), [scene, cutIds]);
-  const network = useMemo(
-    () => <NetworkMarks {...{ arrangement, cuts, sides, isRegions }} clients={clientIds} />,
-    [arrangement, sides],
-  );
+  const sideIndexes = useMemo(() => sideIndexesOf(sides, clientIds, cuts), [sides]);
+  const arrangement = useMemo(() => {
+    const homed = clientIds.map((id) => ({ id, group: homes?.get(id) }));
+    return gatherSides(arrange(cluster.layout, placeable, homed, size), clientIds, sideIndexes);
+  }, [sides, size, placeable.map(({ place }) => place).join()]);
   const rings = ringsOf(player);
   const { width, height, places } = arrangement;
+  const nodes = [...servers, ...clients].map((node): NodeProps => {
+    const { id, isClient } = node;
+    return {
+      id,
+      name: player.named(id),
+      isClient,
+      place: places.get(id)!,
+      look: lookOf(node),
+      status: scene.statusAfter(id, record),
+      isIsolated: sides.length > 1 && sides.some((side) => side.join() === id),
+      nowMs: player.cursorUs / 1000,
+      ring: rings.get(id),
+      width,
+      onPick: onPick && ((target) => onPick({ node: id }, target)),
+    };
+  });
+  const titles = arrangement.boxes.map(({ x, y, title }) => {
+    const length = textWidth(title, 13);
+    return { x: x + 12 + length / 2, y: y + 16, width: length, height: 14 };
+  });
+  const obstacles = [...nodes.flatMap(boxesOf), ...titles];
+  const network = useMemo(
+    () => (
+      <NetworkMarks
+        {...{ arrangement, cuts, sides, sideIndexes, isRegions, obstacles }}
+        clients={clientIds}
+      />
+    ),
+    [arrangement, sides, player.state.emphasis],
+  );
   return (
     <div class="cluster-frame" ref={frame}>
       {size.width > 0 && (
@@ -55,25 +84,13 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
           <MessageMarks
             visible={visibleMessages(player)}
             arrangement={arrangement}
+            obstacles={obstacles}
             isStill={!player.state.isPlaying}
             named={(text) => player.named(text)}
             onPick={onPick && ((message, target) => onPick({ message }, target))}
           >
-            {[...servers, ...clients].map((node) => (
-              <NodeMark
-                key={node.id}
-                id={node.id}
-                name={player.named(node.id)}
-                isClient={node.isClient}
-                place={places.get(node.id)!}
-                look={lookOf(node)}
-                status={scene.statusAfter(node.id, record)}
-                isIsolated={sides.length > 1 && sides.some((side) => side.join() === node.id)}
-                nowMs={player.cursorUs / 1000}
-                ring={rings.get(node.id)}
-                width={width}
-                onPick={onPick && ((target) => onPick({ node: node.id }, target))}
-              />
+            {nodes.map((node) => (
+              <NodeMark key={node.id} {...node} />
             ))}
           </MessageMarks>
         </svg>

@@ -29,13 +29,18 @@ export function ringsOf(player: Player): Map<string, Ring> {
   return rings;
 }
 
-/** Returns the highlighted messages, or else those that are in flight at the cursor. */
-export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
+/**
+ * Returns the messages that are in flight at the cursor. At the end of a lesson step that has
+ * highlights, it returns only the highlighted messages.
+ */
+export function visibleMessages(player: Player): VisibleMessage[] {
+  const { scene, state } = player;
   const { position, emphasis } = state;
-  const pinned = (emphasis?.highlights ?? []).flatMap((highlight) =>
-    'message' in highlight ? pinnedMessages(scene, highlight, emphasis!) : [],
-  );
-  if (pinned.length > 0) return [...new Map(pinned.map((one) => [one.message, one])).values()];
+  if (emphasis !== undefined && emphasis.highlights.length > 0) {
+    return pinnedMessages(scene, emphasis);
+  }
+  // A failure ends the run abruptly, and the messages that it interrupts have no part in it.
+  if (player.isAtEnd && isAtFailure(player)) return [];
   const visible = new Map<string, VisibleMessage>();
   for (const message of scene.messages) {
     if (scene.pacing.positionOf(message.sent) > position) break;
@@ -50,29 +55,62 @@ export function visibleMessages({ scene, state }: Player): VisibleMessage[] {
   return [...visible.values()];
 }
 
+/** Returns the highlighted messages. Those of several highlights are numbered in order of time. */
+export function pinnedMessages(scene: Scene, emphasis: Emphasis): VisibleMessage[] {
+  const highlights = emphasis.highlights.filter((highlight) => 'message' in highlight);
+  const keyOf = ({ message, from, to }: MessageHighlight): string => `${message} ${from} ${to}`;
+  const repeats = groupBy(highlights, keyOf);
+  const groups = highlights
+    .map((highlight) => {
+      const same = repeats.get(keyOf(highlight))!;
+      return linksOf(scene, highlight, emphasis).flatMap((onLink) => {
+        const chosen =
+          same.length > 1
+            ? [onLink.at(same.indexOf(highlight) - same.length) ?? []].flat()
+            : lastBatchOf(scene, onLink);
+        const byLabel = new Map(chosen.map((one) => [highlight.note ?? one.label, one]));
+        return [...byLabel].map(([label, message]) => ({ message, label, progress: undefined }));
+      });
+    })
+    .filter((group) => group.length > 0);
+  const eventOf = (group: readonly VisibleMessage[]): number =>
+    Math.min(...group.map(({ message }) => scene.model.data.event[message.sent]!));
+  const events = [...new Set(groups.map(eventOf))].toSorted((a, b) => a - b);
+  const numbered = groups.flatMap((group) => {
+    const order = events.length > 1 ? events.indexOf(eventOf(group)) + 1 : undefined;
+    return group.map((one) => ({ ...one, order }));
+  });
+  return [...new Map(numbered.map((one) => [one.message, one])).values()];
+}
+
 /**
- * Returns the last messages on each link that match a highlight. Routine messages, such as
- * heartbeats, are used only if no other message matches.
+ * Returns the messages of a step that match a highlight, grouped by link. Routine messages, such as
+ * heartbeats, and messages that are still in flight are included only if a link has no others.
  */
-function pinnedMessages(
-  { messages, model }: Scene,
-  { message: type, from, to, note }: MessageHighlight,
+function linksOf(
+  { messages, model: { flights } }: Scene,
+  { message: type, from, to }: MessageHighlight,
   { fromUs, untilUs }: Emphasis,
-): VisibleMessage[] {
-  const sentUs = ({ sent }: DrawnMessage): number => model.data.timeUs[sent]!;
-  const matching = messages
-    .filter(
-      (message) => message.type === type && sentUs(message) >= fromUs && sentUs(message) <= untilUs,
-    )
-    .filter(
-      (message) => (from ?? message.from) === message.from && (to ?? message.to) === message.to,
-    );
-  return [...groupBy(matching, (message) => `${message.from} ${message.to}`).values()].flatMap(
-    (onLink) => {
-      const last = onLink.findLast(({ isBackground }) => !isBackground) ?? onLink.at(-1)!;
-      const batch = onLink.filter((message) => sentUs(message) === sentUs(last));
-      const byLabel = new Map(batch.map((message) => [note ?? message.label, message]));
-      return [...byLabel].map(([label, message]) => ({ message, label, progress: undefined }));
-    },
-  );
+): DrawnMessage[][] {
+  const matching = messages.filter((message) => {
+    const sentUs = flights.fromUs[message.flight]!;
+    const isOnLink = (from ?? message.from) === message.from && (to ?? message.to) === message.to;
+    return message.type === type && isOnLink && sentUs >= fromUs && sentUs <= untilUs;
+  });
+  const hasEnded = ({ flight, ended }: DrawnMessage): boolean =>
+    ended >= 0 && flights.untilUs[flight]! <= untilUs;
+  return [...groupBy(matching, (message) => `${message.from} ${message.to}`).values()]
+    .map((onLink) => prefer(onLink, ({ isBackground }) => !isBackground))
+    .map((onLink) => prefer(onLink, hasEnded));
+}
+
+/** Returns the items that match, or all items if none does. */
+function prefer<T>(items: T[], matches: (item: T) => boolean): T[] {
+  return items.some(matches) ? items.filter(matches) : items;
+}
+
+/** Returns the messages that were sent at the same time as the last one. */
+function lastBatchOf({ model }: Scene, messages: readonly DrawnMessage[]): DrawnMessage[] {
+  const { fromUs } = model.flights;
+  return messages.filter(({ flight }) => fromUs[flight] === fromUs[messages.at(-1)!.flight]);
 }

@@ -21,7 +21,7 @@ export interface Place extends Point {
   readonly captionWidth?: number;
 }
 
-/** The facts about a server that determine its place. */
+/** The facts about a node that determine its place. */
 export interface Placeable {
   readonly id: string;
   readonly group?: string | undefined;
@@ -45,6 +45,8 @@ const CLIENT_RADIUS = 21;
 /** The height of the row of clients, and of the row of servers that belong to no group. */
 const CLIENT_ROW = 84;
 const TOP_ROW = 112;
+/** The space below the lowest servers for a lesson's note, if there are no clients. */
+const NOTE_ROW = 14;
 /** The space around a node for its timer and caption. */
 const MARGIN = 36;
 const TITLE = 22;
@@ -56,12 +58,12 @@ type Places = [string, Place][];
 export function arrange(
   layout: Layout,
   servers: readonly Placeable[],
-  clients: readonly string[],
+  clients: readonly Placeable[],
   size: Pick<Box, 'width' | 'height'>,
 ): Arrangement {
   for (let scale = 1; ; scale *= 1.12) {
     const [width, height] = [size.width * scale, size.height * scale];
-    const bottom = clients.length > 0 ? CLIENT_ROW : 0;
+    const bottom = clients.length > 0 ? CLIENT_ROW : NOTE_ROW;
     const arranged = arrangeServers(layout, servers, {
       x: 0,
       y: 0,
@@ -71,9 +73,27 @@ export function arrange(
     const fits = arranged.places.every(([, { radius }]) => radius >= MIN_RADIUS);
     if (!(fits && width >= clients.length * 64) && scale < 4) continue;
     const clientRow = { x: 0, y: height - bottom - 8, width, height: bottom };
-    const places = new Map([...arranged.places, ...row(clients, clientRow, CLIENT_RADIUS, 170)]);
+    const places = new Map([
+      ...arranged.places,
+      ...placeClients(clients, clientRow, arranged.boxes),
+    ]);
     return { ...arranged, width, height, places };
   }
+}
+
+/** Places the clients in a row. Each is below the box of its group if all of them fit there. */
+function placeClients(
+  clients: readonly Placeable[],
+  area: Box,
+  boxes: Arrangement['boxes'],
+): Places {
+  const below = boxes.flatMap(({ title, x, width }) => {
+    const own = idsOf(clients.filter(({ group }) => group === title));
+    return row(own, { ...area, x, width }, CLIENT_RADIUS, 170);
+  });
+  const fits =
+    below.length === clients.length && below.every(([, { radius }]) => radius === CLIENT_RADIUS);
+  return fits ? below : row(idsOf(clients), area, CLIENT_RADIUS, 170);
 }
 
 function arrangeServers(
@@ -91,7 +111,7 @@ function arrangeServers(
   }
   const outside = idsOf(servers.filter((server) => !inside.includes(server)));
   const top = outside.length > 0 ? Math.max(TOP_ROW, area.height * 0.24) : 0;
-  const above = row(outside, { ...area, y: 8, height: top }, 30, 170, true);
+  const above = row(outside, { ...area, y: 8, height: top }, 30, 260, true);
   const rest = { ...area, y: top, height: area.height - top };
   if (layout === 'chain') {
     const chain = idsOf(inside.toSorted((a, b) => a.place! - b.place!));
@@ -107,11 +127,13 @@ function arrangeServers(
   const places = groups.flatMap(([, members], i) => {
     const cell = cells[i]!;
     if (isRow) return row(idsOf(members), cell, MAX_RADIUS, 230);
-    if (cell.width < cell.height / 2) return column(idsOf(members), cell);
+    const isPair = members.length === 2 && groups.length > 1 && cell.height > 200;
+    if (isPair || (members.length > 1 && cell.width < cell.height / 2))
+      return column(idsOf(members), cell);
     return ring(idsOf(members), {
       ...cell,
-      y: cell.y + TITLE / 2,
-      height: cell.height - TITLE / 2,
+      y: cell.y + TITLE * 0.8,
+      height: cell.height - TITLE * 0.8,
     });
   });
   const boxes = groups.map(([title], i) => ({ ...cells[i]!, title }));
@@ -166,10 +188,10 @@ function row(
 function column(ids: readonly string[], area: Box): Places {
   const step = (area.height - TITLE) / ids.length;
   const radius = Math.min(34, step * 0.28, area.width * 0.26);
-  const sway = ids.length > 2 ? area.width * 0.14 : 0;
+  const sway = area.width * (ids.length > 2 ? 0.14 : 0.1);
   return ids.map((id, i) => {
     const x = area.x + area.width / 2 + (i % 2 === 0 ? -sway : sway);
-    return [id, { x, y: area.y + TITLE + (i + 0.42) * step, radius, captionWidth: area.width }];
+    return [id, { x, y: area.y + TITLE + (i + 0.38) * step, radius, captionWidth: area.width }];
   });
 }
 

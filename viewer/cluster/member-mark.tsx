@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import type { NodeLook, NodeTimer } from '../../harness/define/cluster-view.ts';
 import type { Status } from '../model/states.ts';
 import { buttonProps, fitted, styleClass, textWidth } from './drawing.ts';
-import type { Box, Place } from './layout.ts';
+import type { Box, Place, Point } from './layout.ts';
 
 /** A ring around a node, with an optional note. */
 export interface Ring {
@@ -11,7 +11,7 @@ export interface Ring {
   readonly isBad?: boolean;
 }
 
-interface NodeProps {
+export interface NodeProps {
   readonly id: string;
   readonly name: string;
   readonly isClient: boolean;
@@ -34,22 +34,16 @@ const STATUS_TEXT = { up: undefined, down: 'crashed', paused: 'paused' } as cons
 
 /** One node of the diagram: a circle for a server, and a rounded square for a client. */
 export function NodeMark(props: NodeProps): VNode {
-  const { id, name, isClient, place, look, status, isIsolated, nowMs, ring, width, onPick } = props;
-  const { x, y, radius, isCaptionAbove = false, captionWidth = 170 } = place;
-  const role = [look.role, isIsolated && 'cut off'].filter(Boolean).join(', ');
-  const caption = fitted(STATUS_TEXT[status] ?? role, 13, captionWidth);
+  const { id, name, isClient, place, look, status, nowMs, ring, onPick } = props;
+  const { x, y, radius } = place;
+  const { caption, note } = textsOf(props);
   const detail = isClient ? undefined : look.detail;
-  const label = [name, caption, look.detail].filter(Boolean).join(', ');
+  const label = [name, caption.text, look.detail].filter(Boolean).join(', ');
   const fittingPx = (radius * 1.6) / textWidth(name, 1.1);
   const namePx = Math.max(12, Math.min(radius * (isClient ? 0.7 : 0.5), fittingPx));
   // A node with a long name is wider than it is high.
   const stretch = Math.max(0, textWidth(name, namePx * 1.1) / 2 + 7 - radius);
   const detailPx = Math.max(9, Math.min(12.5, (radius * 1.6) / textWidth(detail ?? ' ', 1)));
-  const captionY = isCaptionAbove ? -radius - 18 : radius + (isClient ? 19 : 27);
-  const inside = (text: string): number => {
-    const half = textWidth(text, 13.5) / 2 + 4;
-    return Math.min(Math.max(x, half), width - half) - x;
-  };
   const outline = (grow: number): Outline => {
     const r = radius + grow;
     return {
@@ -87,20 +81,49 @@ export function NodeMark(props: NodeProps): VNode {
           {fitted(detail, detailPx, radius * 1.85)}
         </text>
       )}
-      <text class="caption" x={inside(caption)} y={captionY}>
-        {caption}
+      <text class="caption" x={caption.x} y={caption.y}>
+        {caption.text}
       </text>
-      {ring?.note !== undefined && (
-        <text
-          class={ring.isBad ? 'note is-bad' : 'note'}
-          x={inside(ring.note)}
-          y={isClient ? -radius - 11 : noteY(place, captionY, caption)}
-        >
-          {ring.note}
+      {note !== undefined && (
+        <text class={ring?.isBad ? 'note is-bad' : 'note'} x={note.x} y={note.y}>
+          {note.text}
         </text>
       )}
     </g>
   );
+}
+
+/** A line of text. `x` is its centre and `y` its baseline, relative to the centre of a node. */
+interface PlacedText extends Point {
+  readonly text: string;
+}
+
+/** Returns the caption of a node, and the note of its ring if it has one. */
+function textsOf(props: NodeProps): { caption: PlacedText; note: PlacedText | undefined } {
+  const { isClient, place, look, status, isIsolated, ring, width } = props;
+  const { x, radius, isCaptionAbove = false, captionWidth = 190 } = place;
+  const role = [look.role, isIsolated && 'cut off'].filter(Boolean).join(', ');
+  const caption = fitted(STATUS_TEXT[status] ?? role, 13, captionWidth);
+  const captionY = isCaptionAbove ? -radius - 18 : radius + (isClient ? 19 : 27);
+  const placed = (text: string, y: number): PlacedText => {
+    const half = textWidth(text, 14.5) / 2 + 4;
+    return { text, x: Math.min(Math.max(x, half), width - half) - x, y };
+  };
+  const y = isClient ? -radius - 11 : noteY(place, captionY, caption);
+  const note = ring?.note === undefined ? undefined : placed(ring.note, y);
+  return { caption: placed(caption, captionY), note };
+}
+
+/** Returns the boxes that a node and its texts cover. `x` and `y` are the boxes' centres. */
+export function boxesOf(props: NodeProps): Box[] {
+  const { x, y, radius } = props.place;
+  const texts = Object.values(textsOf(props)).flatMap((one) => (one?.text ? [one] : []));
+  return [
+    { x, y, width: 2 * radius + 12, height: 2 * radius + 12 },
+    ...texts.map((one) => {
+      return { x: x + one.x, y: y + one.y - 4, width: textWidth(one.text, 14.5), height: 14 };
+    }),
+  ];
 }
 
 /** Returns the baseline of a note: beyond the caption, or below a node at the top edge. */

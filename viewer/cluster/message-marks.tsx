@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { buttonProps, fitted, textWidth } from './drawing.ts';
-import type { Arrangement, Box, Place, Point } from './layout.ts';
+import type { Arrangement, Box, Point } from './layout.ts';
+import { overlapOf, pathOf, spotsAlong, type Path } from './message-path.ts';
 import type { DrawnMessage } from './messages.ts';
 
 /** A message that is on screen. */
@@ -9,11 +10,15 @@ export interface VisibleMessage {
   readonly label: string;
   /** The share of its time on screen that has passed. Undefined for a highlighted arrow. */
   readonly progress: number | undefined;
+  /** The position of a highlighted arrow in time among the others, from 1. */
+  readonly order?: number | undefined;
 }
 
 interface MarksProps {
   readonly visible: readonly VisibleMessage[];
   readonly arrangement: Arrangement;
+  /** The nodes and texts that a label should not cover. `x` and `y` are their centres. */
+  readonly obstacles: readonly Box[];
   /** If true, labels move aside so that they do not overlap. During playback they would jitter. */
   readonly isStill: boolean;
   /** The nodes, which are drawn above the lines and below the labels. */
@@ -22,136 +27,154 @@ interface MarksProps {
   readonly onPick: ((message: DrawnMessage, target: Element) => void) | undefined;
 }
 
-/** With more messages on screen, they are drawn as dots without labels. */
-const MAX_LABELS = 16;
-const FONT_PX = 12;
+/** A message with its place on screen. */
+interface Mark extends VisibleMessage, Point {
+  readonly path: Path;
+  /** The text of the label, or `''` if the message is drawn as a dot. */
+  readonly text: string;
+  readonly width: number;
+  readonly isLost: boolean;
+}
+
+/** With more messages in flight, only one message of each broadcast has a label. */
+const MAX_REPEATED_LABELS = 6;
+/** The maximum number of labels on messages in flight. Further messages are drawn as dots. */
+const MAX_LABELS = 9;
+const FONT_PX = 12.5;
+const MAX_LABEL_PX = 230;
 const PILL_HEIGHT = 22;
+/** The width that the number of a highlighted arrow adds to its label. */
+const ORDER_PX = 17;
+const LINE_SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20);
 /** A lost message stops at this share of its way. */
-const LOST_AT = 0.5;
+const LOST_AT = 0.35;
 
 /** The messages of the diagram: a line along the link, and a label or a dot that moves on it. */
 export function MessageMarks(props: MarksProps): VNode {
-  const { visible, arrangement, isStill, named, onPick, children } = props;
-  const { places } = arrangement;
-  const hasRoom = visible.filter(({ message }) => !message.isBackground).length <= MAX_LABELS;
-  const taken: Box[] = [...places.values()].map(({ x, y, radius }) => {
-    return { x, y, width: 2 * radius, height: 2 * radius };
-  });
-  const marks = visible.map(({ message, label, progress }) => {
-    const path = pathOf(places.get(message.from)!, places.get(message.to)!, places);
-    const isLost = message.fate === 'lost' && (progress ?? 1) >= LOST_AT * 0.7;
-    const isDot = progress !== undefined && (message.isBackground || !hasRoom);
-    const text = isDot ? '' : fitted(`${isLost ? '✕ ' : ''}${named(label)}`, FONT_PX, 190);
-    const width = isDot ? 10 : textWidth(text, FONT_PX) + 18;
-    const travelled = isLost ? LOST_AT * 0.7 : (progress ?? 0.5);
-    // The labels of a broadcast start at different distances, so that they overlap less.
-    const start = 0.16 + 0.14 * (message.flight % 2);
-    const share = isDot ? travelled : start + (0.84 - start) * travelled;
-    const size = { width, height: PILL_HEIGHT };
-    const at = isStill && !isDot ? freeSpot(path, share, size, taken) : path.at(share);
-    const x = Math.min(Math.max(at.x, width / 2), arrangement.width - width / 2);
-    const kind = `${isLost ? ' lost' : ''}${message.isReply ? ' reply' : ''}`;
-    const className = `color-${message.hue}${kind}${progress === undefined ? ' pinned' : ''}`;
-    return { message, label, path, text, width, x, y: at.y, isLost, className };
-  });
+  const marks = placeMarks(props);
   return (
     <>
-      {marks.map(({ message, path, text, className }) =>
-        text === '' ? null : (
-          <g key={message.flight} class={`route ${className}`}>
-            <path d={path.line} />
-            <path class="head" d={path.head} />
+      {marks
+        .filter(({ text }) => text !== '')
+        .map((mark) => (
+          <g key={mark.message.flight} class={`route ${classOf(mark)}`}>
+            <path d={mark.path.line} />
+            <path class="head" d={mark.path.head} />
           </g>
-        ),
-      )}
-      {children}
-      {marks.map(({ message, label, text, width, x, y, isLost, className }) => {
-        const { from, to, type, n } = message;
-        const name = named(`${label} from ${from} to ${to}${isLost ? ', lost' : ''}`);
-        return (
-          <g
-            key={`mark ${message.flight}`}
-            class={`message-mark ${className}`}
-            transform={`translate(${x} ${y})`}
-            data-message={`${from} ${to} ${type} ${n}`}
-            {...(onPick && buttonProps(name, (target) => onPick(message, target)))}
-          >
-            <title>{name}</title>
-            <circle class="target" r={13} />
-            {text === '' ? (
-              <circle class="spot" r={4.5} />
-            ) : (
-              <rect
-                x={-width / 2}
-                y={-PILL_HEIGHT / 2}
-                width={width}
-                height={PILL_HEIGHT}
-                rx={11}
-              />
-            )}
-            <text y={4}>{text}</text>
-          </g>
-        );
-      })}
+        ))}
+      {props.children}
+      {/* The labels come last, so that no dot covers them. */}
+      {marks
+        .toSorted((a, b) => Number(a.text !== '') - Number(b.text !== ''))
+        .map((mark) => (
+          <Label key={`mark ${mark.message.flight}`} {...props} mark={mark} />
+        ))}
     </>
   );
 }
 
-interface Path {
-  /** SVG path data for the line and for its arrowhead. */
-  readonly line: string;
-  readonly head: string;
-  at(share: number): Point;
+function classOf({ message, isLost, progress }: Mark): string {
+  const kind = `${isLost ? ' lost' : ''}${message.isReply ? ' reply' : ''}`;
+  return `color-${message.hue}${kind}${progress === undefined ? ' pinned' : ''}`;
 }
 
-/**
- * Returns a curve between the edges of two nodes. It bends to its right, so that the two directions
- * of a link are separate, and it bends further if another node is in the way.
- */
-function pathOf(from: Place, to: Place, places: Arrangement['places']): Path {
-  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-  const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-  const isBlocked = [...places.values()].some(({ x, y, radius }) => {
-    const along = (x - from.x) * dx + (y - from.y) * dy;
-    const across = Math.abs((x - from.x) * dy - (y - from.y) * dx);
-    return along > from.radius && along < length - to.radius && across < radius * 0.8;
+function Label({ mark, named, onPick }: MarksProps & { readonly mark: Mark }): VNode {
+  const { message, label, order, text, width, x, y, isLost } = mark;
+  const { from, to, type, n } = message;
+  const name = named(`${label} from ${from} to ${to}${isLost ? ', lost' : ''}`);
+  return (
+    <g
+      class={`message-mark ${classOf(mark)}`}
+      transform={`translate(${x} ${y})`}
+      data-message={`${from} ${to} ${type} ${n}`}
+      {...(onPick && buttonProps(name, (target) => onPick(message, target)))}
+    >
+      <title>{name}</title>
+      <circle class="target" r={13} />
+      {text === '' ? (
+        <circle class="spot" r={4.5} />
+      ) : (
+        <rect x={-width / 2} y={-PILL_HEIGHT / 2} width={width} height={PILL_HEIGHT} rx={11} />
+      )}
+      <text x={order === undefined ? 0 : ORDER_PX / 2} y={4.5}>
+        {text}
+      </text>
+      {order !== undefined && (
+        <g class="order" transform={`translate(${11 - width / 2} 0)`}>
+          <circle r={8.5} />
+          <text y={4}>{order}</text>
+        </g>
+      )}
+    </g>
+  );
+}
+
+/** Returns the messages that get a label if there is room for it. */
+function chooseLabelled(visible: readonly VisibleMessage[]): Set<VisibleMessage> {
+  const pinned = visible.filter(({ progress }) => progress === undefined);
+  if (pinned.length > 0) return new Set(pinned);
+  const important = visible.filter(({ message }) => !message.isBackground);
+  if (important.length <= MAX_REPEATED_LABELS) return new Set(important);
+  const broadcasts = new Map(important.map((one) => [`${one.message.from} ${one.label}`, one]));
+  return new Set([...broadcasts.values()].slice(0, MAX_LABELS));
+}
+
+/** Places the messages. A message in flight whose label would cover another label becomes a dot. */
+function placeMarks({ visible, arrangement, obstacles, isStill, named }: MarksProps): Mark[] {
+  const { places } = arrangement;
+  const labelled = chooseLabelled(visible);
+  const labels: Box[] = [];
+  const paths = visible.map(({ message: { from, to } }, i) =>
+    pathOf(places.get(from)!, places.get(to)!, arrangement, laneOf(visible, i)),
+  );
+  // A label that touches only its own arrow cannot be mistaken for that of another arrow.
+  const lines = paths.map((path, i) =>
+    isStill && labelled.has(visible[i]!)
+      ? LINE_SAMPLES.map((share) => ({ ...path.at(share), width: 4, height: 4 }))
+      : [],
+  );
+  return visible.map((one, i): Mark => {
+    const { message, label, progress, order } = one;
+    const path = paths[i]!;
+    const isLost = message.fate === 'lost' && (progress ?? 1) >= LOST_AT;
+    const travelled = isLost && progress !== undefined ? LOST_AT : (progress ?? 0.5);
+    const dot = { ...one, ...path.at(travelled), path, isLost, text: '', width: 10 };
+    if (!labelled.has(one)) return dot;
+    const text = fitted(`${isLost ? '✕ ' : ''}${named(label)}`, FONT_PX, MAX_LABEL_PX);
+    const width = textWidth(text, FONT_PX) + 18 + (order === undefined ? 0 : ORDER_PX);
+    const size = { width, height: PILL_HEIGHT };
+    // The labels of a broadcast start at different distances, so that they overlap less.
+    const start = progress === undefined ? 0.16 : 0.16 + 0.14 * (message.flight % 2);
+    const share = start + (0.84 - start) * travelled;
+    const boxes = (isStill ? spotsAlong(path, share, size) : [path.at(share)]).map(({ x, y }) => {
+      return { x: Math.min(Math.max(x, width / 2), arrangement.width - width / 2), y, ...size };
+    });
+    const otherLines = lines.filter((_, k) => k !== i).flat();
+    const box = minBy(
+      boxes,
+      (each, rank) =>
+        4 * overlapOf(each, labels) +
+        overlapOf(each, obstacles) +
+        overlapOf(each, otherLines) +
+        4 * rank,
+    );
+    if (progress !== undefined && overlapOf(box, labels) > width * 4) return dot;
+    labels.push(box);
+    return { ...dot, x: box.x, y: box.y, text, width };
   });
-  const bend = isBlocked ? 130 : 26;
-  const control = { x: (from.x + to.x) / 2 - dy * bend, y: (from.y + to.y) / 2 + dx * bend };
-  const [start, end] = [toward(from, control, from.radius + 3), toward(to, control, to.radius + 8)];
-  const back = toward(end, control, 9);
-  const [wingX, wingY] = [(end.y - back.y) * 0.45, (back.x - end.x) * 0.45];
-  const wings = `${back.x + wingX} ${back.y + wingY} ${back.x - wingX} ${back.y - wingY}`;
-  return {
-    line: `M${start.x} ${start.y}Q${control.x} ${control.y} ${back.x} ${back.y}`,
-    head: `M${end.x} ${end.y} ${wings}Z`,
-    at(t) {
-      const blend = (axis: 'x' | 'y'): number =>
-        (1 - t) * (1 - t) * start[axis] + 2 * t * (1 - t) * control[axis] + t * t * end[axis];
-      return { x: blend('x'), y: blend('y') };
-    },
-  };
 }
 
-/** Returns the point at a distance from `from`, in the direction of `to`. */
-export function toward(from: Point, to: Point, distance: number): Point {
-  const share = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+/** Returns the lane of a highlighted arrow, which keeps it apart from others on the same link. */
+function laneOf(visible: readonly VisibleMessage[], i: number): number {
+  const { message, progress } = visible[i]!;
+  if (progress !== undefined) return 0;
+  const count = (messages: readonly VisibleMessage[], from: string, to: string): number =>
+    messages.filter((other) => other.message.from === from && other.message.to === to).length;
+  const hasReverse = count(visible, message.to, message.from) > 0;
+  return count(visible.slice(0, i), message.from, message.to) + (hasReverse ? 0.35 : 0);
 }
 
-/** Finds the point near `share` at which a label overlaps the least, and adds it to `taken`. */
-function freeSpot(path: Path, share: number, size: Omit<Box, 'x' | 'y'>, taken: Box[]): Point {
-  const overlap = ({ x, y }: Point): number =>
-    taken.reduce((sum, other) => {
-      const across = (size.width + other.width) / 2 + 2 - Math.abs(x - other.x);
-      const down = (size.height + other.height) / 2 + 2 - Math.abs(y - other.y);
-      return sum + Math.max(0, across) * Math.max(0, down);
-    }, 0);
-  const shares = [0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5, 6, -6].map((i) => share + i * 0.08);
-  const onPath = shares.filter((t) => t > 0.08 && t < 0.92).map((t) => path.at(t));
-  const { x, y } = path.at(0.5);
-  const aside = [1, -1, 2, -2].map((i) => ({ x, y: y + i * (size.height + 3) }));
-  const best = [...onPath, ...aside].reduce((a, b) => (overlap(b) < overlap(a) ? b : a));
-  taken.push({ ...best, ...size });
-  return best;
+function minBy<T>(items: readonly T[], costOf: (item: T, index: number) => number): T {
+  const costs = items.map(costOf);
+  return items[costs.indexOf(Math.min(...costs))]!;
 }

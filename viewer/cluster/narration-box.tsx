@@ -1,20 +1,37 @@
 import type { VNode } from 'preact';
 import { failureTitle } from '../../report/failed-check.ts';
+import { groupBy } from '../../report/lists.ts';
 import { useStore, useValues } from '../app/hooks.ts';
+import type { Cause } from '../model/failure.ts';
+import { roundNumbers } from '../model/operations.ts';
 import { clockText } from './drawing.ts';
 import { isAtFailure } from './emphasis.ts';
+import { faultText } from './fault-text.ts';
 import type { Player } from './player.ts';
 
 /** The sentence about the latest event, or the explanation of the failure once it is reached. */
 export function NarrationBox({ player }: { readonly player: Player }): VNode {
-  const { isPlaying } = useStore(player.store, 'revision', 'names', 'isPlaying');
+  const { isPlaying, emphasis } = useStore(
+    player.store,
+    'revision',
+    'names',
+    'isPlaying',
+    'emphasis',
+  );
   useValues(player.store, () => [player.record, player.isAtEnd]);
   if (isAtFailure(player)) return <FailureBox player={player} />;
   const { scene, record, isAtEnd } = player;
-  const past = scene.notes.slice(0, scene.notes.findLastIndex((note) => note.record <= record) + 1);
+  // At the end of a lesson step, a sentence about a single message would distract from the outcome.
+  const isOutcome = emphasis !== undefined;
+  const past = scene.notes.filter((note) => note.record <= record && !(isOutcome && note.isMinor));
   const ending = 'The run has ended, and all checks passed.';
-  const latest = isAtEnd ? ending : (past.pop()?.text ?? 'The nodes have just started.');
-  const earlier = past.findLast(({ isMinor, text }) => !isMinor && text !== latest);
+  const note = isAtEnd && !isOutcome ? undefined : past.pop();
+  const latest = note?.text ?? (isAtEnd ? ending : 'The nodes have just started.');
+  // The start of an operation adds nothing to the sentence about its end.
+  const earlier = past.findLast(
+    ({ isMinor, text, operation = -1 }) =>
+      !isMinor && text !== latest && operation !== note?.operation,
+  );
   return (
     <section class="narration">
       <h2 class="eyebrow">What just happened</h2>
@@ -25,17 +42,34 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   );
 }
 
+/** Returns one row per operation, and one row for all faults that started at the same time. */
+function rowsOf(causes: readonly Cause[]): Cause[] {
+  const groups = groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
+  return [...groups.values()].map((same) => {
+    const texts = same.map(({ kind, text }) => (kind === 'fault' ? faultText(text) : text));
+    return { ...same[0]!, text: texts.join('; ') };
+  });
+}
+
+/** Makes the JSON in a failure's message easier to read. */
+function reasonText(reason: string): string {
+  return roundNumbers(reason)
+    .replaceAll(/\{"value":([^{}]*)\}/g, '$1')
+    .replaceAll(/(?<=[\d\]]),(?=["[])/g, ', ');
+}
+
 function FailureBox({ player }: { readonly player: Player }): VNode {
   const { data, failure } = player.scene.model;
   const { result } = data.about;
   const { verdict, reason = '' } = result;
   const heading = verdict === 'violation' ? 'Violation' : `Result: ${verdict}`;
-  const { causes = [], omittedFaults = 0 } = failure ?? {};
+  const { omittedFaults = 0 } = failure ?? {};
+  const causes = rowsOf(failure?.causes ?? []);
   return (
     <section class="narration failure" tabIndex={0} aria-label="Failure">
       <h2>✗ {heading}</h2>
       <p role="status">
-        {player.named(reason)} <span class="dim">({failureTitle(result)})</span>
+        {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
       </p>
       <ol>
         {causes.map(({ kind, timeUs, text }, i) => (

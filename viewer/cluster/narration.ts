@@ -3,6 +3,7 @@ import { groupBy } from '../../report/lists.ts';
 import { operationText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
+import { faultText } from './fault-text.ts';
 import type { DrawnMessage } from './messages.ts';
 
 /** A sentence about one event. */
@@ -12,9 +13,11 @@ export interface Note {
   readonly text: string;
   /** True if the sentence only says that a message was sent or lost. */
   readonly isMinor: boolean;
+  /** The ID of the client operation whose start or end the sentence reports, if any. */
+  readonly operation: number | undefined;
 }
 
-type Sentence = readonly [event: number, text: string];
+type Sentence = readonly [event: number, text: string, operation?: number];
 
 const STATUS_CHANGES: Readonly<Record<string, string>> = {
   crash: 'crashed and lost everything that was not on its disk',
@@ -36,7 +39,8 @@ export function narrationOf(
     for (const [event, same] of groupBy(sentences, ([number]) => number)) {
       if (notes.has(event)) continue;
       const text = [...new Set(same.map(([, sentence]) => sentence))].slice(0, 2).join(' ');
-      notes.set(event, { record: data.firstOf(event + 1) - 1, text, isMinor });
+      const record = data.firstOf(event + 1) - 1;
+      notes.set(event, { record, text, isMinor, operation: same[0]![2] });
     }
   };
   // If several sources describe one event, the first one here wins.
@@ -78,7 +82,7 @@ function faultSentences(
     const active = cuts.filter((cut) => cut.fault.fromUs <= us && us < cut.fault.untilUs);
     const text = cuts.some((cut) => cut.fault === fault)
       ? networkSentence(servers, active)
-      : `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${fault.text}.`;
+      : `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${faultText(fault.text)}.`;
     sentences.push([event, text]);
   }
   return sentences;
@@ -118,10 +122,10 @@ function operationSentences(
     const { client, line } = operation;
     const [text, result] = [operationText(line.input), operationText(line.output)];
     if (!clients.has(client)) continue;
-    sentences.push([data.event[i]!, `${client} started: ${text}.`]);
+    sentences.push([data.event[i]!, `${client} started ${text}.`, operation.id]);
     if (line.event === undefined) continue;
     const outcome = line.status === 'failed' ? ', which had no effect' : result && ` → ${result}`;
-    sentences.push([line.event, `${client} finished: ${text}${outcome}.`]);
+    sentences.push([line.event, `${client} finished ${text}${outcome}.`, operation.id]);
   }
   return sentences.toSorted(([a], [b]) => a - b);
 }

@@ -1,27 +1,27 @@
 import type { VNode } from 'preact';
 import type { Cut } from '../model/cuts.ts';
-import type { Arrangement, Place } from './layout.ts';
-import { toward } from './message-marks.tsx';
+import { overlapOf, toward } from './message-path.ts';
+import type { Arrangement, Box, Place, Point } from './layout.ts';
+import { territoriesOf, type Site } from './territories.ts';
 
 interface NetworkProps {
   readonly arrangement: Arrangement;
   /** The servers, grouped by which of them can reach each other. */
   readonly sides: readonly (readonly string[])[];
+  /** The index in `sides` of each node that belongs to one side. */
+  readonly sideIndexes: ReadonlyMap<string, number>;
   readonly clients: readonly string[];
   readonly cuts: readonly Cut[];
   readonly isRegions: boolean;
+  /** The nodes and their texts, which the label of a partition should not cover. */
+  readonly obstacles: readonly Box[];
 }
 
 /** With more cut links than this, only the sides of the partition are drawn. */
 const MAX_CUT_LINKS = 12;
 
-/**
- * If the largest side has more nodes than this, it is not drawn, because it would cover the others.
- */
-const MAX_MAJORITY = 3;
-
 /** The palette indexes of the sides of a partition, from the largest side on. */
-const SIDE_HUES = [7, 1, 4, 3];
+const SIDE_HUES = [0, 1, 2, 3];
 
 /** The background of the diagram: groups, the chain, the sides of a partition and cut links. */
 export function NetworkMarks(props: NetworkProps): VNode {
@@ -31,17 +31,10 @@ export function NetworkMarks(props: NetworkProps): VNode {
   const isCut = (a: string, b: string): boolean =>
     cuts.some((cut) => cut.blocks(a, b) || cut.blocks(b, a));
   const isSplit = sides.length > 1;
-  // A client belongs to a side if it can reach that side only.
-  const sideOf = (client: string): typeof sides =>
-    sides.filter((side) => side.some((id) => !isCut(client, id)));
-  const areas = sides.map((side) => [
-    ...side,
-    ...clients.filter((id) => sideOf(id).length === 1 && sideOf(id)[0] === side),
-  ]);
   const links = sides.flatMap((side) => [
     ...pairsOf(side),
     ...clients
-      .filter((id) => !isSplit || sideOf(id).includes(side))
+      .filter((id) => !isSplit || side.some((server) => !isCut(id, server)))
       .flatMap((id) => side.map((server) => [id, server] as const)),
   ]);
   return (
@@ -62,24 +55,17 @@ export function NetworkMarks(props: NetworkProps): VNode {
               <path key={id} class="chain-link" d={lineBetween(place(chain[i]!), place(id))} />
             ),
         )}
-      {isSplit &&
-        areas.map(
-          (side, i) =>
-            (i > 0 || side.length <= MAX_MAJORITY) && (
-              <Side
-                key={side.join()}
-                hue={SIDE_HUES[i % SIDE_HUES.length]!}
-                places={side.map(place)}
-              />
-            ),
-        )}
+      {isSplit && <Partition {...props} />}
       {links
         .filter(([a, b]) => isCut(a, b))
         .slice(0, MAX_CUT_LINKS)
         .map(([a, b]) => (
           <g key={`${a} ${b}`} class="cut-link">
             <path d={lineBetween(place(a), place(b))} />
-            <text x={(place(a).x + place(b).x) / 2} y={(place(a).y + place(b).y) / 2 + 4}>
+            <text
+              x={0.56 * place(a).x + 0.44 * place(b).x}
+              y={0.56 * place(a).y + 0.44 * place(b).y + 4}
+            >
               ✕ cut
             </text>
           </g>
@@ -97,37 +83,54 @@ function lineBetween(a: Place, b: Place): string {
   return `M${from.x} ${from.y}L${to.x} ${to.y}`;
 }
 
-/** One side of a partition: an island that covers its nodes and the shortest links between them. */
-function Side({ places, hue }: { readonly places: readonly Place[]; readonly hue: number }): VNode {
-  const bridges = spanningTree(places).map(([a, b]) => `M${a.x} ${a.y}L${b.x} ${b.y}`);
-  const layer = (name: string, grow: number): VNode => (
-    <g class={name}>
-      <path d={bridges.join('')} stroke-width={38 + 2 * grow} />
-      {places.map(({ x, y, radius }) => (
-        <circle key={`${x} ${y}`} cx={x} cy={y} r={radius + 12 + grow} />
-      ))}
-    </g>
-  );
+/** A tinted territory for each side of a partition, and a wall between the territories. */
+function Partition(props: NetworkProps): VNode {
+  const { arrangement, sides, sideIndexes, clients, obstacles } = props;
+  const { places, width } = arrangement;
+  // If all clients reach several sides, the territories end above their row.
+  const isOpen = clients.length > 0 && !clients.some((id) => sideIndexes.has(id));
+  const height = isOpen ? places.get(clients[0]!)!.y - 40 : arrangement.height;
+  const sites = [...places]
+    .filter(([id]) => !isOpen || sideIndexes.has(id))
+    .map(([id, { x, y }]): Site => ({ x, y, side: sideIndexes.get(id) }));
+  const { cells, walls } = territoriesOf(sites, { width, height });
+  const lineOf = (points: readonly Point[]): string =>
+    `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`;
+  // The label goes near the edge of the diagram, where few messages pass.
+  const remoteness = ({ x, y }: Point): number => Math.hypot(x - width / 2, y - height / 2);
+  const [label] = walls
+    .flatMap(([a, b]) =>
+      [0.1, 0.3, 0.5, 0.7, 0.9].map((t) => ({
+        x: a.x + (b.x - a.x) * t,
+        y: a.y + (b.y - a.y) * t,
+      })),
+    )
+    .filter(({ x, y }) => Math.min(x - 40, width - x - 40, y - 12, height - y - 12) > 0)
+    .filter((point) => overlapOf({ ...point, width: 76, height: 20 }, obstacles) === 0)
+    .toSorted((a, b) => remoteness(b) - remoteness(a));
   return (
-    <g class={`side color-${hue}`}>
-      {layer('shore', 1.5)}
-      {layer('land', 0)}
-    </g>
+    <>
+      {Array.from({ length: sides.length }, (_, side) => (
+        <path
+          key={side}
+          class={`side color-${SIDE_HUES[side % SIDE_HUES.length]}`}
+          d={cells.map((cell, i) => (sites[i]!.side === side ? lineOf(cell) : '')).join('')}
+        />
+      ))}
+      {isOpen && (
+        <text class="wall-note" x={4} y={height + 14}>
+          {sides.length === 2 ? 'Clients reach both sides.' : 'Clients reach several sides.'}
+        </text>
+      )}
+      <g class="wall">
+        <path d={walls.map(lineOf).join('')} />
+        {label !== undefined && (
+          <g transform={`translate(${label.x} ${label.y})`}>
+            <rect x={-38} y={-10} width={76} height={20} rx={4} />
+            <text y={4}>partition</text>
+          </g>
+        )}
+      </g>
+    </>
   );
-}
-
-/** Returns the edges of a minimum spanning tree, by Prim's algorithm. */
-function spanningTree(places: readonly Place[]): (readonly [Place, Place])[] {
-  const reached = places.slice(0, 1);
-  const edges: (readonly [Place, Place])[] = [];
-  const length = ([a, b]: readonly [Place, Place]): number => Math.hypot(a.x - b.x, a.y - b.y);
-  while (reached.length < places.length) {
-    const rest = places.filter((place) => !reached.includes(place));
-    const shortest = reached
-      .flatMap((a) => rest.map((b) => [a, b] as const))
-      .reduce((a, b) => (length(b) < length(a) ? b : a));
-    edges.push(shortest);
-    reached.push(shortest[1]);
-  }
-  return edges;
 }

@@ -1,6 +1,11 @@
 import { render, type VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { models, transactionModels } from '../../porcupine-ts/index.ts';
+import {
+  consistencyLevels,
+  isolationLevels,
+  models,
+  transactionModels,
+} from '../../porcupine-ts/index.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { SITE_LINKS } from '../../report/page/site-links.ts';
 import { showPage } from '../app/page.tsx';
@@ -37,7 +42,7 @@ const EXAMPLE = [
 
 /** Shows a form for a history. The result replaces the form, and the Back button restores it. */
 export function showChecker(root: Element, worker: string): void {
-  let pasted: CheckRequest = { text: '', model: '' };
+  let pasted: CheckRequest = { text: '', model: '', level: '' };
   const showForm = (): void => {
     render(null, root);
     root.replaceChildren();
@@ -95,18 +100,41 @@ function SiteBar(): VNode {
 const MAX_FILE_MB = 20;
 
 interface SelectProps {
-  readonly model: string;
-  readonly setModel: (model: string) => void;
+  readonly value: string;
+  readonly select: (value: string) => void;
 }
 
-function ModelSelect({ model, setModel }: SelectProps): VNode {
+function ModelSelect({ value, select }: SelectProps): VNode {
   return (
     <label>
       Model:{' '}
-      <select value={model} onChange={({ currentTarget }) => setModel(currentTarget.value)}>
+      <select value={value} onChange={({ currentTarget }) => select(currentTarget.value)}>
         <option value="">infer from the history</option>
         {Object.keys({ ...models, ...transactionModels }).map((name) => (
           <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+const LEVEL_GROUPS = {
+  Consistency: consistencyLevels,
+  'Isolation of transactions': isolationLevels,
+};
+
+function LevelSelect({ value, select }: SelectProps): VNode {
+  return (
+    <label>
+      Level:{' '}
+      <select value={value} onChange={({ currentTarget }) => select(currentTarget.value)}>
+        <option value="">the strongest</option>
+        {Object.entries(LEVEL_GROUPS).map(([label, levels]) => (
+          <optgroup key={label} label={label}>
+            {levels.map((level) => (
+              <option key={level}>{level}</option>
+            ))}
+          </optgroup>
         ))}
       </select>
     </label>
@@ -122,11 +150,12 @@ interface FormProps {
 function Form({ first, check }: FormProps): VNode {
   const [text, setText] = useState(first.text);
   const [model, setModel] = useState(first.model);
+  const [level, setLevel] = useState(first.level);
   const [problem, setProblem] = useState<string | undefined>(undefined);
   const [isBusy, setBusy] = useState(false);
   const submit = async (): Promise<void> => {
     setBusy(true);
-    setProblem(await check({ text, model }));
+    setProblem(await check({ text, model, level }));
     setBusy(false);
   };
   const load = async (file: File | undefined): Promise<void> => {
@@ -138,10 +167,11 @@ function Form({ first, check }: FormProps): VNode {
   };
   return (
     <main class="message checker">
-      <h1>Is it linearizable?</h1>
+      <h1>Check a history</h1>
       <p>
         Paste or open a history in the format of Faultlab, Jepsen, Maelstrom or Porcupine's tests.
-        It is checked in your browser, and is not sent anywhere.
+        It is checked for linearizability, or for the level that you choose. The check runs in your
+        browser, and nothing is sent anywhere.
       </p>
       <label for="history">History</label>
       <textarea
@@ -162,7 +192,8 @@ function Form({ first, check }: FormProps): VNode {
         <button type="button" onClick={() => setText(EXAMPLE)}>
           Load an example
         </button>
-        <ModelSelect model={model} setModel={setModel} />
+        <ModelSelect value={model} select={setModel} />
+        <LevelSelect value={level} select={setLevel} />
         <label>
           Open a file:{' '}
           <input

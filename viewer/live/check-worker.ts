@@ -6,7 +6,7 @@ import {
   parseAnnotatedHistory,
   transactionModels,
 } from '../../porcupine-ts/index.ts';
-import { checkHistory } from '../../harness/judge/check-history.ts';
+import { checkHistory, levelsOf } from '../../harness/judge/check-history.ts';
 import { duplicateWarnings } from '../../harness/judge/history-messages.ts';
 import { defaultModelName } from '../../harness/judge/model-of-format.ts';
 import { judgedPage } from '../../report/page/judged-page.ts';
@@ -20,19 +20,27 @@ const MAX_TEXT_LENGTH = 400;
 /** The search gives up after this many steps, which takes a few seconds. */
 const MAX_STEPS = 20_000_000;
 
-/** A history to check. If `model` is `''`, it is inferred from the history. */
+/** A history to check. */
 export interface CheckRequest {
   readonly text: string;
+  /** The name of the model, or `''` to infer it from the history. */
   readonly model: string;
+  /** The consistency or isolation level, or `''` for the strongest one that the model has. */
+  readonly level: string;
 }
 
-function checkToPage({ text, model: chosen }: CheckRequest): Uint8Array {
+function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
   const format = formatOf(text);
   // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
   const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
   const model =
     builtIn.get(chosen) ?? builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
+  const levels = levelsOf(model);
+  if (level !== '' && !levels.includes(level)) {
+    const advice = `Choose another model, or one of its levels: ${levels.join(', ')}.`;
+    throw new Error(`The model ${model.name} has no level "${level}". ${advice}`);
+  }
   const parsed = parseAnnotatedHistory(text, format, model);
   const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
   // Assume that a request may be delivered after its client got ErrMaybe, as `check` does.
@@ -40,7 +48,14 @@ function checkToPage({ text, model: chosen }: CheckRequest): Uint8Array {
   const history = isOpen ? openMaybe(recorded as Parameters<typeof openMaybe>[0]) : recorded;
   const algorithm = 'auto';
   const limits = (): { maxSteps: number } => ({ maxSteps: MAX_STEPS });
-  const outcome = checkHistory({ model, history, failed, algorithm, limits });
+  const outcome = checkHistory({
+    model,
+    history,
+    failed,
+    algorithm,
+    limits,
+    level: level || undefined,
+  });
   const file = 'pasted history';
   const allWarnings = [...warnings, ...duplicateWarnings(outcome)];
   const encode = judgedPage(

@@ -13,8 +13,9 @@ export function hueOf(key: ColorKey): number {
   if (number === 0) return typeof key === 'number' ? GREY : HUES - 1;
   if (Number.isInteger(number)) return (Math.abs(number) - 1) % HUES;
   let hash = 0;
-  for (const char of String(key)) hash = (hash * 31 + char.codePointAt(0)!) % 1_000_003;
-  return hash % HUES;
+  for (const char of String(key)) hash = (hash * 43 + char.codePointAt(0)!) % 1_000_003;
+  // Words do not get the last hue, vermilion, which would look like an error.
+  return hash % (HUES - 1);
 }
 
 /**

@@ -1,4 +1,6 @@
+import { groupBy } from '../../report/lists.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
+import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';
 import type { Flights } from './flights.ts';
 import { operationText, type Operations } from './operations.ts';
@@ -41,6 +43,7 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
   lost: 'was lost',
   duplicated: 'was duplicated',
   delayed: 'was delayed',
+  'in flight': 'was delayed',
   damaged: 'was corrupted',
 };
 
@@ -58,9 +61,15 @@ export function failureOf(violation: number, run: Run): Failure {
       .slice(0, 1),
   );
   const involved = [...(blame?.involved ?? []), blame?.culprit ?? -1];
-  const conflicting = [
-    ...new Set([...named, ...involved.flatMap((id) => operations.get(id) ?? [])]),
-  ];
+  const found = [...named, ...involved.flatMap((id) => operations.get(id) ?? [])];
+  const words = new Set(reason.match(/\w+(?:[.-]\w+)*/g));
+  // The message may quote the other side of the conflict, in the form `c1: put(...)`.
+  const quoted = operations.clients
+    .filter((id) => reason.includes(`${id}: `) && !found.some(({ client }) => client === id))
+    .map((id) => operations.all.filter(({ client }) => client === id))
+    .filter((own) => own.length === 1)
+    .flat();
+  const conflicting = [...new Set([...quoted, ...found])];
   const listed = conflicting.slice(-MAX_OPERATIONS).map(({ client, line, fromUs }): Cause => {
     const timeUs = line.completedUs ?? fromUs;
     const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
@@ -73,7 +82,6 @@ export function failureOf(violation: number, run: Run): Failure {
     };
   });
   const faults = faultsBefore(violation, run);
-  const words = new Set(reason.match(/\w+(?:[.-]\w+)*/g));
   const mentioned = data.cluster.nodes.map(({ id }) => id).filter((id) => words.has(id));
   return {
     causes: [...faults.slice(-MAX_FAULTS), ...listed].toSorted((a, b) => a.record - b.record),
@@ -93,20 +101,57 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     });
   const cuts = cutsOf(faults);
   const crashes = faults.filter(({ text }) => text.startsWith('crash'));
+  const isLate = lateMessages(data, flights);
+  const repeats = new Map<string, Cause[]>();
   for (let i = 0; i < flights.length && flights.sent[i]! <= record; i++) {
-    const verb = FATE_VERBS[flights.fateOf(i)];
-    if (verb === undefined) continue;
+    const fate = flights.fateOf(i);
+    const verb = FATE_VERBS[fate];
+    if (verb === undefined || (/delayed|in flight/.test(fate) && !isLate(i))) continue;
     const sent = flights.sent[i]!;
     const [from, to] = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     const overlaps = (fault: FaultSpan): boolean =>
       fault.fromUs <= flights.untilUs[i]! && fault.untilUs >= flights.fromUs[i]!;
     // Skip a message that was lost to a partition or a crash, because that fault is the cause.
     if (cuts.some((cut) => overlaps(cut.fault) && cut.blocks(from, to))) continue;
+    const type = data.string(data.label[sent]!);
+    const cutsType = ({ text }: FaultSpan): boolean =>
+      /^cut (.+) of /.exec(text)?.[1]?.split(/[ ,]+/).includes(type) === true;
+    if (fate === 'lost' && faults.some((fault) => cutsType(fault) && overlaps(fault))) continue;
+    // A reply also never arrives if its caller has stopped waiting.
+    if (fate === 'in flight' && type.endsWith('.reply')) continue;
     if (crashes.some((crash) => overlaps(crash) && (crash.nodes.has(to) || crash.nodes.has(from))))
       continue;
-    const label = data.labelOf(sent) || data.string(data.label[sent]!);
+    const label = data.labelOf(sent) || type;
     const text = `“${label}” from ${from} to ${to} ${verb}`;
-    causes.push({ kind: 'fault', timeUs: flights.fromUs[i]!, record: sent, text, isMessage: true });
+    const timeUs = flights.fromUs[i]!;
+    if (!repeats.has(text)) repeats.set(text, []);
+    repeats.get(text)!.push({ kind: 'fault', timeUs, record: sent, text, isMessage: true });
+  }
+  for (const [text, same] of repeats) {
+    causes.push({ ...same[0]!, text: same.length > 1 ? `${text} (${same.length} times)` : text });
   }
   return causes.toSorted((a, b) => a.record - b.record);
+}
+
+/**
+ * Returns a function that tests whether a message took much longer than the others between the same
+ * two nodes. A message between distant regions is slow, but no fault has delayed it.
+ */
+function lateMessages(data: RunData, flights: Flights): (flight: number) => boolean {
+  const tookUs = (i: number): number => flights.untilUs[i]! - flights.fromUs[i]!;
+  const linkOf = (i: number): string => {
+    const [from, to] = [data.from[flights.sent[i]!]!, data.to[flights.sent[i]!]!];
+    return `${Math.min(from, to)} ${Math.max(from, to)}`;
+  };
+  const arrived = [...flights.sent.keys()].filter((i) =>
+    /delivered|delayed/.test(flights.fateOf(i)),
+  );
+  const limits = new Map(
+    [...groupBy(arrived, linkOf)]
+      .filter(([, same]) => same.length > 1)
+      .map(([link, same]) => [link, slowFrom(same.map(tookUs))]),
+  );
+  // If a link has too few messages to compare, rely on the comparison with others of the same type.
+  return (i) =>
+    tookUs(i) >= (limits.get(linkOf(i)) ?? (flights.fateOf(i) === 'delayed' ? 0 : Infinity));
 }

@@ -109,22 +109,41 @@ export class Operations {
   }
 }
 
+/** The fields whose meaning is clear from their position, so that their names are left out. */
+const POSITIONAL_FIELDS = new Set(['key', 'keys', 'value', 'values', 'path', 'name', 'err']);
+
 /**
- * Formats the input or output of an operation for a sentence. Nested values are listed without
- * their field names, as in `transfer k0 -1, k1 1`.
+ * Formats the input or output of an operation for a sentence, such as `put(k0, a, version=2)`.
+ * Nested values are listed without their field names, as in `transfer(k0 -1, k1 +1)`.
  */
 export function operationText(value: unknown): string {
   if (typeof value !== 'object' || value === null)
     return value === undefined ? '' : compact(value, 60);
-  const fields = Object.entries(value).map(([name, field]: [string, unknown]) => {
-    if (!Array.isArray(field)) return compact({ [name]: field }, 60);
-    const items = field.map((item: unknown) =>
-      typeof item === 'object' && item !== null ? Object.values(item) : [item],
-    );
-    return items.map((parts) => parts.map((part) => compact(part, 20)).join(' ')).join(', ');
-  });
-  const text = fields.join(' ');
-  return text.length > 120 ? `${text.slice(0, 119)}…` : text;
+  const { op, ...rest } = value as Readonly<Record<string, unknown>>;
+  // The other fields of a job only select its input data.
+  if (typeof rest['program'] === 'string') return `job “${rest['program']}”`;
+  const fields = Object.entries(Array.isArray(value) ? { value } : rest)
+    .filter(([, field]) => field !== undefined)
+    .map(([name, field]) => {
+      if (Array.isArray(field)) return field.map(itemText).join(', ');
+      return compact(POSITIONAL_FIELDS.has(name) ? field : { [name]: field }, 60);
+    });
+  const list = roundNumbers(fields.filter((field) => field !== '').join(', '));
+  const short = list.length > 70 ? `${list.slice(0, 69)}…` : list;
+  return typeof op === 'string' ? `${op}(${short})` : short;
+}
+
+/** Formats an item of a list without its field names. An amount to add has a sign. */
+function itemText(item: unknown): string {
+  if (typeof item !== 'object' || item === null) return compact(item, 20);
+  return Object.entries(item)
+    .map(([name, part]) => (name === 'add' && Number(part) > 0 ? '+' : '') + compact(part, 20))
+    .join(' ');
+}
+
+/** Rounds the numbers in a text that have more than six decimals to three. */
+export function roundNumbers(text: string): string {
+  return text.replaceAll(/\d+\.\d{7,}/g, (number) => String(Number(Number(number).toFixed(3))));
 }
 
 function checkResults(data: RunData): Map<number, CheckResult> {

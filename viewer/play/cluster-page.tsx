@@ -55,10 +55,10 @@ export function ClusterPage({ player, session }: PageProps): VNode {
             </p>
           </div>
           <Diagram player={player} onPick={session && open} />
+          <NarrationBox player={player} />
         </section>
         <div class="pane state-pane">
           <Panels player={player} />
-          <NarrationBox player={player} />
         </div>
         {session !== undefined && <Guide session={session} />}
       </main>

@@ -92,7 +92,7 @@ function Navigation({ session, activity: { lesson, step, phase, prediction } }: 
     if (step + 1 < lesson.steps.length)
       return button('Next step', () => openStep(session, lesson, step + 1), true);
     if (lesson.challenge !== undefined)
-      return button('Try the challenge', () => openChallenge(session, lesson), true);
+      return button('Challenge', () => openChallenge(session, lesson), true);
     return button('Free play', () => openSystem(session, session.state.system!.name), true);
   };
   return (

@@ -1,12 +1,32 @@
 import type { VNode } from 'preact';
-import { describeMove, isMessageMove, type Move } from '../../harness/live/moves.ts';
+import {
+  DEFAULT_DELAY_MS,
+  describeMove,
+  isMessageMove,
+  type Move,
+} from '../../harness/live/moves.ts';
 import { clockText } from '../cluster/drawing.ts';
+import { operationText } from '../model/operations.ts';
 import type { Session } from './session.ts';
 
 /** Describes a move with its time, such as `Crash s0 at 510.0 ms`. */
 export function moveText({ player }: Session, move: Move): string {
-  const time = isMessageMove(move) ? '' : ` at ${clockText(move.atMs * 1000)}`;
-  return player.named(describeMove(move)) + time;
+  const { cluster, messages } = player.scene;
+  if (isMessageMove(move)) {
+    const { from, to, type, n, delayMs = DEFAULT_DELAY_MS } = move;
+    const drawn = messages.find(
+      (one) => one.from === from && one.to === to && one.type === type && one.n === n,
+    );
+    const text = describeMove({ ...move, type: `“${drawn?.label ?? type}”` });
+    return player.named(move.do === 'delay' ? `${text} by ${delayMs} ms` : text);
+  }
+  const time = ` at ${clockText(move.atMs * 1000)}`;
+  if (move.do !== 'request' || move.intent === undefined) {
+    return player.named(describeMove(move)) + time;
+  }
+  const intent = JSON.stringify(move.intent);
+  const offered = cluster.requests.find((request) => JSON.stringify(request.intent) === intent);
+  return `Send the request “${offered?.label ?? operationText(move.intent)}”${time}`;
 }
 
 /** The moves that the user has made. */

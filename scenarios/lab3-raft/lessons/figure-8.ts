@@ -120,7 +120,10 @@ export const figure8: Lesson = {
       say:
         'Entry 2 is on S1 and S2. Two of five servers are not a majority, so it is not ' +
         'committed.',
-      highlight: [{ panel: 'Logs', ids: [S1, S2], indexes: [2], note: 'on 2 of 5 servers' }],
+      highlight: [
+        { panel: 'Logs', ids: [S1, S2], indexes: [2], note: 'on 2 of 5 servers' },
+        { message: 'AppendEntries', from: S1 },
+      ],
       shows: [{ node: S2, fields: { term: 2, lastIndex: 2 }, byMs: 1230 }],
     },
     {
@@ -135,7 +138,10 @@ export const figure8: Lesson = {
       say:
         'S2 rejects S5, but the votes of S3 and S4 are enough for term 3. S5 accepts a different ' +
         'command at index 2, and is cut off before it can replicate it.',
-      highlight: [{ panel: 'Logs', ids: [S5], indexes: [2], note: 'a different entry at index 2' }],
+      highlight: [
+        { panel: 'Logs', ids: [S5], indexes: [2], note: 'a different entry at index 2' },
+        { message: 'AppendEntries', from: S5 },
+      ],
       shows: [{ node: S5, fields: { role: 'leader', term: 3, lastIndex: 2 }, byMs: 1740 }],
     },
     {
@@ -159,6 +165,7 @@ export const figure8: Lesson = {
           indexes: [2],
           note: 'on 3 of 5 servers, not committed',
         },
+        { message: 'AppendEntries', from: S1 },
       ],
       shows: [
         { node: S3, fields: { term: 4, lastIndex: 2 }, byMs: 2180 },
@@ -176,9 +183,12 @@ export const figure8: Lesson = {
       windowMs: [2185, 2710],
       say:
         "S5's last entry is from term 3, which beats term 2, so S2, S3 and S4 vote for it. S5 " +
-        'then overwrites index 2 everywhere. No client loses anything, because the old entry ' +
-        'was never committed.',
-      highlight: [{ panel: 'Logs', indexes: [2], note: "replaced by S5's entry from term 3" }],
+        'then overwrites index 2 everywhere, even on S1 after its restart. No client loses ' +
+        'anything, because the old entry was never committed.',
+      highlight: [
+        { panel: 'Logs', indexes: [2], note: "replaced by S5's entry from term 3" },
+        { message: 'AppendEntries', from: S5, note: 'entry 2 (term 3)' },
+      ],
       shows: [{ node: S5, fields: { role: 'leader', term: 5 }, byMs: 2710 }],
     },
     {
@@ -197,7 +207,10 @@ export const figure8: Lesson = {
         'S5. Every future leader must have both entries.',
       highlight: [
         { panel: 'Logs', ids: [S1, S2, S3], indexes: [2, 3], note: 'committed together' },
-        { message: 'RequestVote.reply', to: S5 },
+        { node: S5, note: 'log ends in term 3' },
+        { message: 'RequestVote.reply', from: S2, to: S5, note: 'no, my log is newer' },
+        { message: 'RequestVote.reply', from: S3, to: S5, note: 'no, my log is newer' },
+        { message: 'RequestVote.reply', from: S4, to: S5 },
       ],
       shows: [
         { node: S1, fields: { commitIndex: 3 }, byMs: 2400 },

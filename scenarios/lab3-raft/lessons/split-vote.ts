@@ -51,7 +51,10 @@ export const splitVote: Lesson = {
       say:
         'Before those requests arrive, all three servers have become candidates and voted for ' +
         'themselves. Every request is rejected, so term 1 has no leader.',
-      highlight: [{ panel: 'Election', note: 'one vote each, and two are needed' }],
+      highlight: [
+        { panel: 'Election', note: 'one vote each, and two are needed' },
+        { message: 'RequestVote.reply' },
+      ],
       shows: [{ node: 's1', fields: { role: 'candidate', term: 1 }, byMs: 900 }],
     },
     {
@@ -81,7 +84,10 @@ export const splitVote: Lesson = {
       say:
         'All three timers expire together, so every server votes for itself in every term. ' +
         'Nothing wrong is committed, but nothing is committed at all.',
-      highlight: [{ panel: 'Election', note: 'the third split vote in a row' }],
+      highlight: [
+        { panel: 'Election', note: 'the third split vote in a row' },
+        { message: 'RequestVote.reply' },
+      ],
       shows: [{ node: 's0', fields: { role: 'candidate', term: 3 }, byMs: 1510 }],
       reason: 's0 0, s1 0, s2 0',
     },

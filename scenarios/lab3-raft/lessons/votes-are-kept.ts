@@ -47,7 +47,11 @@ export const votesAreKept: Lesson = {
       say:
         's1 lost its memory, but it reads term 1 and its vote for s0 from its disk. It rejects ' +
         's2.',
-      highlight: [{ message: 'RequestVote.reply', from: 's1', note: 'no, I voted for s0' }],
+      highlight: [
+        { message: 'RequestVote.reply', from: 's1', note: 'no, I voted for s0' },
+        { node: 's1', note: 'rebooted' },
+        { panel: 'Election', note: 's1 votes only once in term 1' },
+      ],
       shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
     },
     {

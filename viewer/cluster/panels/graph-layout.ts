@@ -36,25 +36,64 @@ export function placeGraph({ vertices, edges }: Graph): PlacedGraph {
   return { vertices: placed, edges: known };
 }
 
-/** Places each item one column after its parent, and keeps only the last `maxColumns` levels. */
-export function placeTree({ items }: Tree, maxColumns: number): PlacedGraph {
-  const edges = items.flatMap(({ id, parent }) =>
+/**
+ * Places each item one column after its parent. If the tree has more than `maxColumns` levels, some
+ * are left out, and an edge that skips levels is labelled with their number.
+ * @param marked the IDs of items whose levels should be kept
+ */
+export function placeTree(
+  { items }: Tree,
+  maxColumns: number,
+  marked: readonly string[] = [],
+): PlacedGraph {
+  const links = items.flatMap(({ id, parent }) =>
     parent === undefined ? [] : [{ from: parent, to: id }],
   );
-  const { vertices: all } = placeGraph({ vertices: items, edges });
-  const first = Math.max(0, Math.max(...all.map(({ column }) => column)) + 1 - maxColumns);
-  const kept = new Map(all.filter(({ column }) => column >= first).map((one) => [one.id, one]));
-  const inside = edges.filter(({ from, to }) => kept.has(from) && kept.has(to));
+  const { vertices: all, edges: known } = placeGraph({ vertices: items, edges: links });
+  const byId = new Map(all.map((one) => [one.id, one]));
+  const children = groupBy(known, ({ from }) => from);
+  const levels = chooseLevels(all, children, marked).slice(0, maxColumns);
+  levels.sort((a, b) => a - b);
   const vertices: PlacedVertex[] = [];
+  const edges: GraphEdge[] = [];
   let row = 0;
   // An item shares a row with its first child, so a chain without forks is a straight line.
-  const visit = (id: string): void => {
-    const vertex = kept.get(id)!;
-    vertices.push({ ...vertex, column: vertex.column - first, row });
-    const children = inside.filter(({ from }) => from === id);
-    for (const { to } of children) visit(to);
-    if (children.length === 0) row++;
+  const visit = (vertex: PlacedVertex, above: PlacedVertex | undefined): void => {
+    const column = levels.indexOf(vertex.column);
+    if (column >= 0) vertices.push({ ...vertex, column, row });
+    if (column >= 0 && above !== undefined) {
+      const skipped = vertex.column - above.column - 1;
+      edges.push({ from: above.id, to: vertex.id, label: skipped > 0 ? `+${skipped}` : undefined });
+    }
+    const below = children.get(vertex.id) ?? [];
+    for (const { to } of below) visit(byId.get(to)!, column >= 0 ? vertex : above);
+    if (below.length === 0 && vertices.at(-1)?.row === row) row++;
   };
-  for (const id of kept.keys()) if (!inside.some(({ to }) => to === id)) visit(id);
-  return { vertices, edges: inside };
+  for (const root of all) if (!known.some(({ to }) => to === root.id)) visit(root, undefined);
+  return { vertices, edges };
+}
+
+/**
+ * Returns the levels of a tree by importance: the last one, those of marked items, those before and
+ * after a fork, those of the tips, and then the others. Deeper levels come first among equals.
+ */
+function chooseLevels(
+  vertices: readonly PlacedVertex[],
+  children: ReadonlyMap<string, readonly GraphEdge[]>,
+  marked: readonly string[],
+): number[] {
+  const levelsWhere = (matches: (id: string, degree: number) => boolean): number[] =>
+    vertices
+      .filter(({ id }) => matches(id, children.get(id)?.length ?? 0))
+      .map(({ column }) => column)
+      .toSorted((a, b) => b - a);
+  const all = levelsWhere(() => true);
+  const ranked = [
+    ...all.slice(0, 1),
+    ...levelsWhere((id) => marked.includes(id)),
+    ...levelsWhere((_, degree) => degree > 1).flatMap((level) => [level, level + 1]),
+    ...levelsWhere((_, degree) => degree === 0),
+    ...all,
+  ];
+  return [...new Set(ranked)];
 }

@@ -20,7 +20,7 @@ export function IntervalsPanel(props: PanelProps<TimeIntervals>): VNode {
   const xOf = (ms: number): number =>
     Math.min(width, Math.max(0, ((ms - fromMs) / (untilMs - fromMs)) * width));
   const bottom = TOP + rows.length * ROW;
-  const stepUs = niceStep(((untilMs - fromMs) * 1000 * 70) / width);
+  const stepUs = niceStep(((untilMs - fromMs) * 1000 * 85) / width);
   const ticks: number[] = [];
   for (let i = Math.ceil((fromMs * 1000) / stepUs); i * stepUs <= untilMs * 1000; i++) {
     ticks.push((i * stepUs) / 1000);
@@ -47,6 +47,16 @@ export function IntervalsPanel(props: PanelProps<TimeIntervals>): VNode {
           </text>
         </g>
       )}
+      {rows
+        .flatMap(({ marks = [] }) => marks)
+        .filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
+        .map((mark, i) => (
+          <path
+            key={`guide ${i}`}
+            class={`mark-guide ${styleClass(mark)}`}
+            d={`M${xOf(mark.atMs)} ${TOP}V${bottom}`}
+          />
+        ))}
       {rows.map((row, i) => (
         <g key={row.id} transform={`translate(0 ${TOP + i * ROW})`}>
           {markClass(highlights, row.id) !== '' && (

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import type { LogGrid, LogRow } from '../../../harness/define/panels.ts';
 import type { PanelHighlight } from '../../../harness/live/lesson.ts';
 import { fitted, styleClass, textWidth } from '../drawing.ts';
+import { Empty } from './lists.tsx';
 import type { PanelProps } from './panel-props.ts';
 
 const HEADER = 22;
@@ -21,7 +22,7 @@ interface Grid {
 /** Chooses the columns that fit. If there are too many, the first ones are omitted. */
 function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid {
   const cells = rows.flatMap((row) => row.cells);
-  const left = Math.max(24, ...rows.map(({ id }) => textWidth(named(id), 15))) + 14;
+  const left = Math.max(24, ...rows.map(({ id }) => textWidth(named(id), 17))) + 14;
   const minStep = Math.max(32, ...cells.map(({ text }) => textWidth(text, 12) + 8 + GAP));
   const room = Math.max(1, Math.floor((width - left) / minStep));
   const snapshots = rows.map(({ snapshot = 0 }) => snapshot).filter((index) => index > 0);
@@ -29,12 +30,12 @@ function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid 
   const last = Math.max(0, ...indexes);
   const first = Math.max(Math.min(last + 1, ...indexes), last + 1 - room);
   const count = Math.max(Math.min(MIN_COLUMNS, room), last - first + 1);
-  const step = Math.min(Math.max(56, minStep + 8), (width - left - 4) / count);
+  const step = Math.min(Math.max(56, minStep + 16), (width - left - 4) / count);
   return {
     columns: Array.from({ length: count }, (_, i) => first + i),
     step,
     rowStep: rows.length > 6 ? 34 : Math.min(rows.length > 3 ? 48 : 44, step),
-    fontPx: Math.min(17, ...cells.map(({ text }) => (step - GAP - 6) / textWidth(text, 1))),
+    fontPx: Math.min(17, ...cells.map(({ text }) => (step - GAP - 9) / textWidth(text, 1))),
     xOf: (index) => left + (index - first) * step,
   };
 }
@@ -43,6 +44,7 @@ function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid 
 export function LogPanel(props: PanelProps<LogGrid>): VNode {
   const { content, highlights, width, named, isDown } = props;
   const { rows } = content;
+  if (rows.length === 0) return <Empty />;
   const grid = gridOf(props);
   const { columns, step, rowStep, xOf } = grid;
   const summary = rows.map(

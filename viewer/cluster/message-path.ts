@@ -1,0 +1,92 @@
+/** The geometry of a message's arrow, and the search for a free spot for its label. */
+import type { Arrangement, Box, Place, Point } from './layout.ts';
+
+export interface Path {
+  /** SVG path data for the line and for its arrowhead. */
+  readonly line: string;
+  readonly head: string;
+  at(share: number): Point;
+}
+
+/** The offsets of a curve's control point that are tried, in px. Positive is to the right. */
+const BENDS = [26, 80, -70, 135, -130, 190, -190];
+/** The extra offset for each earlier arrow in the same direction on the same link, in px. */
+const LANE_BEND = 100;
+const SAMPLES = [0.15, 0.25, 0.35, 0.45, 0.55, 0.65, 0.75, 0.85];
+
+/**
+ * Returns a curve between the edges of two nodes. It bends to its right, so that the two directions
+ * of a link are separate, and it bends further or to the left if another node is in the way.
+ * @param lane how many lanes further out the curve runs, to make room for other arrows and labels
+ */
+export function pathOf(from: Place, to: Place, arrangement: Arrangement, lane: number): Path {
+  const others = [...arrangement.places.values()].filter((one) => one !== from && one !== to);
+  const isBlocked = ({ x, y }: Point): boolean =>
+    Math.min(x, y, arrangement.width - x, arrangement.height - y) < 0 ||
+    others.some((other) => Math.hypot(other.x - x, other.y - y) < other.radius + 12);
+  // A label does not fit between two close nodes, so the curve must bulge out beyond them.
+  const isShort = Math.hypot(to.x - from.x, to.y - from.y) < from.radius + to.radius + 110;
+  const extra = lane * LANE_BEND + (isShort ? 70 : 0);
+  let best = { path: curveOf(from, to, 0), blocked: Infinity };
+  for (const bend of BENDS) {
+    const path = curveOf(from, to, bend + Math.sign(bend) * extra);
+    const blocked = SAMPLES.filter((share) => isBlocked(path.at(share))).length;
+    if (blocked < best.blocked) best = { path, blocked };
+    if (blocked === 0) break;
+  }
+  return best.path;
+}
+
+function curveOf(from: Place, to: Place, bend: number): Path {
+  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+  const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];
+  const control = { x: (from.x + to.x) / 2 - dy * bend, y: (from.y + to.y) / 2 + dx * bend };
+  const [start, end] = [toward(from, control, from.radius + 3), toward(to, control, to.radius + 8)];
+  const back = toward(end, control, 10);
+  const [wingX, wingY] = [(end.y - back.y) * 0.45, (back.x - end.x) * 0.45];
+  const wings = `${back.x + wingX} ${back.y + wingY} ${back.x - wingX} ${back.y - wingY}`;
+  return {
+    line: `M${start.x} ${start.y}Q${control.x} ${control.y} ${back.x} ${back.y}`,
+    head: `M${end.x} ${end.y} ${wings}Z`,
+    at(t) {
+      const blend = (axis: 'x' | 'y'): number =>
+        (1 - t) * (1 - t) * start[axis] + 2 * t * (1 - t) * control[axis] + t * t * end[axis];
+      return { x: blend('x'), y: blend('y') };
+    },
+  };
+}
+
+/** Returns the point at a distance from `from`, in the direction of `to`. */
+export function toward(from: Point, to: Point, distance: number): Point {
+  const share = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
+  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+}
+
+/** Returns the area that a box shares with other boxes. `x` and `y` are the boxes' centres. */
+export function overlapOf(box: Box, others: readonly Box[]): number {
+  return others.reduce((sum, other) => {
+    const across = (box.width + other.width) / 2 + 2 - Math.abs(box.x - other.x);
+    const down = (box.height + other.height) / 2 + 2 - Math.abs(box.y - other.y);
+    return sum + Math.max(0, across) * Math.max(0, down);
+  }, 0);
+}
+
+/**
+ * Returns the positions at which a label may be drawn, best first: on the path near `share`, then
+ * touching the path with one end, and then above or below the path.
+ */
+export function spotsAlong(path: Path, share: number, size: Omit<Box, 'x' | 'y'>): Point[] {
+  const onPath = Array.from({ length: 15 }, (_, i) => 0.15 + i * 0.05)
+    .toSorted((a, b) => Math.abs(a - share) - Math.abs(b - share))
+    .map((t) => path.at(t));
+  const shifted = (dx: number, dy: number): Point[] =>
+    onPath.flatMap(({ x, y }) => [
+      { x: x + dx, y: y + dy },
+      { x: x - dx, y: y - dy },
+    ]);
+  return [
+    ...onPath,
+    ...shifted(size.width / 2 - 10, 0),
+    ...[0.6, 1.4, 2.2].flatMap((rows) => shifted(0, -rows * size.height)),
+  ];
+}
