@@ -92,8 +92,8 @@ export const fourLevels: Lesson = {
         'the question came first. c2 wrote the note and then missed the question, so the note ' +
         'came first. No single order has both.',
       highlight: [
-        { message: 'update', from: 's0', to: 's2' },
-        { message: 'update', from: 's2', to: 's0' },
+        { message: 'update', from: 's0', to: 's2', note: 'question, resent' },
+        { message: 'update', from: 's2', to: 's0', note: 'note' },
         {
           panel: 'Operations',
           ids: ['c0 #1', 'c0 #2', 'c2 #3', 'c2 #4'],

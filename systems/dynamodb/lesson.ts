@@ -31,7 +31,7 @@ const challenge: Challenge = {
 export const oldRequest: Lesson = {
   name: 'old-request',
   title: 'A request that arrives again much later',
-  source: 'DynamoDB (ATC 2023) §3.2, §3.3',
+  source: 'DynamoDB 2023, §3.2, §3.3',
   text:
     'The network may deliver a second copy of a request long after its transaction has ended. A ' +
     'partition keeps no list of old transactions, so it needs another way to recognize the copy.',

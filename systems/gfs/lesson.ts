@@ -123,8 +123,9 @@ export const tableOne: Lesson = {
         'primary, so the region is consistent. ' +
         'It is not defined, because it contains only fragments of the write of c1.',
       highlight: [
-        { message: 'mutate', from: 'c1', note: 'write 5 to 9' },
-        { message: 'mutate', from: 'c2', note: 'write 6 to 7' },
+        { message: 'mutate', from: 'c1', note: 'write 5 to 7' },
+        { message: 'mutate', from: 'c2', note: 'write 6, 7' },
+        { message: 'mutate', from: 'c1', note: 'write 8, 9' },
         { panel: PANEL, indexes: [5, 6, 7, 8, 9], note: 'consistent, but not defined' },
       ],
     },

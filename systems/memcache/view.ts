@@ -141,4 +141,11 @@ const messageLabels: MessagesView = {
   },
 };
 
-export const views: readonly PackView[] = [regions, messageLabels];
+/** The scenario of the lesson has two regions, so its view leaves out the unused spare caches. */
+const withoutGutters: ClusterView = {
+  ...regions,
+  scenarios: ['memcache/lagging-replica'],
+  isHidden: (id) => id.startsWith('auditor') || id.endsWith('gutter'),
+};
+
+export const views: readonly PackView[] = [withoutGutters, regions, messageLabels];

@@ -103,9 +103,9 @@ export const lineage: Lesson = {
         'The dependency of sum1 is wide: each of its partitions needs a piece of every map ' +
         'output. The output of w1 is gone, so the whole stage waits until it is computed again.',
       highlight: [
-        { panel: 'Lineage', ids: ['c0.0/map1[1]'], note: 'needed by all of sum1' },
-        { message: 'fetch', to: 'w1' },
+        { message: 'fetch', from: 'w2', to: 'w1' },
         { node: 'w0', note: 'ran map1[1] again' },
+        { panel: 'Lineage', ids: ['c0.0/map1[1]'], note: 'needed by all of sum1' },
       ],
     },
   ],

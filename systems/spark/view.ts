@@ -47,8 +47,7 @@ const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
     { ...tasks, read: readLineage },
     {
       kind: 'shards',
-      title: 'Memory',
-      caption: 'persisted partitions; each has only one copy',
+      title: 'Partitions in memory',
       read: ({ servers }) => ({
         owners: servers
           .filter(({ id }) => id !== 'driver')

@@ -47,7 +47,7 @@ function testAndSetOf({ updates, fields }: NodeState<ShownHost>): DataCell {
   // A host also is a spare when it starts, but then it shows all of its fields.
   const change = updates.findLast(({ changed }) => changed.role !== undefined)?.changed;
   const hasLost = change?.role === 'spare' && change.generation === undefined;
-  return hasLost ? { text: 'lost', tone: 'bad' } : 'not attempted';
+  return hasLost ? { text: 'lost', tone: 'bad' } : '-';
 }
 
 const cluster: ClusterView = clusterView<ShownHost>({

@@ -3,15 +3,14 @@ import { useMemo, useRef } from 'preact/hooks';
 import type { NodeLook } from '../../harness/define/cluster-view.ts';
 import type { ClusterNode } from '../../report/cluster/cluster-data.ts';
 import { useStore } from '../app/hooks.ts';
-import { sidesOf } from '../model/cuts.ts';
 import { operationText } from '../model/operations.ts';
-import { gatherSides, homeGroupsOf, sideIndexesOf } from './client-places.ts';
+import { drawnSidesOf, gatherSides, homeGroupsOf, sideIndexesOf } from './sides.ts';
 import { textWidth, useSize } from './drawing.ts';
 import { ringsOf, visibleMessages } from './emphasis.ts';
-import { arrange } from './layout.ts';
+import { arrange, type Box } from './layout.ts';
 import { MessageMarks } from './message-marks.tsx';
 import type { DrawnMessage } from './messages.ts';
-import { NetworkMarks } from './network-marks.tsx';
+import { NetworkMarks, type Network } from './network-marks.tsx';
 import { boxesOf, NodeMark, type NodeProps } from './member-mark.tsx';
 import type { Player } from './player.ts';
 
@@ -30,20 +29,9 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
   const frame = useRef<HTMLDivElement>(null);
   const size = useSize(frame);
   const { scene, record } = player;
-  const { servers, clients, cluster } = scene;
-  const lookOf = (node: ClusterNode): NodeLook => nodeLook(player, node);
-  const placeable = servers.map((node) => ({ ...node, place: lookOf(node).place }));
-  const [serverIds, clientIds] = [servers.map(({ id }) => id), clients.map(({ id }) => id)];
-  const isRegions = cluster.layout === 'regions';
-  const homes = useMemo(() => (isRegions ? homeGroupsOf(scene) : undefined), [scene]);
-  const cuts = scene.cutsAfter(record);
-  const cutIds = cuts.map(({ fault }) => fault.id).join();
-  const sides = useMemo(() => sidesOf(serverIds, cuts), [scene, cutIds]);
-  const sideIndexes = useMemo(() => sideIndexesOf(sides, clientIds, cuts), [sides]);
-  const arrangement = useMemo(() => {
-    const homed = clientIds.map((id) => ({ id, group: homes?.get(id) }));
-    return gatherSides(arrange(cluster.layout, placeable, homed, size), clientIds, sideIndexes);
-  }, [sides, size, placeable.map(({ place }) => place).join()]);
+  const { servers, clients } = scene;
+  const network = useNetwork(player, size);
+  const { arrangement, sides, sideIndexes } = network;
   const rings = ringsOf(player);
   const { width, height, places } = arrangement;
   const nodes = [...servers, ...clients].map((node): NodeProps => {
@@ -53,9 +41,12 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
       name: player.named(id),
       isClient,
       place: places.get(id)!,
-      look: lookOf(node),
+      look: nodeLook(player, node),
       status: scene.statusAfter(id, record),
-      isIsolated: sides.length > 1 && sides.some((side) => side.join() === id),
+      isIsolated:
+        sides.length > 1 &&
+        sides.some((side) => side.join() === id) &&
+        servers.every((one) => sideIndexes.has(one.id)),
       nowMs: player.cursorUs / 1000,
       ring: rings.get(id),
       width,
@@ -67,20 +58,15 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
     return { x: x + 12 + length / 2, y: y + 16, width: length, height: 14 };
   });
   const obstacles = [...nodes.flatMap(boxesOf), ...titles];
-  const network = useMemo(
-    () => (
-      <NetworkMarks
-        {...{ arrangement, cuts, sides, sideIndexes, isRegions, obstacles }}
-        clients={clientIds}
-      />
-    ),
-    [arrangement, sides, player.state.emphasis],
+  const background = useMemo(
+    () => <NetworkMarks {...network} obstacles={obstacles} />,
+    [arrangement, player.state.emphasis],
   );
   return (
     <div class="cluster-frame" ref={frame}>
       {size.width > 0 && (
         <svg class="cluster" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Nodes">
-          {network}
+          {background}
           <MessageMarks
             visible={visibleMessages(player)}
             arrangement={arrangement}
@@ -97,6 +83,25 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
       )}
     </div>
   );
+}
+
+/** Returns the places of the nodes and the state of the network at the cursor. */
+function useNetwork(player: Player, size: Pick<Box, 'width' | 'height'>): Network {
+  const { scene, record } = player;
+  const { servers, clients, cluster } = scene;
+  const placeable = servers.map((node) => ({ ...node, place: nodeLook(player, node).place }));
+  const [serverIds, clientIds] = [servers.map(({ id }) => id), clients.map(({ id }) => id)];
+  const isRegions = cluster.layout === 'regions';
+  const homes = useMemo(() => (isRegions ? homeGroupsOf(scene) : undefined), [scene]);
+  const cuts = scene.cutsAfter(record);
+  const cutIds = cuts.map(({ fault }) => fault.id).join();
+  const sides = useMemo(() => drawnSidesOf(serverIds, cuts), [scene, cutIds]);
+  const sideIndexes = useMemo(() => sideIndexesOf(sides, clientIds, cuts), [sides]);
+  const arrangement = useMemo(() => {
+    const homed = clientIds.map((id) => ({ id, group: homes?.get(id) }));
+    return gatherSides(arrange(cluster.layout, placeable, homed, size), clientIds, sideIndexes);
+  }, [sides, size, placeable.map(({ place }) => place).join()]);
+  return { arrangement, cuts, sides, sideIndexes, isRegions, clients: clientIds };
 }
 
 /** Returns a node's look. A client without a role is captioned with its pending operation. */

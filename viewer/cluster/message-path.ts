@@ -28,8 +28,15 @@ export function pathOf(from: Place, to: Place, arrangement: Arrangement, lane: n
   const isShort = Math.hypot(to.x - from.x, to.y - from.y) < from.radius + to.radius + 110;
   const extra = lane * LANE_BEND + (isShort ? 70 : 0);
   let best = { path: curveOf(from, to, 0), blocked: Infinity };
-  for (const bend of BENDS) {
-    const path = curveOf(from, to, bend + Math.sign(bend) * extra);
+  const bends = BENDS.map((bend) => bend + Math.sign(bend) * extra);
+  // The second arrow on a link can also pass on the left of the first.
+  if (lane === 1) bends.splice(1, 0, -45);
+  // Between neighbours in a row, both directions pass above, because the captions are below.
+  if (isShort && from.y === to.y && from.isCaptionAbove !== true) {
+    bends.unshift(to.x > from.x ? -26 - extra : 70 + extra);
+  }
+  for (const bend of bends) {
+    const path = curveOf(from, to, bend);
     const blocked = SAMPLES.filter((share) => isBlocked(path.at(share))).length;
     if (blocked < best.blocked) best = { path, blocked };
     if (blocked === 0) break;

@@ -4,7 +4,8 @@ import { overlapOf, toward } from './message-path.ts';
 import type { Arrangement, Box, Place, Point } from './layout.ts';
 import { territoriesOf, type Site } from './territories.ts';
 
-interface NetworkProps {
+/** The places of the nodes, and the faults of the network between them. */
+export interface Network {
   readonly arrangement: Arrangement;
   /** The servers, grouped by which of them can reach each other. */
   readonly sides: readonly (readonly string[])[];
@@ -13,6 +14,9 @@ interface NetworkProps {
   readonly clients: readonly string[];
   readonly cuts: readonly Cut[];
   readonly isRegions: boolean;
+}
+
+interface NetworkProps extends Network {
   /** The nodes and their texts, which the label of a partition should not cover. */
   readonly obstacles: readonly Box[];
 }
@@ -91,13 +95,13 @@ function Partition(props: NetworkProps): VNode {
   const isOpen = clients.length > 0 && !clients.some((id) => sideIndexes.has(id));
   const height = isOpen ? places.get(clients[0]!)!.y - 40 : arrangement.height;
   const sites = [...places]
-    .filter(([id]) => !isOpen || sideIndexes.has(id))
+    .filter(([id]) => !isOpen || !clients.includes(id))
     .map(([id, { x, y }]): Site => ({ x, y, side: sideIndexes.get(id) }));
   const { cells, walls } = territoriesOf(sites, { width, height });
   const lineOf = (points: readonly Point[]): string =>
     `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`;
-  // The label goes near the edge of the diagram, where few messages pass.
-  const remoteness = ({ x, y }: Point): number => Math.hypot(x - width / 2, y - height / 2);
+  // The label goes far from the centre and the clients, where few messages pass.
+  const remoteness = ({ x, y }: Point): number => Math.hypot(x - width / 2, y - height * 0.8);
   const [label] = walls
     .flatMap(([a, b]) =>
       [0.1, 0.3, 0.5, 0.7, 0.9].map((t) => ({

@@ -43,6 +43,7 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
   lost: 'was lost',
   duplicated: 'was duplicated',
   delayed: 'was delayed',
+  delivered: 'was delayed',
   'in flight': 'was delayed',
   damaged: 'was corrupted',
 };
@@ -101,26 +102,31 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     });
   const cuts = cutsOf(faults);
   const crashes = faults.filter(({ text }) => text.startsWith('crash'));
+  const slowdowns = faults.filter(({ text }) =>
+    /^(pause|delay|hold up|slow|limp|limit) /.test(text),
+  );
   const isLate = lateMessages(data, flights);
   const repeats = new Map<string, Cause[]>();
   for (let i = 0; i < flights.length && flights.sent[i]! <= record; i++) {
     const fate = flights.fateOf(i);
     const verb = FATE_VERBS[fate];
-    if (verb === undefined || (/delayed|in flight/.test(fate) && !isLate(i))) continue;
+    if (verb === undefined || (verb === 'was delayed' && !isLate(i))) continue;
     const sent = flights.sent[i]!;
     const [from, to] = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     const overlaps = (fault: FaultSpan): boolean =>
       fault.fromUs <= flights.untilUs[i]! && fault.untilUs >= flights.fromUs[i]!;
-    // Skip a message that was lost to a partition or a crash, because that fault is the cause.
+    const touches = ({ nodes }: FaultSpan): boolean => nodes.has(to) || nodes.has(from);
+    // Skip a message that a listed fault has lost or delayed, because that fault is the cause.
     if (cuts.some((cut) => overlaps(cut.fault) && cut.blocks(from, to))) continue;
     const type = data.string(data.label[sent]!);
     const cutsType = ({ text }: FaultSpan): boolean =>
       /^cut (.+) of /.exec(text)?.[1]?.split(/[ ,]+/).includes(type) === true;
     if (fate === 'lost' && faults.some((fault) => cutsType(fault) && overlaps(fault))) continue;
+    if (verb === 'was delayed' && slowdowns.some((fault) => overlaps(fault) && touches(fault)))
+      continue;
     // A reply also never arrives if its caller has stopped waiting.
     if (fate === 'in flight' && type.endsWith('.reply')) continue;
-    if (crashes.some((crash) => overlaps(crash) && (crash.nodes.has(to) || crash.nodes.has(from))))
-      continue;
+    if (crashes.some((crash) => overlaps(crash) && touches(crash))) continue;
     const label = data.labelOf(sent) || type;
     const text = `“${label}” from ${from} to ${to} ${verb}`;
     const timeUs = flights.fromUs[i]!;

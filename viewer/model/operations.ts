@@ -141,9 +141,11 @@ function itemText(item: unknown): string {
     .join(' ');
 }
 
-/** Rounds the numbers in a text that have more than six decimals to three. */
+/** Rounds the numbers in a text to three decimals. Times in seconds keep their precision. */
 export function roundNumbers(text: string): string {
-  return text.replaceAll(/\d+\.\d{7,}/g, (number) => String(Number(Number(number).toFixed(3))));
+  return text.replaceAll(/\d+\.\d{4,}\b(?! s\b)/g, (number) =>
+    String(Number(Number(number).toFixed(3))),
+  );
 }
 
 function checkResults(data: RunData): Map<number, CheckResult> {

@@ -93,10 +93,10 @@ export function runModel(data: RunData): RunModel {
   const notable = storyOf(data, histories, operations, flights);
   const causality = new Causality(data, laneOfNode, lanes.length);
   const violation = violationIn(data, notable);
+  // A check that runs after the last event has no record of its own.
+  const failedAt = violation ?? (data.about.result.verdict === 'violation' ? data.length - 1 : -1);
   const failure =
-    violation === undefined
-      ? undefined
-      : failureOf(violation, { data, flights, operations, faults });
+    failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });
   const story = withMessageFaults(notable, failure);
   return {
     data,

@@ -26,7 +26,7 @@ export function moveText({ player }: Session, move: Move): string {
   }
   const intent = JSON.stringify(move.intent);
   const offered = cluster.requests.find((request) => JSON.stringify(request.intent) === intent);
-  return `Send the request “${offered?.label ?? operationText(move.intent)}”${time}`;
+  return `Request “${offered?.label ?? operationText(move.intent)}”${time}`;
 }
 
 /** The moves that the user has made. */

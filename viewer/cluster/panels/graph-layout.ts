@@ -75,7 +75,8 @@ export function placeTree(
 
 /**
  * Returns the levels of a tree by importance: the last one, those of marked items, those before and
- * after a fork, those of the tips, and then the others. Deeper levels come first among equals.
+ * after a fork, those of the tips, those of items with a detail, and then the others. Deeper levels
+ * come first among equals.
  */
 function chooseLevels(
   vertices: readonly PlacedVertex[],
@@ -87,12 +88,14 @@ function chooseLevels(
       .filter(({ id }) => matches(id, children.get(id)?.length ?? 0))
       .map(({ column }) => column)
       .toSorted((a, b) => b - a);
+  const detailed = new Set(vertices.flatMap(({ id, detail }) => (detail === undefined ? [] : id)));
   const all = levelsWhere(() => true);
   const ranked = [
     ...all.slice(0, 1),
     ...levelsWhere((id) => marked.includes(id)),
     ...levelsWhere((_, degree) => degree > 1).flatMap((level) => [level, level + 1]),
     ...levelsWhere((_, degree) => degree === 0),
+    ...levelsWhere((id) => detailed.has(id)),
     ...all,
   ];
   return [...new Set(ranked)];

@@ -57,7 +57,7 @@ function geometryOf(vertices: readonly PlacedVertex[], width: number): Geometry 
     );
     const across = Math.min((isOneLine ? joined : natural) + 12, width / rows - 14);
     const step = Math.min(across + 50, (width - across - PADDING) / Math.max(1, rows - 1));
-    const [along, gap] = isOneLine ? [26, 19] : [40, 34];
+    const [along, gap] = isOneLine ? [26, 19] : [38, 29];
     const left = (width - across - step * (rows - 1)) / 2;
     const boxOf = ({ column, row }: PlacedVertex): Box => {
       return { x: 2 + column * (along + gap), y: left + row * step, width: along, height: across };

@@ -1,5 +1,5 @@
-/** Chooses the places of clients that belong to a region or to one side of a partition. */
-import type { Cut } from '../model/cuts.ts';
+/** Assigns nodes to regions and to the sides of a partition, and places clients near their own. */
+import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { Arrangement, Place, Point } from './layout.ts';
 import type { Scene } from './scene.ts';
 
@@ -18,6 +18,24 @@ export function homeGroupsOf({ servers, messages, model }: Scene): Map<string, s
     .filter(({ from, to, fate }) => !groups.has(from) && groups.has(to) && fate === 'delivered')
     .toSorted((a, b) => latencyOf(b.flight) - latencyOf(a.flight));
   return new Map(slowestFirst.map(({ from, to }) => [from, groups.get(to)]));
+}
+
+/** With more cut links than this, a partition is drawn as a wall even if some nodes bridge it. */
+const MAX_BRIDGED_LINKS = 4;
+
+/** Returns the sides to draw. Servers that bridge a large partition are on none of them. */
+export function drawnSidesOf(servers: readonly string[], cuts: readonly Cut[]): string[][] {
+  const sides = sidesOf(servers, cuts);
+  const cutCounts = servers.map(
+    (a) => servers.filter((b) => a !== b && cuts.some((cut) => cut.blocks(a, b))).length,
+  );
+  const links = cutCounts.reduce((sum, count) => sum + count, 0) / 2;
+  if (sides.length > 1 || links <= MAX_BRIDGED_LINKS) return sides;
+  const unbridged = sidesOf(
+    servers.filter((_, i) => cutCounts[i]! > 0),
+    cuts,
+  );
+  return unbridged.length > 1 ? unbridged : sides;
 }
 
 /** Returns the side of each server, and of each client that can reach exactly one side. */
@@ -57,7 +75,15 @@ export function gatherSides(
     const foreign = placesWhere((id) => !isOwn(id));
     const place = places.get(client)!;
     const foreignServers = placesWhere((id) => !isOwn(id) && !clients.includes(id));
-    if (distanceTo(place, own) < distanceTo(place, foreignServers)) continue;
+    const isInFront = (point: Point): boolean =>
+      distanceTo(point, own) < distanceTo(point, foreignServers);
+    if (isInFront(place)) continue;
+    // Prefer to exchange places with a client that is in front of the side.
+    const other = clients.find((id) => !((sides.get(id) ?? 0) > 0) && isInFront(places.get(id)!));
+    if (other !== undefined) {
+      places.set(client, places.get(other)!).set(other, place);
+      continue;
+    }
     const [best] = own
       .flatMap(({ x, y }) =>
         Array.from({ length: 24 }, (_, i) => ({
