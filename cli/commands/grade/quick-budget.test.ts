@@ -1,34 +1,45 @@
 import { expect, test } from 'vitest';
 import { QuickBudget } from './quick-budget.ts';
 
-const testsOfLabs = (...labs: number[]): { lab: number }[] => labs.map((lab) => ({ lab }));
+/**
+ * Starts one scenario per row at the row's time, or skips it beforehand if the row has no time.
+ * Returns the second at which each started scenario runs out of time.
+ */
+function deadlines(workers: number, rows: readonly [lab: number, startS?: number][]): number[] {
+  let nowS = 0;
+  const tests = rows.map(([lab, startS]) => ({ lab, startS }));
+  const budget = new QuickBudget(tests, workers, () => nowS * 1000);
+  for (const one of tests) if (one.startS === undefined) budget.skip(one);
+  return tests.flatMap((one) => {
+    if (one.startS === undefined) return [];
+    nowS = one.startS;
+    const hasTime = budget.start(one);
+    while (hasTime()) nowS++;
+    return [nowS];
+  });
+}
 
-test('a lab with many slow scenarios leaves the later labs their share of the time', () => {
-  const tests = testsOfLabs(3, 3, 3, 4, 5);
-  const budget = new QuickBudget(tests, 1);
-  const startsMs = [0, 8000, 21_000, 21_000, 30_000];
-
-  expect(tests.map((one, i) => budget.start(one, startsMs[i]!))).toEqual([
-    20_000 / 3,
-    14_000,
-    undefined,
-    40_500,
-    60_000,
-  ]);
+test('a lab with slow scenarios leaves the later labs their share of the time', () => {
+  expect(
+    deadlines(1, [
+      [3, 0],
+      [3, 20],
+      [3, 40],
+      [4, 40],
+      [5, 50],
+    ]),
+  ).toEqual([12, 28, 40, 50, 60]);
 });
 
 test('scenarios that run in parallel or are skipped leave more time for the others', () => {
-  const tests = testsOfLabs(3, 3, 3, 3, 4);
-  const budget = new QuickBudget(tests, 2);
-  budget.skip(tests[4]!);
-
-  expect(budget.start(tests[0]!, 0)).toBe(30_000);
+  expect(deadlines(2, [[3, 0], [3, 0], [4]])).toEqual([60, 60]);
 });
 
 test('a lab gets some time even if the earlier labs have used up the total', () => {
-  const tests = testsOfLabs(4, 5);
-  const budget = new QuickBudget(tests, 1);
-  budget.start(tests[0]!, 0);
-
-  expect(budget.start(tests[1]!, 90_000)).toBe(100_000);
+  expect(
+    deadlines(1, [
+      [4, 0],
+      [5, 90],
+    ]),
+  ).toEqual([30, 95]);
 });

@@ -37,8 +37,8 @@ const MAX_QUICK_SEEDS = 20;
 /** The default limit on the workers of a quick grade. Each has to compile the solution again. */
 const MAX_QUICK_WORKERS = 8;
 
-/** The seeds of one test, and the real time after which no further seed starts. */
-type Allowance = Pick<TestSpec, 'range' | 'untilMs'>;
+/** The seeds of one test, and its time limit if it has one. */
+type Allowance = Pick<TestSpec, 'range' | 'hasTime'>;
 
 /** The results of a test, or the fields of its row that say why it has none. */
 type Attempt =
@@ -151,15 +151,15 @@ export class ScenarioRunner {
       const last = range.first + seedCount(range) * test.weight - 1;
       return { range: { ...range, last } };
     }
-    const untilMs = this.budget!.start(test, performance.now());
+    const hasTime = this.budget!.start(test);
     const repeated = quick.repeated.find(({ name }) => name === test.name);
     // An earlier failure always runs again, because the user is waiting for its result.
-    if (untilMs === undefined && repeated === undefined) return undefined;
+    if (!hasTime() && repeated === undefined) return undefined;
     const unused = quick.repeated.length > 0 ? MAX_QUICK_SEEDS + 1 : 1;
     const first = repeated === undefined ? unused : Number(repeated.seed);
     return {
       range: { prefix: '', first, last: first + MAX_QUICK_SEEDS - 1 },
-      untilMs: untilMs ?? 0,
+      hasTime,
     };
   }
 
@@ -177,7 +177,7 @@ export class ScenarioRunner {
         this.costlyRuns -= allResults(outcome).filter(isCostly).length;
         outcome = await runner.run(spec);
       }
-      return { outcome, isTimed: allowance.untilMs !== undefined };
+      return { outcome, isTimed: allowance.hasTime !== undefined };
     } catch (error) {
       if (!isGoCode(file) || !isAboutSolution(error)) throw error;
       // An additional scenario runs after the official tests have shown that the lab compiles.

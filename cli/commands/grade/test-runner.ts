@@ -24,11 +24,8 @@ export interface TestSpec {
   readonly isOfficial: boolean;
   /** True to save the runs and their failures as `sweep` does. All seeds then run. */
   readonly isSaved?: boolean;
-  /**
-   * After this `performance.now()` time, no more seeds start. The first seed always runs. Default:
-   * no limit.
-   */
-  readonly untilMs?: number | undefined;
+  /** Returns false once no more seeds should start. The first always runs. Default: no limit. */
+  readonly hasTime?: () => boolean;
   /** Returns true if the remaining seeds should not run. Default: all seeds run. */
   isDecided?(results: readonly RunResult[]): boolean;
   /** Called after each run, with the options that it used and the number of results so far. */
@@ -132,14 +129,13 @@ function plannedRange({ info }: Runs, { range }: TestSpec): SeedRange {
  */
 async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promise<SeedResults> {
   const { options, info } = runs;
-  const { untilMs } = test;
   const range = plannedRange(runs, test);
   const earlier = new Map(strict?.results.map((result) => [result.seed, result]));
   const mustRun = (seed: string): boolean =>
     !earlier.has(seed) || mayPassCourseRules(earlier.get(seed)!);
   const results: RunResult[] = [];
   const isDecided = (): boolean => test.isDecided?.(results) === true;
-  const hasTime = (): boolean => results.length === 0 || performance.now() < (untilMs ?? Infinity);
+  const hasTime = (): boolean => results.length === 0 || test.hasTime?.() !== false;
   const seeds = seedsWhere(range, mustRun);
   const fresh = runs.results(takeWhile(seeds, () => !isDecided() && hasTime()));
   try {
@@ -158,7 +154,7 @@ async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promi
   }
   // Require the coverage probes only if the test has no time limit. With a limit, it may run too
   // few seeds to reach them.
-  const probes = untilMs === undefined ? info.probes : [];
+  const probes = test.hasTime === undefined ? info.probes : [];
   const demands = strict?.demands ?? { probes, atLeast: {} };
   const summary = summarise(info.name, results, demands.probes, false, demands.atLeast);
   return { options, range, results, summary, demands };
