@@ -39,8 +39,10 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
   test('gob encodes a log correctly when it reuses unchanged entries', async () => {
     const source = readFileSync(path.join(courseTests, '../gob-cache/cache_test.go'), 'utf8');
     const module = withFiles(courseTests, { 'raft/cache_test.go': source });
-    const [outcome] = await runsOf(module, '--run', 'GobCache');
-    expect([outcome!.status, outcome!.reason]).toEqual(['passed', undefined]);
+    for (const name of ['GobCache$', 'GobCacheReusesUUIDs']) {
+      const [outcome] = await runsOf(module, '--run', name);
+      expect([outcome!.status, outcome!.reason]).toEqual(['passed', undefined]);
+    }
   });
 
   test('a memory test has time for millions of goroutine switches', async () => {

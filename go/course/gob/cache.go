@@ -137,11 +137,11 @@ func (cache *faultlabCache) store(slice reflect.Value, i int, encoding []byte, w
 
 // inspect records the regions and the types that the encoding of a value depends on. Strings and
 // the contents of interfaces are immutable, so they need no region. It returns false if the value
-// cannot be cached: a map has no fixed order, and a type that encodes itself may read anything.
+// cannot be cached: a map has no fixed order, and most types that encode themselves may read anything.
 func (cache *faultlabCache) inspect(value reflect.Value, element *faultlabElement) bool {
 	t := value.Type()
 	if userType(t).externalEnc != 0 {
-		return false
+		return faultlabIsPlainValue(t)
 	}
 	switch t.Kind() {
 	case reflect.Map:
@@ -178,6 +178,14 @@ func (cache *faultlabCache) inspect(value reflect.Value, element *faultlabElemen
 		}
 	}
 	return true
+}
+
+// faultlabIsPlainValue reports whether a type that encodes itself is a byte array, such as a UUID,
+// or a time.Time. Solutions use both to identify requests, and their encoding depends only on the
+// value itself.
+func faultlabIsPlainValue(t reflect.Type) bool {
+	isByteArray := t.Kind() == reflect.Array && t.Elem().Kind() == reflect.Uint8
+	return isByteArray || t.PkgPath() == "time" && t.Name() == "Time"
 }
 
 func (cache *faultlabCache) addRegion(value, clone reflect.Value, size uintptr) {

@@ -31,6 +31,38 @@ func (c *counter) GobDecode(data []byte) error {
 	return nil
 }
 
+// uuid counts how often it is encoded.
+type uuid [16]byte
+
+var uuidEncodings int
+
+func (id uuid) MarshalBinary() ([]byte, error) {
+	uuidEncodings++
+	return id[:], nil
+}
+
+type request struct{ ID uuid }
+
+// TestGobCacheReusesUUIDs checks that entries with a UUID are encoded again only if they change.
+func TestGobCacheReusesUUIDs(t *testing.T) {
+	log := make([]request, 40)
+	for i := range log {
+		log[i].ID[0] = byte(i + 1)
+	}
+	var buffer bytes.Buffer
+	for i := 0; i < 3; i++ {
+		buffer.Reset()
+		uuidEncodings = 0
+		log[30].ID[15] = byte(100 + i)
+		if err := gob.NewEncoder(&buffer).Encode(log); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if uuidEncodings != 1 || !bytes.Contains(buffer.Bytes(), log[30].ID[:]) {
+		t.Fatalf("encoded %d UUIDs after one had changed", uuidEncodings)
+	}
+}
+
 // TestGobCache changes a log in every way that the cache in encoding/gob must notice.
 func TestGobCache(t *testing.T) {
 	gob.Register(&put{})
