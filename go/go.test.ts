@@ -185,6 +185,20 @@ describe.skipIf(!hasGo)(
       );
     });
 
+    test('traces a change at the line that calls an unlock helper, not in the helper', async () => {
+      const source = readFileSync(path.join(fixedLeader, raft), 'utf8');
+      const helper = 'func (s *Server) unlock() { s.lockName += "x"; s.mu.Unlock() }';
+      const wrapped = source
+        .replace('type Server struct {', '$& lockName string')
+        .replace('defer s.mu.Unlock()', '')
+        .replace('s.last++', '$&; s.unlock()');
+      const target = await open(withFiles(fixedLeader, { [raft]: wrapped + helper }), basic);
+      const { trace } = await target.run({ from: { seed: '1' }, isTraced: true });
+      const line = source.split('\n').findIndex((text) => text.includes('s.last++')) + 1;
+      const texts = [...Trace.from(trace)].map(({ text }) => text);
+      expect(texts).toContain(`at ${raft}:${line}: last 0 -> 1`);
+    });
+
     test.each([
       ['panics', 'panic: runtime error: index out of range [1]', /habits\.go:77\).*goroutine/s],
       ['panics at first', 'panic: too early', /habits\.go:21/],

@@ -31,15 +31,35 @@ func placeIn(callers []uintptr) string {
 	return strings.TrimPrefix(frame.File, modulePrefix) + ":" + strconv.Itoa(frame.Line)
 }
 
-// solutionFrame returns the solution's innermost frame, or the outermost frame if there is none.
+// solutionFrame returns the solution's innermost frame, or the outermost frame if there is none. It
+// prefers the caller of a helper that only wraps a lock, because the helper's line is always the same.
 func solutionFrame(callers []uintptr) (runtime.Frame, bool) {
 	frames := runtime.CallersFrames(callers)
+	var helper *runtime.Frame
 	for {
 		frame, more := frames.Next()
-		if found := isSolutionFile(frame.File); found || !more {
-			return frame, found
+		if isSolutionFile(frame.File) {
+			if !isLockHelper(frame.Function) {
+				return frame, true
+			}
+			helper = &frame
+		}
+		if !more && helper != nil {
+			return *helper, true
+		}
+		if !more {
+			return frame, false
 		}
 	}
+}
+
+// isLockHelper reports whether a function has a name such as raft.(*Raft).unlock.
+func isLockHelper(function string) bool {
+	switch strings.ToLower(function[strings.LastIndexByte(function, '.')+1:]) {
+	case "lock", "unlock", "rlock", "runlock":
+		return true
+	}
+	return false
 }
 
 func isSolutionFile(file string) bool {
