@@ -84,6 +84,7 @@ addBenchmark('mutants', 'check that grading detects mutated code', () => import(
       .default(Object.keys(rules), 'the protocol rules of all labs'),
   )
   .option('--count <n>', 'number of seeds per test, as in `grade --count`', parsePositiveInteger, 2)
+  .option('--events <n>', 'stop testing a mutant after this many events', parsePositiveInteger)
   .option('--only <text...>', 'test only mutants whose location or name contains a given string')
   .option('--all', 'list every mutant, with the test that caught it or the reason it survives');
 

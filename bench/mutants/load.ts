@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import type { Layers } from '../../harness/define/scenario.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
+import { withChanges } from '../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import type { Subject } from './subjects.ts';
 import type { Trial, trialsOf } from './trials.ts';
@@ -17,14 +18,15 @@ interface Bundle {
  */
 export async function load(
   name: string,
-  { files, labs, impl }: Subject,
+  { files, labs, impl, design = [] }: Subject,
   count: number,
 ): Promise<{ readonly mutants: readonly Mutant[]; readonly trials: readonly Trial[] }> {
   const mutants: Mutant[] = [];
   const texts = new Map<string, string>();
   for (const file of files) {
     const path = packageFile(file);
-    texts.set(path, instrument(file, readFileSync(path, 'utf8'), mutants));
+    const source = withChanges(readFileSync(path, 'utf8'), design);
+    texts.set(path, instrument(file, source, mutants));
   }
   const mutating: Plugin = {
     name: 'mutants',

@@ -56,13 +56,18 @@ export class MutantTester {
     this.runs.push({ trial, events, steps: this.steps, differing: this.differing });
   }
 
-  async testMutant(mutant: number): Promise<Outcome> {
+  /** @param maxEvents no further trial starts once the mutant has passed this many events */
+  async testMutant(mutant: number, maxEvents: number = Infinity): Promise<Outcome> {
     this.mutant = mutant;
     const runs = this.runs.filter(({ differing }) => differing.has(mutant));
+    let events = 0;
     for (const { trial, steps } of runs.toSorted((a, b) => this.priority(a) - this.priority(b))) {
+      if (events >= maxEvents) break;
       this.steps = 0;
       this.maxSteps = 30 * steps + 1_000_000;
-      const { verdict, check = verdict } = await trial.run();
+      const result = await trial.run();
+      const { verdict, check = verdict } = result;
+      events += result.events;
       if (this.steps > this.maxSteps) return { kind: 'hung' };
       if (verdict === 'pass') continue;
       this.catches.set(trial.test, (this.catches.get(trial.test) ?? 0) + 1);

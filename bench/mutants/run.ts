@@ -15,6 +15,7 @@ interface Options {
   readonly count: number;
   readonly only?: readonly string[];
   readonly all?: true;
+  readonly events?: number;
 }
 
 /** Tests the mutants of one subject, and prints the unexplained survivors to stderr. */
@@ -29,7 +30,7 @@ async function testSubject(subject: string, options: Options): Promise<Outcome[]
   for (const [id, { file, line, name }] of mutants.entries()) {
     const title = `${file}:${line} ${name}`;
     if (!only.some((text) => title.includes(text))) continue;
-    const outcome = await tester.testMutant(id);
+    const outcome = await tester.testMutant(id, options.events);
     outcomes.push(outcome);
     const isUndetected = outcome.kind === 'unchanged' || outcome.kind === 'survived';
     const isUnexplained = isUndetected && !survivors.has(name);

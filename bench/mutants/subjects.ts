@@ -1,9 +1,13 @@
+import { BATCHED_DESIGN, type Change } from '../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
+
 /** The files to mutate, and the labs whose grading should detect the mutants. */
 export interface Subject {
   readonly files: readonly string[];
   readonly labs: readonly string[];
   /** A file whose exports replace the reference layers. By default nothing is replaced. */
   readonly impl?: string;
+  /** Changes that turn the files into another correct design before they are mutated. */
+  readonly design?: readonly Change[];
 }
 
 const example = (name: string, lab: string): Subject => {
@@ -30,6 +34,8 @@ export const examples: Readonly<Record<string, Subject>> = {
   'mapreduce-async': example('mapreduce-async', '1'),
   'kv-async': example('kv-async', '2'),
   'raft-async': example('raft-async', '3'),
+  'raft-batched': { ...example('raft-async', '3'), design: BATCHED_DESIGN },
+  'raft-pipelined': example('raft-pipelined', '3'),
   'kvraft-async': example('kvraft-async', '4'),
   'shardkv-async': example('shardkv-async', '5'),
 };

@@ -7,8 +7,7 @@ import { loadUserCode } from '../../../harness/user-code/node-user-code.ts';
 import { runScenario } from '../../../testing/run-scenario.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { lab3 } from '../pack.ts';
-
-type Change = readonly [find: string, replace: string];
+import { BATCHED_DESIGN, type Change, withChanges } from './batched-raft.ts';
 
 const FILE = 'examples/raft-async.ts';
 const SLOW = { timeout: 600_000 };
@@ -16,21 +15,9 @@ const SLOW = { timeout: 600_000 };
 /** The seeds that `grade` runs for each unit of a scenario's weight. */
 const GRADED_SEEDS = 10;
 
-/** Another correct design: small batches, backing up by whole terms, and no view. */
-const DESIGN: readonly Change[] = [
-  ['log.from(prevLogIndex + 1);', 'log.from(prevLogIndex + 1).slice(0, 48);'],
-  ['log.term(index) === xTerm ? index + 1 : xIndex;', 'xIndex;'],
-  ['=== xTerm) xIndex--;', '=== xTerm && xIndex > this.commitIndex + 1) xIndex--;'],
-  ['  view(): RaftView {\n    return this;\n  }\n', ''],
-];
-
 function raftWith(...changes: Change[]): Promise<Implementation> {
   const original = readFileSync(packageFile(FILE), 'utf8');
-  let code = original;
-  for (const [find, replace] of [...DESIGN, ...changes]) {
-    expect(code.split(find)).toHaveLength(2);
-    code = code.replace(find, replace);
-  }
+  const code = withChanges(original, [...BATCHED_DESIGN, ...changes]);
   const edit = { file: FILE, find: original, replace: code };
   return loadUserCode(packageFile(FILE), userModules, edit);
 }
