@@ -29,12 +29,14 @@ export interface ScriptedTest {
   /** True if the test has a limit on the mean latency of operations. Default: false. */
   readonly measuresSpeed?: boolean;
   readonly maxRaftState: number;
+  /** See {@link Scenario.atLeast}. */
+  readonly atLeast?: Scenario['atLeast'];
   script(run: ScriptRun): Promise<void>;
 }
 
 /** Builds a scenario in the style of the 4B and 4C tests, with clients driven by a script. */
 export function scriptedScenario(row: ScriptedTest): Scenario {
-  const { name, test, description, isUnreliable = false, script } = row;
+  const { name, test, description, isUnreliable = false, atLeast, script } = row;
   return defineScenario({
     name,
     test,
@@ -43,6 +45,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     params: z.object({ rules: rulesField, view: viewField }),
     layers: replicatedKvLayers,
     checks: [kvIsLinearizable],
+    atLeast,
     plan: (_stream, params) => ({
       profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable',
       ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),

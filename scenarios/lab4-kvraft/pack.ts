@@ -12,6 +12,7 @@ import { kvRestarts } from './scripted/first-after-restart.ts';
 import { replicatedLockChaos } from './chaos/lock-chaos.ts';
 import { kvRaftLongOutage } from './scripted/long-outage.ts';
 import { kvMemory } from './scripted/memory.ts';
+import { kvLeaderChanges } from './scripted/leader-changes.ts';
 import { kvOldLeader } from './scripted/old-leader.ts';
 import { kvSteadyLoad } from './scripted/steady-load.ts';
 import { rsmGivenUp, rsmIndexAgain } from './scripted/deposed-leader.ts';
@@ -31,6 +32,7 @@ const others: readonly Scenario[] = [
   kvAppends,
   kvRestarts,
   kvOldLeader,
+  kvLeaderChanges,
   kvSteadyLoad,
   kvMemory,
   ...rsmGivenUp,
@@ -52,6 +54,7 @@ export const lab4: Pack = definePack({
   courseFigures,
   beyond: [
     { scenario: 'kvraft/old-leader', part: '4B' },
+    { scenario: 'kvraft/leader-changes', part: '4B' },
     { scenario: 'rsm/deposed-under-way', part: '4A' },
     { scenario: 'kvraft/first-after-restart', part: '4B' },
     { scenario: 'rsm/overtaken-by-snapshot', part: '4C' },

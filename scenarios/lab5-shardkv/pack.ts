@@ -47,6 +47,7 @@ export const lab5: Pack = definePack({
     { scenario: 'shardkv/late-ctrler', part: '5C' },
     { scenario: 'shardkv/missed-changes', part: '5A' },
     { scenario: 'shardkv/half-moved', part: '5A' },
+    { scenario: 'shardkv/interrupted-moves', part: '5A' },
     { scenario: 'shardkv/chaos-3', part: '5C', schedule: 'late-wakes' },
     { scenario: 'shardkv/chaos-3', part: '5C' },
     { scenario: 'shardkv/chaos-5', part: '5C', weight: 3 },

@@ -4,6 +4,7 @@ import { deletionBound } from './deletion-bound.ts';
 import { eightCtrlers } from './eight-ctrlers.ts';
 import { gidAgain } from './gid-again.ts';
 import { halfMoved } from './half-moved.ts';
+import { interruptedMoves } from './interrupted-moves.ts';
 import { anyVersion } from './any-version.ts';
 import { joinLeaveMove } from './join-leave-move.ts';
 import { lateCtrler } from './late-ctrler.ts';
@@ -36,6 +37,7 @@ export const experiments: readonly ScriptedTest[] = [
   repeatedRequests,
   slowCtrler,
   skippedNumber,
+  interruptedMoves,
   // Cases that older editions of the lab test.
   joinLeaveMove,
   missedChanges,

@@ -1,0 +1,184 @@
+/**
+ * Requests during a shard move. On the lab's network a move takes a few ms, so random faults and
+ * requests rarely fall between two of its steps. Here the links between servers are slow, and the
+ * move is stopped at random moments. While it stands still, clients use the shard and one of the
+ * two groups is disturbed. No step depends on the names of messages or on who sends the shard.
+ */
+import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
+import { type Gid, shardOf, type ShardConfig } from '../../../shardkv/index.ts';
+import type { Random } from '../../../sim/index.ts';
+import { FIRST_GID, type GroupReplicas } from '../cluster.ts';
+import {
+  addGroup,
+  keys,
+  ScriptedClient,
+  ScriptedCtrler,
+  type ScriptedTest,
+  type ScriptRun,
+} from '../scripted.ts';
+
+const MOVES = 4;
+const MAX_STOPS_PER_MOVE = 5;
+const CLIENTS = 5;
+
+/** The extra latency between servers, and the longest time between two stops, in ms. */
+const HOP_MS = [4, 12] as const;
+const MAX_ADVANCE_MS = 45;
+
+/** How long clients use the shard at a stop before the move continues, in ms. */
+const SERVE_MS = 150;
+/** Enough puts to make a group take a snapshot. */
+const PUTS_PER_SNAPSHOT = 6;
+const PADDING = '.'.repeat(400);
+const FILL_MS = 1000;
+
+/** The time limit for operations while all links work. */
+const LIMIT_MS = 60_000;
+
+/**
+ * The events at a stop:
+ * - `requests`: only the clients' requests, which every stop has.
+ * - `restart`: a group takes a snapshot, and all its servers restart from it.
+ * - `lost reply`: the group applies the next step, but the sender has to repeat it.
+ * - `late request`: a client's request is held back until a later stop.
+ */
+const DISTURBANCES = ['requests', 'restart', 'lost reply', 'late request'] as const;
+
+class MoveInterrupter {
+  private readonly run: ScriptRun;
+  private readonly random: Random;
+  private readonly faults: FaultSwitch;
+  private readonly ctrler: ScriptedCtrler;
+  private readonly gids: readonly [Gid, Gid];
+  private readonly key = keys[0]!;
+  private readonly idle: ScriptedClient[];
+  private readonly pending: Promise<void>[] = [];
+  /** Each function delivers the requests of a client that are being held back. */
+  private readonly held: (() => void)[] = [];
+  private isOver = false;
+  private puts = 0;
+  private restarts = 0;
+
+  constructor(run: ScriptRun) {
+    this.run = run;
+    this.random = run.t.world.streams.stream('interrupted moves');
+    this.faults = new FaultSwitch(run.t.world);
+    this.ctrler = new ScriptedCtrler(run, 'ctrler');
+    this.gids = [FIRST_GID, addGroup(run)];
+    this.idle = Array.from({ length: CLIENTS }, (_, i) => new ScriptedClient(run, `c${i}`));
+  }
+
+  async moveBackAndForth(): Promise<void> {
+    const { ctrler, faults, gids } = this;
+    await ctrler.initConfig(this.run.cluster.firstConfig());
+    await ctrler.join(gids[1]);
+    const movers = [ctrler.id, ...gids.flatMap((gid) => this.group(gid).ids)];
+    faults.begin({ kind: 'delay', from: movers, to: movers, extraMs: HOP_MS });
+    for (let move = 0; move < MOVES; move++) await this.move();
+    faults.liftAll();
+    this.isOver = true;
+    await this.finish(Promise.all(this.pending).then(() => this.idle[0]!.get(this.key)));
+  }
+
+  /** Moves the key's shard to the other group. */
+  private async move(): Promise<void> {
+    const { ctrler, random } = this;
+    const { t, cluster } = this.run;
+    const before = await this.finish(ctrler.query());
+    const shard = shardOf(this.key, cluster.shards);
+    const to = this.gids.find((gid) => gid !== before.shards[shard])!;
+    const after = { ...before, num: before.num + 1, shards: before.shards.with(shard, to) };
+    const state = { isDone: false };
+    const change = ctrler.tryTo(() => after).then(() => void (state.isDone = true));
+    // Some services move the shard after the change has returned, so there are always two stops.
+    for (let stop = 0; stop < MAX_STOPS_PER_MOVE && (stop < 2 || !state.isDone); stop++) {
+      await t.sleep(random.between(1, MAX_ADVANCE_MS));
+      await this.stop(before);
+    }
+    await this.finish(change);
+    t.count('changes');
+  }
+
+  private async stop(config: ShardConfig): Promise<void> {
+    const { faults, random, gids } = this;
+    const { t } = this.run;
+    const [disturbance, gid] = [random.pick(DISTURBANCES), random.pick(gids)];
+    const { ids } = this.group(gid);
+    const others = (own: Gid): string[] => [
+      this.ctrler.id,
+      ...this.group(gids.find((other) => other !== own)!).ids,
+    ];
+    if (disturbance === 'lost reply') {
+      const lift = faults.begin({ kind: 'loss', from: ids, to: others(gid), ppm: 1_000_000 });
+      await t.sleep(MAX_ADVANCE_MS);
+      lift();
+    }
+    const resume = gids.map((own) =>
+      faults.begin({ kind: 'clog', from: others(own), to: this.group(own).ids }),
+    );
+    if (disturbance === 'restart') await this.restartFromSnapshot(gid, config);
+    if (random.chance(1, 2)) this.held.shift()?.();
+    this.update(disturbance === 'late request');
+    await t.sleep(random.between(0, SERVE_MS));
+    this.update(false);
+    await t.sleep(random.between(0, SERVE_MS));
+    for (const lift of resume) lift();
+    // This request enters a log right behind the next step of the move.
+    this.update(false);
+    t.count('stops');
+  }
+
+  /** Lets an idle client read the key and write it, without waiting for the result. */
+  private update(isHeld: boolean): void {
+    const client = this.idle.shift();
+    if (client === undefined) return;
+    const readAndWrite = async (): Promise<void> => {
+      const { version } = await client.get(this.key);
+      if (isHeld && !this.isOver) {
+        const to = this.gids.flatMap((gid) => this.group(gid).ids);
+        this.held.push(this.faults.begin({ kind: 'clog', from: client.id, to }));
+      }
+      await client.put(this.key, `value ${++this.puts}`, version);
+      this.idle.push(client);
+    };
+    this.pending.push(readAndWrite());
+  }
+
+  /** Writes to a shard that stays in the group until it takes a snapshot, and restarts it. */
+  private async restartFromSnapshot(gid: Gid, { shards }: ShardConfig): Promise<void> {
+    const filler = new ScriptedClient(this.run, `filler${this.restarts++}`);
+    const shardOfKey = (key: string): number => shardOf(key, shards.length);
+    const key = keys.find(
+      (each) => shardOfKey(each) !== shardOfKey(this.key) && shards[shardOfKey(each)] === gid,
+    )!;
+    const fill = async (): Promise<void> => {
+      const { version } = await filler.get(key);
+      for (let i = 0; i < PUTS_PER_SNAPSHOT; i++) await filler.put(key, PADDING, version + i);
+    };
+    const filling = fill();
+    this.pending.push(filling);
+    // A service may serve no shard at all during a move, so a timeout is not a failure.
+    await this.run.t.inTime(FILL_MS, filling);
+    this.group(gid).restart();
+    this.run.t.count('restarts');
+  }
+
+  private group(gid: Gid): GroupReplicas {
+    return this.run.cluster.group(gid);
+  }
+
+  private async finish<T>(work: Promise<T>): Promise<T> {
+    await this.run.t.expectDone('an interrupted move finishes', LIMIT_MS, work, () => ({
+      kind: 'no progress after an interrupted move',
+      message: `a shard move or a request was still pending ${LIMIT_MS / 1000} s after its last fault`,
+    }));
+    return await work;
+  }
+}
+
+export const interruptedMoves: ScriptedTest = {
+  name: 'shardkv/interrupted-moves',
+  description: 'a shard move is stopped between its steps, while clients use the shard',
+  atLeast: { changes: MOVES, stops: 2 * MOVES },
+  script: (run) => new MoveInterrupter(run).moveBackAndForth(),
+};
