@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import type { Layers } from '../../harness/define/scenario.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
-import { withChanges } from '../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
+import { withChanges } from '../../scenarios/source-changes.ts';
 import { instrument, type Mutant } from './instrument.ts';
 import type { Subject } from './subjects.ts';
 import type { Trial, trialsOf } from './trials.ts';

@@ -1,4 +1,5 @@
-import { BATCHED_DESIGN, type Change } from '../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
+import { BATCHED_DESIGN } from '../../scenarios/lab3-raft/log-shapes/batched-raft.ts';
+import type { Change } from '../../scenarios/source-changes.ts';
 
 /** The files to mutate, and the labs whose grading should detect the mutants. */
 export interface Subject {

@@ -203,6 +203,15 @@ export class Cluster {
     this.snapshotPoints.set(index, ids);
   }
 
+  /** Passes a snapshot up to `index` to a server, unless it has not applied that index. */
+  async snapshotNow(i: number, index: number): Promise<void> {
+    await this.t.enter(this.ids[i]!, () => {
+      const server = this.server(i);
+      if (server === undefined || server.service.lastApplied < index) return;
+      server.raft.snapshot(index, server.service.snapshot(index));
+    });
+  }
+
   /** Calls {@link Raft.start} on a server in a separate event. Returns undefined if it is down. */
   start(i: number, command: Command): Promise<StartResult | undefined> {
     return this.t.ask<StartResult | undefined>(this.ids[i]!, (done) => {

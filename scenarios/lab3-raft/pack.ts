@@ -18,6 +18,8 @@ import { halves } from './scripted/halves.ts';
 import { manyTerms, oldRequests } from './scripted/many-terms.ts';
 import { endlessElections } from './scripted/endless-elections.ts';
 import { logShapes, snapshotShapes } from './log-shapes/log-shapes.ts';
+import { snapshotAhead } from './log-shapes/snapshot-ahead.ts';
+import { forgottenElection } from './scripted/forgotten-election.ts';
 import { longLogs } from './scripted/long-logs.ts';
 import { onlySnapshot } from './scripted/only-snapshot.ts';
 import { oldMatches } from './scripted/old-matches.ts';
@@ -79,6 +81,8 @@ const scripted = [
   endlessElections,
   logShapes,
   snapshotShapes,
+  snapshotAhead,
+  forgottenElection,
 ].map(scriptedScenario);
 
 /** Lab 3: Raft. */
@@ -144,6 +148,8 @@ export const lab3: Pack = {
     { scenario: 'raft/chaos-5', part: '3D', schedule: 'late-wakes' },
     { scenario: 'raft/hunt-5', part: '3C', set: ['snapshotEvery=0'] },
     { scenario: 'raft/endless-elections', part: '3A' },
+    { scenario: 'raft/forgotten-election', part: '3C' },
+    { scenario: 'raft/snapshot-ahead', part: '3D' },
     { scenario: 'raft/log-shapes', part: '3C' },
     { scenario: 'raft/snapshot-shapes', part: '3D', weight: 2 },
   ],

@@ -107,9 +107,8 @@ export class Service {
     this.lastApplied = Math.max(lastApplied, index);
   }
 
-  /** A snapshot of everything applied so far. */
-  snapshot(): string {
-    const index = this.lastApplied;
+  /** Returns a snapshot of the commands up to `index`, by default of all that were applied. */
+  snapshot(index: number = this.lastApplied): string {
     return JSON.stringify({ index, hash: this.chosen.hashes[index]! });
   }
 

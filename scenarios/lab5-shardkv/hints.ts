@@ -127,6 +127,7 @@ export const hints: readonly Hint[] = [
     checks: [
       'a new controller finishes the change',
       'a change comes to its end',
+      'an interrupted move finishes',
       'a change ends when the group is back',
       'every controller gets its changes in',
       'all comes to rest',

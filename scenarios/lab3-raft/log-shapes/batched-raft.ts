@@ -1,5 +1,4 @@
-/** A replacement of text that occurs exactly once in a source file. */
-export type Change = readonly [find: string, replace: string];
+import type { Change } from '../../source-changes.ts';
 
 /**
  * Turns `examples/raft-async.ts` into another correct design. It sends small batches, backs up by
@@ -11,12 +10,3 @@ export const BATCHED_DESIGN: readonly Change[] = [
   ['=== xTerm) xIndex--;', '=== xTerm && xIndex > this.commitIndex + 1) xIndex--;'],
   ['  view(): RaftView {\n    return this;\n  }\n', ''],
 ];
-
-/** Applies changes in order. Throws if the text to find does not occur exactly once. */
-export function withChanges(source: string, changes: readonly Change[]): string {
-  return changes.reduce((code, [find, replace]) => {
-    const parts = code.split(find);
-    if (parts.length !== 2) throw new Error(`"${find}" occurs ${parts.length - 1} times, not once`);
-    return parts.join(replace);
-  }, source);
-}

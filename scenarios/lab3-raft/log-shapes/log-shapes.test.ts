@@ -1,46 +1,27 @@
 /** Bugs that need a rare log shape, in an independent Raft that exposes no internal state. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { Implementation } from '../../../harness/define/implementation.ts';
-import { packageFile } from '../../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../../harness/user-code/node-user-code.ts';
-import { runScenario } from '../../../testing/run-scenario.ts';
-import { userModules } from '../../node-catalogue.ts';
+import type { Change } from '../../source-changes.ts';
+import { failedCheck, loadChanged } from '../../testing/changed-example.ts';
 import { lab3 } from '../pack.ts';
-import { BATCHED_DESIGN, type Change, withChanges } from './batched-raft.ts';
+import { BATCHED_DESIGN } from './batched-raft.ts';
 
-const FILE = 'examples/raft-async.ts';
 const SLOW = { timeout: 600_000 };
 
-/** The seeds that `grade` runs for each unit of a scenario's weight. */
-const GRADED_SEEDS = 10;
-
-function raftWith(...changes: Change[]): Promise<Implementation> {
-  const original = readFileSync(packageFile(FILE), 'utf8');
-  const code = withChanges(original, [...BATCHED_DESIGN, ...changes]);
-  const edit = { file: FILE, find: original, replace: code };
-  return loadUserCode(packageFile(FILE), userModules, edit);
-}
-
-/** Runs the seeds that `grade` runs, and returns the check that fails first. */
-async function failedCheck(name: string, implementation: Implementation): Promise<unknown> {
-  const scenario = lab3.scenarios.find((one) => one.name === name)!;
-  const { weight = 1 } = lab3.beyond!.find((one) => one.scenario === name)!;
-  for (let seed = 1; seed <= GRADED_SEEDS * weight; seed++) {
-    const { result } = await runScenario(scenario, seed, { implementation });
-    if (result.verdict !== 'pass') return result.check ?? result.reason;
-  }
-  return undefined;
+async function failedCheckWith(name: string, ...changes: Change[]): Promise<string | undefined> {
+  const raft = await loadChanged('examples/raft-async.ts', [...BATCHED_DESIGN, ...changes]);
+  return await failedCheck(lab3, name, raft);
 }
 
 describe('without access to internal state', () => {
-  test.each(['raft/log-shapes', 'raft/snapshot-shapes', 'raft/endless-elections'])(
-    '%s accepts a correct Raft',
-    SLOW,
-    async (name) => {
-      expect(await failedCheck(name, await raftWith())).toBeUndefined();
-    },
-  );
+  test.each([
+    'raft/log-shapes',
+    'raft/snapshot-shapes',
+    'raft/snapshot-ahead',
+    'raft/endless-elections',
+    'raft/forgotten-election',
+  ])('%s accepts a correct Raft', SLOW, async (name) => {
+    expect(await failedCheckWith(name)).toBeUndefined();
+  });
 
   test.each<{ bug: string; change: Change; scenario: string; check: string }>([
     {
@@ -70,7 +51,43 @@ describe('without access to internal state', () => {
       scenario: 'raft/endless-elections',
       check: 'who has voted waits',
     },
+    {
+      bug: 'a request that starts inside the snapshot is rejected',
+      change: ['prevLogIndex >= log.snapshotIndex && xTerm', 'xTerm'],
+      scenario: 'raft/snapshot-ahead',
+      check: 'a reconnected server catches up',
+    },
+    {
+      bug: 'the new entries of a request that starts inside the snapshot are skipped',
+      change: ['return first + i > log.snapshotIndex', 'return first > log.snapshotIndex'],
+      scenario: 'raft/snapshot-ahead',
+      check: 'agreement',
+    },
+    {
+      bug: 'a restarted follower accepts a snapshot that is older than its own',
+      change: ['    this.commitIndex = log.snapshotIndex;\n', ''],
+      scenario: 'raft/snapshot-ahead',
+      check: 'apply order',
+    },
+    {
+      bug: 'a late heartbeat lowers the commit index',
+      change: ['    if (index <= this.commitIndex) return;\n', ''],
+      scenario: 'raft/snapshot-ahead',
+      check: 'apply order',
+    },
+    {
+      bug: 'a candidate does not persist its own vote',
+      change: ['this.votedFor = this.me;\n    this.persist();', 'this.votedFor = this.me;'],
+      scenario: 'raft/forgotten-election',
+      check: 'one leader a term',
+    },
+    {
+      bug: 'the term of a heartbeat is not persisted',
+      change: ["this.role = 'follower';\n    this.persist();", "this.role = 'follower';"],
+      scenario: 'raft/forgotten-election',
+      check: 'terms only grow',
+    },
   ])('$scenario finds that $bug', SLOW, async ({ change, scenario, check }) => {
-    expect(await failedCheck(scenario, await raftWith(change))).toBe(check);
+    expect(await failedCheckWith(scenario, change)).toBe(check);
   });
 });

@@ -1,0 +1,77 @@
+/** Shortcuts for reads (Raft §8), one correct and several with a rare stale read. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { loadUserCode } from '../../../harness/user-code/node-user-code.ts';
+import { userModules } from '../../node-catalogue.ts';
+import { type Change, withChanges } from '../../source-changes.ts';
+import { failedCheck } from '../../testing/changed-example.ts';
+import { lab4 } from '../pack.ts';
+
+/**
+ * A server that skips the log for reads. The leader waits until a follower has replied to a request
+ * that was sent after the read arrived. In a cluster of three, that proves that it still leads.
+ */
+const READ_INDEX = `
+import { makeReplicatedKvServer as makeServer } from 'faultlab/kvsrv';
+export function makeReplicatedKvServer(env, host) {
+  let rsm, confirmedMs = -Infinity, committed = { term: 0, index: 0 };
+  const peers = host.peers.map((peer) => ({
+    id: peer.id,
+    request(method, args, done) {
+      const sentMs = env.monotonic();
+      peer.request(method, args, (reply) => {
+        if (reply?.term === args.term) confirmedMs = Math.max(confirmedMs, sentMs);
+        done(reply);
+      });
+    },
+  }));
+  const makeRsm = (...args) => (rsm = host.makeRsm(...args));
+  const server = makeServer(env, { ...host, peers, makeRsm });
+  async function get({ key }) {
+    const arrivedMs = env.monotonic();
+    const { term, isLeader } = rsm.getState();
+    if (!isLeader || committed.term !== term) {
+      const submitted = await rsm.submit({ op: 'get', key });
+      if (submitted.err !== 'OK') return submitted;
+      committed = { term, index: submitted.index };
+      return submitted.result;
+    }
+    while (confirmedMs <= arrivedMs && rsm.getState().term === term) await env.sleep(5);
+    if (rsm.getState().term !== term) return { err: 'ErrWrongLeader' };
+    return new Promise((done) => rsm.readAt(committed.index, key, done));
+  }
+  return { getState: () => server.getState(), handlers: { ...server.handlers, get } };
+}`;
+
+const folder = mkdtempSync(join(tmpdir(), 'leader-changes-'));
+let files = 0;
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function failedCheckWith(...changes: Change[]): Promise<string | undefined> {
+  const file = join(folder, `server-${files++}.js`);
+  writeFileSync(file, withChanges(READ_INDEX, changes));
+  return await failedCheck(lab4, 'kvraft/leader-changes', await loadUserCode(file, userModules));
+}
+
+test('accepts reads that a majority confirms without a log entry', async () => {
+  expect(await failedCheckWith()).toBeUndefined();
+});
+
+test.each<[string, Change]>([
+  [
+    'a lease that is shorter than the election timeout, but does not stop followers from voting',
+    ['confirmedMs <= arrivedMs', 'confirmedMs <= arrivedMs - 150'],
+  ],
+  [
+    'a confirmation by a reply to a request that is older than the read',
+    ['Math.max(confirmedMs, sentMs)', 'env.monotonic()'],
+  ],
+  [
+    'a new leader that reads before it has committed an entry of its term',
+    ['!isLeader || committed.term !== term', '!isLeader'],
+  ],
+])('finds the stale read of %s', async (_bug, change) => {
+  expect(await failedCheckWith(change)).toBe('linearizable');
+});

@@ -1,0 +1,33 @@
+import { readFileSync } from 'node:fs';
+import type { Implementation } from '../../harness/define/implementation.ts';
+import type { Pack } from '../../harness/define/pack.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
+import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
+import { runScenario } from '../../testing/run-scenario.ts';
+import { userModules } from '../node-catalogue.ts';
+import { type Change, withChanges } from '../source-changes.ts';
+
+/** The seeds that `grade` runs for each unit of a scenario's weight. */
+const GRADED_SEEDS = 10;
+
+/** Loads a file of the package, such as `examples/raft-async.ts`, with changes to its source. */
+export function loadChanged(file: string, changes: readonly Change[]): Promise<Implementation> {
+  const original = readFileSync(packageFile(file), 'utf8');
+  const edit = { file, find: original, replace: withChanges(original, changes) };
+  return loadUserCode(packageFile(file), userModules, edit);
+}
+
+/** Runs the seeds that `grade` runs for a scenario, and returns the check that fails first. */
+export async function failedCheck(
+  { scenarios, beyond }: Pack,
+  name: string,
+  implementation: Implementation,
+): Promise<string | undefined> {
+  const scenario = scenarios.find((one) => one.name === name)!;
+  const { weight = 1 } = beyond!.find((one) => one.scenario === name)!;
+  for (let seed = 1; seed <= GRADED_SEEDS * weight; seed++) {
+    const { result } = await runScenario(scenario, seed, { implementation });
+    if (result.verdict !== 'pass') return result.check ?? result.reason;
+  }
+  return undefined;
+}
