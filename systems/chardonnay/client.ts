@@ -129,6 +129,11 @@ export class ChardonnayClient implements DatabaseClient {
     const request = { tx, key, mode: modeOf(steps, key) };
     const onReply = (reply: LockReply): void => {
       if (reply === 'LOST') return this.decide(attempt, 'ABORTED');
+      // The values from an earlier lease holder may be stale. The range cannot detect that, because
+      // a retransmitted request may have acquired the same lock again from the new holder.
+      if ((holders.get(range) ?? reply.holder) !== reply.holder) {
+        return this.decide(attempt, 'ABORTED');
+      }
       holders.set(range, reply.holder);
       found.set(key, reply.value);
       this.lock(attempt, others, done);

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { World } from '../../sim/index.ts';
+import { ChardonnayClient } from './client.ts';
+import type { DecideRequest, Decision, Layout } from './contract.ts';
+import { chardonnayRules } from './rules.ts';
+
+const layout: Layout = {
+  epochs: ['service'],
+  stores: ['service'],
+  ranges: { r0: ['range'] },
+  rangeOf: () => 'r0',
+  leaseEpochs: 10,
+  diskMs: 1,
+  repeatMs: 100,
+  giveUpMs: 1000,
+};
+
+/** Returns the client's first proposal when these lease holders grant its two locks. */
+async function proposalAfter(holders: string[]): Promise<Decision | undefined> {
+  const world = new World(1, { host: nodeHost(), plan: { profile: 'steady' } });
+  const proposals: Decision[] = [];
+  const ask = ({ decision }: Partial<DecideRequest>): Decision | number => {
+    if (decision === undefined) return 1;
+    proposals.push(decision);
+    return decision;
+  };
+  world.addNode('service', (env) => env.serve({ ask }));
+  world.addNode('range', (env) => {
+    env.serve({ lock: () => ({ holder: holders.shift(), value: 0 }), prepare: () => true });
+    env.receive({ decision: () => {}, release: () => {} });
+  });
+  world.addNode('client', (env) => {
+    const steps = ['a', 'b'].map((key) => ({ key, add: 1 }));
+    new ChardonnayClient(env, layout, chardonnayRules).execute(steps, () => {});
+  });
+  await world.run({ untilMs: 50 });
+  expect(world.failure).toBeUndefined();
+  return proposals[0];
+}
+
+test('a transaction aborts if two lease holders granted its locks in one range', async () => {
+  expect(await proposalAfter(['old', 'old'])).toBe('COMMITTED');
+  expect(await proposalAfter(['old', 'new'])).toBe('ABORTED');
+});
