@@ -23,3 +23,44 @@ export function withOverride(plan: Plan, i: number, change: Partial<MessageOverr
   const override = { ...(plan.overrides[i] as MessageOverride), ...change };
   return { ...plan, overrides: plan.overrides.with(i, override) };
 }
+
+/** The assumed duration of a removed operation: one round trip on the steady network. */
+const OPERATION_MS = 1;
+
+/** The position of an operation in a plan. */
+interface IntentPlace {
+  readonly client: number;
+  readonly at: number;
+}
+
+/** Lists all operations: every client's first one, then every client's second one, and so on. */
+export function intentPlaces({ clients }: Plan): IntentPlace[] {
+  return clients
+    .flatMap(({ intents }, client) => intents.map((_, at) => ({ client, at })))
+    .toSorted((a, b) => a.at - b.at || a.client - b.client);
+}
+
+/**
+ * Removes all other operations.
+ * @param keepsPauses if true, the `thinkMs` of a removed operation is added to that of the client's
+ * next one, so that the remaining operations start at about the same time as before
+ */
+export function withOnlyIntents(
+  plan: Plan,
+  places: readonly IntentPlace[],
+  keepsPauses: boolean = false,
+): Plan {
+  const kept = new Set(places.map(({ client, at }) => `${client} ${at}`));
+  const clients = plan.clients.map((client, i) => {
+    let removedMs = 0;
+    const intents = client.intents.flatMap((intent, at): Intent[] => {
+      const isKept = kept.has(`${i} ${at}`);
+      if (!keepsPauses || typeof intent.thinkMs !== 'number') return isKept ? [intent] : [];
+      const thinkMs = removedMs + intent.thinkMs;
+      removedMs = isKept ? 0 : thinkMs + OPERATION_MS;
+      return isKept ? [{ ...intent, thinkMs }] : [];
+    });
+    return { ...client, intents };
+  });
+  return { ...plan, clients };
+}

@@ -29,6 +29,24 @@ export async function minimise<T>(
   return left;
 }
 
+/** More chunks than this that cannot be removed mean that the failure depends on timing. */
+const MAX_NEEDED_CHUNKS = 8;
+
+/** Starts like {@link minimise}, but stops as soon as smaller chunks are unlikely to help. */
+export async function minimiseCoarsely<T>(
+  items: readonly T[],
+  stillFails: StillFails<T>,
+): Promise<readonly T[]> {
+  if (items.length === 0 || (await stillFails([]))) return [];
+  let left = items;
+  let size = items.length;
+  while (size > 1 && left.length <= MAX_NEEDED_CHUNKS * size) {
+    size = Math.ceil(size / 2);
+    left = await withoutChunks(left, size, stillFails);
+  }
+  return left;
+}
+
 /** Tries to remove each chunk once, and returns the items that remain. */
 async function withoutChunks<T>(
   items: readonly T[],

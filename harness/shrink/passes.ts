@@ -1,4 +1,5 @@
-import type { ClientPlan, Plan } from '../define/plan.ts';
+import type { Plan } from '../define/plan.ts';
+import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
 import { minimise } from './minimise.ts';
 import type { Trials } from './trials.ts';
 
@@ -15,23 +16,14 @@ export const fewerClients: Pass = async (plan, { fails }) => ({
   clients: await minimise(plan.clients, (clients) => fails({ ...plan, clients })),
 });
 
-/** Removes operations from all clients at once, starting with each client's last operations. */
-export const fewerIntents: Pass = async (plan, { fails }) => {
-  const { clients } = plan;
-  const places = clients
-    .flatMap(({ intents }, client) => intents.map((_, at) => ({ client, at })))
-    .toSorted((a, b) => a.at - b.at || a.client - b.client);
-  const withOnly = (left: typeof places): Plan => {
-    const kept = new Set(left.map(({ client, at }) => `${client} ${at}`));
-    const keep = (client: ClientPlan, i: number): ClientPlan => ({
-      ...client,
-      intents: client.intents.filter((_, at) => kept.has(`${i} ${at}`)),
-    });
-    return { ...plan, clients: clients.map(keep) };
-  };
-  const left = await minimise(places, (some) => fails(withOnly([...some])));
-  return withOnly([...left]);
-};
+/** Returns a pass that removes operations from all clients at once, starting with the last ones. */
+export function fewerIntents(reduce: typeof minimise): Pass {
+  return async (plan, { fails }) =>
+    withOnlyIntents(
+      plan,
+      await reduce(intentPlaces(plan), (some) => fails(withOnlyIntents(plan, some))),
+    );
+}
 
 /**
  * Returns a pass that reduces the number of nodes.

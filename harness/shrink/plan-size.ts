@@ -10,13 +10,17 @@ export interface PlanSize {
   readonly events: number;
 }
 
-export function planSize({ faults, clients, overrides }: Plan, events: number): PlanSize {
-  const intents = clients.reduce((sum, client) => sum + client.intents.length, 0);
+export function planSize(plan: Plan, events: number): PlanSize {
   return {
-    faults: faults.length,
-    clients: clients.length,
-    intents,
-    overrides: overrides.length,
+    faults: plan.faults.length,
+    clients: plan.clients.length,
+    intents: countIntents(plan),
+    overrides: plan.overrides.length,
     events,
   };
+}
+
+/** Returns the number of operations of all clients. */
+export function countIntents({ clients }: Plan): number {
+  return clients.reduce((sum, client) => sum + client.intents.length, 0);
 }

@@ -1,5 +1,6 @@
 import type { Plan } from '../define/plan.ts';
 import type { Verdict } from '../judge/verdict.ts';
+import { minimise, minimiseCoarsely } from './minimise.ts';
 import { onlyClients, lessNoise } from './noise.ts';
 import { earlierIntents, earlierOverrides, simplerOverrides } from './overrides.ts';
 import {
@@ -19,6 +20,7 @@ import {
 } from './numbers.ts';
 import { planSize, type PlanSize } from './plan-size.ts';
 import { fewerTargets } from './targets.ts';
+import { thinOut } from './thin-out.ts';
 import { Trials, type RunPlan, type TrialRun } from './trials.ts';
 
 /** Default of {@link ShrinkLimits.maxRuns}. */
@@ -64,7 +66,10 @@ export interface Failure {
   readonly sizes: readonly string[];
 }
 
-/** Shrinks a plan while it keeps the same verdict and signature. IDs in the plan never change. */
+/**
+ * Shrinks a plan while it fails in the same way, with at most as many events. IDs in the plan never
+ * change.
+ */
 export async function shrinkPlan(
   { plan, failed, run, sizes }: Failure,
   limits: ShrinkLimits = {},
@@ -76,6 +81,7 @@ export async function shrinkPlan(
   const trials = new Trials({
     run,
     wanted: { signature, verdict },
+    maxEvents: events,
     // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
     isStopped,
@@ -87,12 +93,13 @@ export async function shrinkPlan(
   const passes = [...fewerThings(sizes), ...smallerNumbers];
   let smallest = await repeat(plan, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
+  const last = trials.reproductionOf(smallest) ?? failed;
   return {
     plan: smallest,
     verdict,
-    signature,
+    signature: last.signature,
     before,
-    after: planSize(smallest, trials.eventsOf(smallest) ?? events),
+    after: planSize(smallest, last.events),
     runs: trials.runs + 1,
     isMinimal: !trials.hasGivenUp,
   };
@@ -105,7 +112,9 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     fewerFaults,
     fewerTargets,
     fewerClients,
-    fewerIntents,
+    fewerIntents(minimiseCoarsely),
+    thinOut,
+    fewerIntents(minimise),
     // This must run before amounts shrink so far that only the last request matters.
     earlierCrashPoints,
     fewerNodes(sizes),

@@ -9,8 +9,8 @@ export interface ShrinkOptions
   extends Pick<RunOptions, 'host' | 'implementation' | 'monitor' | 'heapBytes'>, ShrinkLimits {}
 
 /**
- * Shrinks a failing plan while it keeps the same verdict and signature. The same input always gives
- * the same output.
+ * Shrinks a failing plan while it fails in the same way. The same input always gives the same
+ * output.
  * @returns undefined if the plan does not fail
  * @throws PlanError, ParamsError if the plan is invalid for the scenario
  */

@@ -28,13 +28,33 @@ const REFUSALS: ReadonlySet<string> = new Set(['PlanError', 'ParamsError']);
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
   readonly run: RunPlan;
-  readonly wanted: Pick<TrialRun, 'signature' | 'verdict'>;
+  readonly wanted: { readonly signature: string; readonly verdict: Verdict };
+  /** The events of the original run. A longer run is not an improvement, even if it fails. */
+  readonly maxEvents: number;
   /** Maximum total number of runs. */
   readonly maxRuns: number;
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
   /** Called after each run. `events` is undefined if the plan did not reproduce the failure. */
   readonly seen: (plan: Plan, events: number | undefined, runs: number) => void;
+}
+
+/**
+ * Removes the parts of a signature that depend on the size of the plan: the contents of a printed
+ * state, the length of a list, and the sign of a number. Otherwise a failure that prints five keys
+ * could never shrink to one that prints two.
+ */
+function outlineOf(signature: string): string {
+  return signature
+    .replace(/\{.*\}/, '{}')
+    .replaceAll('-#', '#')
+    .replace(/([#…]|"…")(, \1)+/g, '$1');
+}
+
+/** The run of a plan that reproduces the failure. */
+interface Reproduction {
+  readonly events: number;
+  readonly signature: string;
 }
 
 /**
@@ -48,10 +68,8 @@ export class Trials {
   private readonly options: TrialOptions;
   /** If true, runs stop as soon as the wanted failure occurs, which saves time. */
   private endsEarly = true;
-  /**
-   * The plans tried so far, as JSON. The value is the event count, or undefined if the plan passed.
-   */
-  private readonly known = new Map<string, number | undefined>();
+  /** The plans tried so far, as JSON. The value is undefined if the plan did not fail. */
+  private readonly known = new Map<string, Reproduction | undefined>();
 
   constructor(options: TrialOptions) {
     this.options = options;
@@ -62,15 +80,15 @@ export class Trials {
     const text = JSON.stringify(plan);
     if (!this.known.has(text)) {
       if (!this.mayRun()) return false;
-      const events = await this.eventsIfFailing(plan);
-      this.known.set(text, events);
-      this.options.seen(plan, events, this.runs);
+      const found = await this.reproduce(plan);
+      this.known.set(text, found);
+      this.options.seen(plan, found?.events, this.runs);
     }
     return this.known.get(text) !== undefined;
   };
 
-  /** Returns the number of events of a plan that is known to fail. */
-  eventsOf(plan: Plan): number | undefined {
+  /** Returns the run of a plan that is known to fail. */
+  reproductionOf(plan: Plan): Reproduction | undefined {
     return this.known.get(JSON.stringify(plan));
   }
 
@@ -88,11 +106,11 @@ export class Trials {
     if (!this.known.has(text) || this.options.isStopped()) return true;
     this.runs++;
     this.endsEarly = false;
-    const events = await this.eventsIfFailing(plan);
-    this.options.seen(plan, events, this.runs);
-    if (events === undefined) this.known.clear();
-    else this.known.set(text, events);
-    return events !== undefined;
+    const found = await this.reproduce(plan);
+    this.options.seen(plan, found?.events, this.runs);
+    if (found === undefined) this.known.clear();
+    else this.known.set(text, found);
+    return found !== undefined;
   }
 
   private mayRun(): boolean {
@@ -105,12 +123,14 @@ export class Trials {
     return false;
   }
 
-  private async eventsIfFailing(plan: Plan): Promise<number | undefined> {
-    const { run, wanted } = this.options;
+  private async reproduce(plan: Plan): Promise<Reproduction | undefined> {
+    const { run, wanted, maxEvents } = this.options;
     try {
       const found = await run(plan, { stopsAt: this.endsEarly ? wanted.signature : undefined });
-      const isSame = found?.signature === wanted.signature && found?.verdict === wanted.verdict;
-      return isSame ? found?.events : undefined;
+      if (found?.signature === undefined || found.verdict !== wanted.verdict) return undefined;
+      const { signature, events } = found;
+      const isSame = outlineOf(signature) === outlineOf(wanted.signature);
+      return isSame && events <= maxEvents ? { signature, events } : undefined;
     } catch (error) {
       // An invalid plan does not reproduce the failure.
       if (error instanceof Error && REFUSALS.has(error.name)) return undefined;

@@ -83,6 +83,7 @@ export const hints: readonly Hint[] = [
       'a deposed leader answers',
       'a deposed leader answers all requests within 1 s',
       'completion after healing',
+      'a majority serves requests',
       'late requests stop nobody',
       'a request is carried out within 10 s',
       'clients finish once the world has healed',
