@@ -55,8 +55,8 @@ export function withOnlyIntents(
     let removedMs = 0;
     const intents = client.intents.flatMap((intent, at): Intent[] => {
       const isKept = kept.has(`${i} ${at}`);
-      if (!keepsPauses || typeof intent.thinkMs !== 'number') return isKept ? [intent] : [];
-      const thinkMs = removedMs + intent.thinkMs;
+      if (!keepsPauses || typeof intent['thinkMs'] !== 'number') return isKept ? [intent] : [];
+      const thinkMs = removedMs + intent['thinkMs'];
       removedMs = isKept ? 0 : thinkMs + OPERATION_MS;
       return isKept ? [{ ...intent, thinkMs }] : [];
     });

@@ -15,7 +15,7 @@ const runBy =
     log.push(JSON.stringify(plan));
     const signature = cause(plan);
     const verdict = signature === undefined ? 'pass' : 'violation';
-    return { signature, verdict, events: log.length, fates: recordFates ? FATES : [] };
+    return { signature, verdict, events: 1, fates: recordFates ? FATES : [] };
   };
 
 /** The fate of each message in a failing run. */
@@ -305,5 +305,42 @@ describe('a plan', () => {
     expect(plan.faults).toEqual([
       { id: 'cut', kind: 'partition', atMs: 0, untilMs: 1, groups: [[], ['c1']] },
     ]);
+  });
+});
+
+describe('a failure that depends on the size of the plan', () => {
+  const [anyPlan] = fc.sample(plans, { numRuns: 1, seed: 1 });
+  const planOf = (operations: number): Plan => {
+    const intents = Array.from({ length: operations }, () => ({ op: 'get', thinkMs: 9 }));
+    return { ...anyPlan!, faults: [], clients: [{ id: 'c0', settings: {}, intents }] };
+  };
+
+  test('shrinks although its signature lists a value per operation', async () => {
+    const cause: Cause = (plan) => {
+      const values = intentsOf(plan).map(() => '#');
+      return values.length < 2 ? undefined : `it read ${values.join(', ')} in {${values.join()}}`;
+    };
+
+    const { after, signature } = await shrunk(planOf(30), runBy(cause));
+    expect(after.intents).toBe(2);
+    expect(signature).toBe('it read #, # in {#,#}');
+  });
+
+  test('shrinks although the last operation must start late', async () => {
+    const endMs = ({ clients }: Plan): number =>
+      (clients[0]?.intents ?? []).reduce((ms, { thinkMs }) => ms + Number(thinkMs) + 1, 0);
+    const cause: Cause = (plan) => (endMs(plan) >= 950 ? 'it broke' : undefined);
+
+    const { after } = await shrunk(planOf(100), runBy(cause));
+    expect(after.intents).toBeLessThanOrEqual(20);
+  });
+
+  test('does not shrink to a run with more events', async () => {
+    const run: RunPlan = async (plan) => {
+      const events = intentsOf(plan).length < 5 ? 200 : 100;
+      return { signature: 'it broke', verdict: 'violation', events, fates: [] };
+    };
+
+    expect((await shrunk(planOf(10), run)).after).toMatchObject({ intents: 5, events: 100 });
   });
 });

@@ -1,7 +1,7 @@
 /** Bugs that need a rare log shape, in an independent Raft that exposes no internal state. */
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../source-changes.ts';
-import { failedCheck, loadChanged } from '../../testing/changed-example.ts';
+import { failedCheck, loadChanged } from '../../testing/node-changed-example.ts';
 import { lab3 } from '../pack.ts';
 import { BATCHED_DESIGN } from './batched-raft.ts';
 

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { loadUserCode } from '../../../harness/user-code/node-user-code.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { type Change, withChanges } from '../../source-changes.ts';
-import { failedCheck } from '../../testing/changed-example.ts';
+import { failedCheck } from '../../testing/node-changed-example.ts';
 import { lab4 } from '../pack.ts';
 
 /**

@@ -149,7 +149,7 @@ class LeaderChanger {
     const all = Promise.all(operations);
     return this.run.t.expectDone('a majority serves requests', LIMIT_MS, all, () => ({
       kind: 'no reply from a connected majority',
-      message: `a request got no reply within ${LIMIT_MS / 1000} s, although it could reach a majority`,
+      message: `a request to a connected majority got no reply within ${LIMIT_MS / 1000} s`,
     }));
   }
 }

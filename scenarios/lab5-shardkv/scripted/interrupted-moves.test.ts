@@ -1,7 +1,7 @@
 /** Bugs that need a request between two steps of a move, in a service that exposes no state. */
 import { expect, test } from 'vitest';
 import type { Change } from '../../source-changes.ts';
-import { failedCheck, loadChanged } from '../../testing/changed-example.ts';
+import { failedCheck, loadChanged } from '../../testing/node-changed-example.ts';
 import { lab5 } from '../pack.ts';
 
 const NO_VIEW: Change = ['  view(): GroupView {\n    return this.machine;\n  }\n', ''];

@@ -170,7 +170,7 @@ class MoveInterrupter {
   private async finish<T>(work: Promise<T>): Promise<T> {
     await this.run.t.expectDone('an interrupted move finishes', LIMIT_MS, work, () => ({
       kind: 'no progress after an interrupted move',
-      message: `a shard move or a request was still pending ${LIMIT_MS / 1000} s after its last fault`,
+      message: `a move or a request was still pending ${LIMIT_MS / 1000} s after the last fault`,
     }));
     return await work;
   }
