@@ -11,7 +11,7 @@ import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/ru
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
 import { examplesOf } from './examples.ts';
 import type { PackOptions } from './options/target-options.ts';
-import { exitCodeOfError, isUsage } from './terminal/errors.ts';
+import { exitCodeOfError, isUsage, UsageError } from './terminal/errors.ts';
 
 /** The commands, grouped and ordered as `faultlab --help` shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
@@ -73,10 +73,19 @@ export async function main(): Promise<void> {
   // If stderr is broken, the exit code still reports the failure.
   process.stderr.on('error', () => {});
   try {
-    await program().parseAsync();
+    const root = program();
+    rejectUnknownHelpTopic(root, process.argv.slice(2));
+    await root.parseAsync();
   } catch (error) {
     process.exitCode = await fail(error);
   }
+}
+
+/** For `help NAME` with an unknown name, commander would print the general help and succeed. */
+function rejectUnknownHelpTopic(root: Command, [first, name = 'help']: readonly string[]): void {
+  const names = root.commands.flatMap((command) => [command.name(), ...command.aliases()]);
+  if (first !== 'help' || name.startsWith('-') || [...names, 'help'].includes(name)) return;
+  throw new UsageError(`unknown command "${name}"; run "faultlab help" to list the commands`);
 }
 
 async function fail(error: unknown): Promise<number> {

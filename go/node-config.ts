@@ -76,8 +76,9 @@ export function readConfig({ root, modFolder }: Pick<LabModule, 'root' | 'modFol
     throw new UserCodeError(`found both ${file} and ${second}. Keep only one of them.`);
   }
   try {
-    const content = parseJson(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), file);
-    const { raftFields = {} } = validate(fileSchema, content, file);
+    const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+    const content = parseJson(text, file);
+    const { raftFields = {} } = validate(fileSchema, content, file, text);
     const isOff = (content as { raftFields?: unknown }).raftFields === false;
     return { file, raftFields: isOff ? false : raftFields };
   } catch (error) {

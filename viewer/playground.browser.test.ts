@@ -60,7 +60,7 @@ describePages('the playground', (pages) => {
     await expect.poll(() => nodesOf(page)).toHaveLength(7);
     await servers.fill('99');
     await servers.blur();
-    await waitForText(page, '.notices', 'servers: Too big');
+    await waitForText(page, '.notices', 'servers: expected number to be <=');
     expect(await nodesOf(page)).toHaveLength(7);
   });
 

@@ -106,12 +106,12 @@ function chosenTests({ lab, impl, specimen }: SuiteCommandOptions): readonly Sui
   const all = suiteOf(packs);
   const there = labsAndParts(all).join(', ');
   if (impl !== undefined && lab === undefined) {
-    throw new UsageError(`--impl: say whose tests it is to pass, with --lab; there are ${there}`);
+    throw new UsageError(`--impl needs --lab to select the tests; choose one of ${there}`);
   }
   const chosen = lab ?? (specimen === undefined ? undefined : labOf(specimen));
   const tests = chosen === undefined ? all : ofLab(all, chosen);
   if (tests.length > 0) return tests;
-  throw new UsageError(`--lab: no official tests of lab ${chosen}; there are ${there}`);
+  throw new UsageError(`--lab: no official tests of lab ${chosen}; choose one of ${there}`);
 }
 
 function labOf(specimen: string): string {

@@ -38,6 +38,7 @@ describe('unknown names and options', () => {
   test.each([
     ['run kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
     ['sweep kv/reliable-put kv/chos', /unknown scenario "kv\/chos". Similar names: kv\/chaos/],
+    ['help swep', /unknown command "swep"; run "faultlab help"/],
     ['replay kv/chos', /Similar names: kv\/chaos/],
     ['specimens show KV99', /unknown bug "KV99". Similar names: KV9/],
     ['run', /missing required argument 'scenario'/],
@@ -49,8 +50,8 @@ describe('unknown names and options', () => {
     ['list nothing', /no scenario matches "nothing"/],
     ['run raft', /"raft"\. That is a system; "faultlab list raft" shows its scenarios/],
     ['sweep my-store/chaos', /If "my-store" is your own system, add --pack FILE/],
-    ['suite --lab 9', /--lab: no official tests of lab 9; there are 1, 2, 3, 3A, 3B, 3C, 3D/],
-    ['suite --lab 3E', /--lab: no official tests of lab 3E; there are 1, 2, 3, 3A/],
+    ['suite --lab 9', /--lab: no official tests of lab 9; choose one of 1, 2, 3, 3A, 3B, 3C, 3D/],
+    ['suite --lab 3E', /--lab: no official tests of lab 3E; choose one of 1, 2, 3, 3A/],
     ['suite --lab', /argument missing/],
     ['suite kv/chaos', /too many arguments/],
     ['suite --bug KV99', /unknown bug "KV99". Similar names: KV9/],
@@ -63,10 +64,7 @@ describe('invalid values', () => {
   test.each([
     ['run kv/chaos --set clients', /--set: expected key=value, not "clients"/],
     ['run kv/chaos --set clients=0', /invalid parameters for kv\/chaos: clients: .*>=1/],
-    [
-      'run kv/chaos --set clint=3',
-      /Unrecognized key: "clint" \(its parameters are clients, keys, /,
-    ],
+    ['run kv/chaos --set clint=3', /unknown name "clint" \(its parameters are clients, keys, /],
     ['run kv/chaos --profile wlan', /unknown network profile "wlan"; use one of: .*lan/],
     ['sweep kv/chaos --seeds 1,2', /--seeds: expected .*, not "1,2"/],
     ['sweep kv/chaos --duration 5', /--duration: expected 500ms, 60s, 5m or 1h, not "5"/],
@@ -77,7 +75,7 @@ describe('invalid values', () => {
     ['suite --lab 2 --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
     [
       'suite --impl a.ts',
-      /--impl: say whose tests it is to pass, with --lab; there are 1, 2, 3, 3A/,
+      /--impl: say whose tests it is to pass, with --lab; choose one of 1, 2, 3, 3A/,
     ],
     ['replay kv/chaos --from x', /--from: expected milliseconds of virtual time, or 1.2s, not "x"/],
     ['replay kv/chaos --from 5 --until 1', /--until/],

@@ -118,7 +118,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
   test('grade does not score scenarios that cannot run with the solution', async () => {
     const { code, out } = await faultlab('grade', courseTests, '--lab', '2A', '--count', '1');
     expect(out).toMatch(/^ raft\/election-chaos +unsupported$/m);
-    expect(out).toContain('score 100: 2 of 2 tests count');
+    expect(out).toContain('score 100: 2 of 2 tests pass');
     expect(code).toBe(0);
   });
 

@@ -144,9 +144,7 @@ test('grading one file prints a table, a score, the violation and a shrunk plan'
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/election-chaos {2}.*FAIL \d+\/\d+ seeds: /m);
-  expect(out).toMatch(
-    /^ score \d\d?: \d of 8 tests count \(\d of 3 official, [0-2] of 5 beyond\)$/m,
-  );
+  expect(out).toMatch(/^ score \d\d?: \d of 8 tests pass \(\d of 3 official, [0-2] of 5 extra\)$/m);
   expect(out).not.toContain('clean runs');
   expect(out).toMatch(/must hold +a server votes once per term/);
   expect(out).toMatch(/source +Raft §5\.2/);

@@ -46,5 +46,7 @@ function traceOf(folder: string): string {
 function historyOf(folder: string): HistoryLine[] {
   const file = join(folder, 'history.jsonl');
   const [, ...lines] = readText(file).split('\n');
-  return lines.filter((line) => line !== '').map((line) => parseJson(line, file) as HistoryLine);
+  return lines.flatMap((line, i) =>
+    line === '' ? [] : [parseJson(line, `${file}: line ${i + 1}`) as HistoryLine],
+  );
 }

@@ -23,7 +23,7 @@ export function seedRange(options: SeedOptions): SeedRange {
   const prefix = options.fresh === true ? `${randomSeed()}/` : '';
   if (options.seeds !== undefined) {
     if (options.count !== undefined)
-      throw new UsageError('--seeds cannot be combined with --count');
+      throw new UsageError('--seeds cannot be combined with --count; use only one of them');
     const range = parseRange(options.seeds);
     return { ...range, prefix: prefix + range.prefix };
   }

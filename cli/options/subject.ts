@@ -7,7 +7,8 @@ import {
 } from '../../harness/files/regression-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { worldChoices } from '../../harness/define/world-choices.ts';
-import { parseJson } from '../../harness/files/json-file.ts';
+import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
+import { lineOfField } from '../../harness/files/json-position.ts';
 import { planHash } from '../../report/store/node-output-folder.ts';
 import type { Job } from '../../harness/run/job.ts';
 import { isUsage, UsageError } from '../terminal/errors.ts';
@@ -56,7 +57,8 @@ export function subject(what: string, options: SubjectOptions): Subject {
   if (!/\.json$/i.test(file)) {
     // An argument that starts like a path is a mistyped path, not a scenario name.
     if (/^(\.|\/|~)/.test(what) && !existsSync(what)) {
-      throw new UsageError(`${what}: no such file or folder`);
+      const advice = what.startsWith('.faultlab') ? '; save a run first with "faultlab run"' : '';
+      throw new UsageError(`${what}: no such file or folder${advice}`);
     }
     const { seed = '1' } = options;
     if (seed === '') throw new UsageError('--seed is empty; give a number or a string');
@@ -103,17 +105,37 @@ function foundHere(path: string): string {
 }
 
 /**
- * Returns an error handler that adds the plan file's name to usage errors that arise during the
- * run.
+ * Returns an error handler that adds the plan file's name and line to usage errors that arise
+ * during the run.
  */
 export function blaming(file: string | undefined): (error: unknown) => never {
   return (error) => {
     if (file !== undefined && error instanceof Error && isUsage(error)) {
-      error.message = `${file}: ${error.message}`;
+      error.message = `${file}: ${lineInPlan(file, error)}${error.message}`;
     }
     throw error;
   };
 }
+
+/** Returns `line N: ` for the field of the plan that an error is about, or an empty string. */
+function lineInPlan(file: string, { name, message }: Error): string {
+  const [, profile] = /^unknown (network|disk|clock|hardware) profile/.exec(message) ?? [];
+  const [named = ''] = /^\w+(?:\[\d+\]|\.\w+)*(?=:| \()/.exec(message) ?? [];
+  const field = name === 'ParamsError' ? 'params' : (PROFILE_FIELDS[profile ?? ''] ?? named);
+  const path = (field.match(/\w+/g) ?? []).map((part) => (/^\d+$/.test(part) ? +part : part));
+  if (path.length === 0) return '';
+  const text = readText(file);
+  const isRegression = kindOf(parseJson(text, file)) === 'regression';
+  return linePrefix(text, lineOfField(text, isRegression ? ['plan', ...path] : path));
+}
+
+/** The field of a plan that names each kind of profile. */
+const PROFILE_FIELDS: Readonly<Record<string, string>> = {
+  network: 'profile',
+  disk: 'disk',
+  clock: 'clocks',
+  hardware: 'hardware',
+};
 
 /** Reads the result next to a plan. Returns undefined if the plan has been edited since. */
 function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | undefined {

@@ -71,8 +71,8 @@ describe('params', () => {
       /invalid parameters for adhoc: clients: .*>=1.*\(its parameters are clients, fast\)/,
     ],
     [{ clients: 1.5 }, /clients: .*expected int/],
-    [{ clients: '5' }, /clients: .*expected number, received string/],
-    [{ clents: 5 }, /Unrecognized key: "clents".*\(its parameters are clients, fast\)/],
+    [{ clients: '5' }, /clients: expected number, got "5"/],
+    [{ clents: 5 }, /unknown name "clents".*\(its parameters are clients, fast\)/],
     [{ clients: 0, fast: 1 }, /clients: .*; fast: .*expected boolean/],
   ])('%j are rejected by name', (params, message) => {
     expect(() => parseParams(scenario, params)).toThrow(ParamsError);

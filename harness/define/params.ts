@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { JsonObject } from './plan.ts';
+import { describeField } from './schema-problem.ts';
 
 /** The schema of a scenario's parameters. Every field has a default and a description. */
 export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
@@ -36,10 +37,7 @@ function strictSchemaOf({ params }: Parameterized): z.ZodObject {
 export function parseParams(scenario: Parameterized, params: JsonObject): JsonObject {
   const parsed = strictSchemaOf(scenario).safeParse(params);
   if (parsed.success) return parsed.data as JsonObject;
-  const problems = parsed.error.issues.map((issue) => {
-    const name = issue.path.join('.');
-    return name === '' ? issue.message : `${name}: ${issue.message}`;
-  });
+  const problems = parsed.error.issues.map((issue) => describeField(issue, params));
   const known = Object.keys(scenario.params.shape);
   const hint =
     known.length === 0 ? 'it has no parameters' : `its parameters are ${known.join(', ')}`;

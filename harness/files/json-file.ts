@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { FileError } from './file-error.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
+import { describeField } from '../define/schema-problem.ts';
+import { lineOfField, lineOfSyntaxError } from './json-position.ts';
 
 /** Describes one of Faultlab's JSON file formats. */
 export interface JsonFormat<T> {
@@ -14,14 +16,15 @@ export interface JsonFormat<T> {
 }
 
 /**
- * Validates a parsed JSON value against a file format.
- * @throws FileError that names the file, the field and the expected form
+ * Parses the text of a file, and validates it against a file format.
+ * @throws FileError that names the file, the line, the field and the expected form
  */
 export function readAs<T>(
   { kind, format, shape, schema }: JsonFormat<T>,
-  value: unknown,
+  text: string,
   file: string,
 ): T {
+  const value = parseJson(text, file);
   const given = (value ?? {}) as { format?: unknown; kind?: unknown };
   if (typeof given.format === 'number' && given.format > format) {
     throw new FileError(
@@ -31,7 +34,7 @@ export function readAs<T>(
     );
   }
   if (given.kind !== kind) throw new FileError(file, `not a ${kind}: expected ${shape}`);
-  return validate(schema, value, file);
+  return validate(schema, value, file, text);
 }
 
 /** Returns the `kind` field of a parsed JSON value. */
@@ -44,22 +47,31 @@ export function parseJson(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new FileError(file, `expected JSON: ${(error as Error).message}`);
+    const place = linePrefix(text, lineOfSyntaxError(text));
+    throw new FileError(file, `${place}expected JSON: ${(error as Error).message}`);
   }
 }
 
-/** @throws FileError that names the first five invalid fields */
-export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string): T {
+/**
+ * Validates a value that was parsed from a file.
+ * @param text the content of the file, in which the lines of invalid fields are looked up
+ * @throws FileError that names the first five invalid fields
+ */
+export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string, text = ''): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.slice(0, 5).map((issue) => {
-    const field = issue.path
-      .map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`))
-      .join('')
-      .replace(/^\./, '');
-    return field === '' ? issue.message : `${field}: ${issue.message}`;
+    const key = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
+    return (
+      linePrefix(text, lineOfField(text, [...issue.path, ...key])) + describeField(issue, value)
+    );
   });
   throw new FileError(file, problems.join('; '));
+}
+
+/** Returns `line N: `, or an empty string if the line is unknown or the text has only one. */
+export function linePrefix(text: string, line: number | undefined): string {
+  return line === undefined || !text.trimEnd().includes('\n') ? '' : `line ${line}: `;
 }
 
 /** The `runtime` field of plan files and sweep headers. */

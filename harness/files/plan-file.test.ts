@@ -79,41 +79,41 @@ describe('a plan that cannot be read is rejected with file, field and expected f
     [
       'without clients',
       (plan) => delete plan['clients'],
-      'p.json: clients: Invalid input: expected array, received undefined',
+      'p.json: clients: expected array, but it is missing',
     ],
     [
       'with a stream seed that is a number',
       (plan) => (plan['streamSeed'] = 5),
-      'p.json: streamSeed: Invalid input: expected string, received number',
+      'p.json: streamSeed: expected string, got 5',
     ],
-    ['with a field too many', (plan) => (plan['extra'] = 1), 'p.json: Unrecognized key: "extra"'],
+    ['with an unknown field', (plan) => (plan['extra'] = 1), 'p.json: unknown name "extra"'],
     [
-      'with an order of ties that is none',
+      'with an unknown order of ties',
       (plan) => (plan['ties'] = 'lifo'),
-      'p.json: ties: Invalid option: expected one of "fifo"|"random"',
+      'p.json: ties: expected one of "fifo"|"random"',
     ],
     [
-      'with a fault of no kind',
+      'with a fault of an unknown kind',
       (plan) => (plan['faults'] = [{ id: 'x', kind: 'flood', atMs: 0 }]),
       'p.json: faults[0].kind: ',
     ],
     [
       'with a fault without a time',
       (plan) => (plan['faults'] = [{ id: 'x', kind: 'crash', node: 'server' }]),
-      'p.json: faults[0].atMs: Invalid input: expected number, received undefined',
+      'p.json: faults[0].atMs: expected number, but it is missing',
     ],
     [
-      'with a fault before time began',
+      'with a fault at a negative time',
       (plan) => (plan['faults'] = [{ id: 'x', kind: 'crash', node: 'server', atMs: -1 }]),
-      'p.json: faults[0].atMs: Too small',
+      'p.json: faults[0].atMs: expected number to be >=0, got -1',
     ],
     [
       'with a fault that misspells a field',
       (plan) => (plan['faults'] = [{ id: 'x', kind: 'crash', node: 's', atMs: 1, untilMS: 2 }]),
-      'p.json: faults[0]: Unrecognized key: "untilMS"',
+      'p.json: faults[0]: unknown name "untilMS"',
     ],
     [
-      'with a link that is none',
+      'with a malformed link',
       (plan) => (plan['overrides'] = [{ link: 'c0', type: 'get', n: 0, fate: 'drop' }]),
       'p.json: overrides[0].link: expected "from>to"',
     ],
@@ -121,17 +121,17 @@ describe('a plan that cannot be read is rejected with file, field and expected f
       'with a delay beyond virtual time',
       (plan) =>
         (plan['overrides'] = [{ link: 'a>b', type: 'get', n: 0, fate: { delayUs: 2 ** 53 - 1 } }]),
-      'p.json: overrides[0].fate.delayUs: Too big',
+      'p.json: overrides[0].fate.delayUs: expected number to be <=',
     ],
     [
-      'with a fate that is none',
+      'with an unknown fate',
       (plan) => (plan['overrides'] = [{ link: 'a>b', type: 'get', n: 0, fate: 'burn' }]),
       'p.json: overrides[0].fate: ',
     ],
     [
       'with a malformed operation',
       (plan) => (plan['clients'] = [{ id: 'c0', settings: {}, intents: ['get'] }]),
-      'p.json: clients[0].intents[0]: Invalid input: expected record, received string',
+      'p.json: clients[0].intents[0]: expected record, got "get"',
     ],
   ];
 

@@ -84,7 +84,7 @@ export const planFormat: JsonFormat<Plan> = {
  * @throws FileError that names the file, the field and the expected form
  */
 export function parsePlan(text: string, file: string): Plan {
-  return readAs(planFormat, parseJson(text, file), file);
+  return readAs(planFormat, text, file);
 }
 
 /**
@@ -93,9 +93,9 @@ export function parsePlan(text: string, file: string): Plan {
  */
 export function parseFaults(text: string, file: string): readonly FaultAction[] {
   const value = parseJson(text, file);
-  if (kindOf(value) === 'plan') return readAs(planFormat, value, file).faults;
+  if (kindOf(value) === 'plan') return parsePlan(text, file).faults;
   if (!Array.isArray(value)) {
     throw new FileError(file, `expected an array of faults, or a plan: ${planFormat.shape}`);
   }
-  return validate(z.array(faultAction), value, file);
+  return validate(z.array(faultAction), value, file, text);
 }

@@ -39,7 +39,7 @@ const regressionFormat: JsonFormat<Regression> = {
  * @throws FileError that names the file, the field and the expected form
  */
 export function parseRegression(text: string, file: string): Regression {
-  return readAs(regressionFormat, parseJson(text, file), file);
+  return readAs(regressionFormat, text, file);
 }
 
 /**

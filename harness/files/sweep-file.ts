@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseJson, readAs, runtimeSchema, type JsonFormat } from './json-file.ts';
+import { readAs, runtimeSchema, type JsonFormat } from './json-file.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import { isSeedRange } from '../define/seed-range.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
@@ -67,5 +67,5 @@ const sweepFormat: JsonFormat<SweepHeader> = {
 
 /** @throws FileError that names the file, the field and the expected form */
 export function parseSweepHeader(line: string, file: string): SweepHeader {
-  return readAs(sweepFormat, parseJson(line, file), file);
+  return readAs(sweepFormat, line, file);
 }

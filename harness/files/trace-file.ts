@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { recordKinds, traceLevels, type TraceLevel, type TraceRecord } from '../../sim/index.ts';
 import { FileError } from './file-error.ts';
+import { parseJson, validate } from './json-file.ts';
 
 /** The version of trace files that this Faultlab reads and writes. */
 export const TRACE_FORMAT = 1;
@@ -49,7 +50,8 @@ const record = z.strictObject({
  */
 export function parseTrace(text: string, file: string): TraceFile {
   const [first = '', ...rest] = text.split('\n');
-  const head = parseJson(first, file, 1);
+  const lineOf = (number: number): string => `${file}: line ${number}`;
+  const head = parseJson(first, lineOf(1));
   const { format, kind } = (head ?? {}) as { format?: unknown; kind?: unknown };
   if (kind !== 'trace') {
     const shape = `{"format": ${TRACE_FORMAT}, "kind": "trace", ...}`;
@@ -60,26 +62,9 @@ export function parseTrace(text: string, file: string): TraceFile {
     throw new FileError(file, `${newer}. Update Faultlab.`);
   }
   return {
-    header: validate(header, head, file, 1),
+    header: validate(header, head, lineOf(1)),
     records: rest.flatMap((line, i) =>
-      line === '' ? [] : [validate(record, parseJson(line, file, i + 2), file, i + 2)],
+      line === '' ? [] : [validate(record, parseJson(line, lineOf(i + 2)), lineOf(i + 2))],
     ),
   };
-}
-
-function parseJson(line: string, file: string, number: number): unknown {
-  try {
-    return JSON.parse(line);
-  } catch (error) {
-    throw new FileError(file, `line ${number}: expected JSON: ${(error as Error).message}`);
-  }
-}
-
-function validate<T>(schema: z.ZodType<T>, value: unknown, file: string, line: number): T {
-  const parsed = schema.safeParse(value);
-  if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(({ path, message }) =>
-    [...path.map(String), message].join(': '),
-  );
-  throw new FileError(file, `line ${line}: ${problems.join('; ')}`);
 }

@@ -3,6 +3,7 @@ import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
 import { messageOverride, planFormat } from '../files/plan-file.ts';
 import { RunSpecError, type RunSpec } from './run-spec.ts';
+import { describeIssue } from '../define/schema-problem.ts';
 
 const choice = z.string().optional();
 
@@ -61,6 +62,6 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
 export function parseRunSpec(value: unknown): RunSpec {
   const read = schema.safeParse(value);
   if (read.success) return read.data;
-  const [issue] = read.error.issues;
-  throw new RunSpecError(`${issue?.path.join('.') || 'the run'}: ${issue?.message}`);
+  const issue = read.error.issues[0]!;
+  throw new RunSpecError(`${issue.path.join('.') || 'the run'}: ${describeIssue(issue, value)}`);
 }

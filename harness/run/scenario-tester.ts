@@ -21,6 +21,7 @@ import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
+import { describeIssue } from '../define/schema-problem.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -307,8 +308,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 function read<S extends z.ZodType>(schema: S, value: unknown, place: string): z.output<S> {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(({ path, message }) =>
-    [place, ...path.map(String)].join('.').concat(`: ${message}`),
+  const problems = parsed.error.issues.map((issue) =>
+    [place, ...issue.path.map(String)].join('.').concat(`: ${describeIssue(issue, value)}`),
   );
   throw new PlanError(problems.join('; '));
 }

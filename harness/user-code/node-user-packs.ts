@@ -27,7 +27,9 @@ async function load(name: string, modules: UserModules): Promise<UserPack> {
   const code = await loadUserCode(existsSync(name) ? name : (packageEntry(name) ?? name), modules);
   const { default: pack } = code.load() as { default?: Partial<Pack> };
   if (typeof pack?.name !== 'string' || !Array.isArray(pack.specimens)) {
-    throw new UserCodeError(`${name}: expected a default export made by definePack({...})`);
+    throw new UserCodeError(
+      `${name}: expected a default export made by definePack or defineSystem`,
+    );
   }
   return { pack: { ...(pack as Pack), file: name }, code };
 }

@@ -32,7 +32,7 @@ describe('the matrix as text', () => {
     expect(table(80)).toMatchInlineSnapshot(`
       "Seeds and seconds until the first failure (median and worst over the seed
       ranges)
-          views    seeds worst       s   worst found  check
+          views    seeds worst       s   worst found  failed check
       R13   caught  Older entries are committed by counting replicas
         raft/chaos-5
           shown        3     3    0.12    0.12   1/1  all servers agree once the world
@@ -42,7 +42,7 @@ describe('the matrix as text', () => {
           -            3     3    0.12    0.12   1/1  all servers agree once the world
                                                       has healed (false alarms: 1)
         official tests: missed in 3 passes (4.00 s each)
-        the course's Go tests: caught in 0 of 3 six-minute passes"
+        the course's Go tests caught it in 0 of 3 six-minute runs"
     `);
   });
 

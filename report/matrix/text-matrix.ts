@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { titleOfCheck, type CheckTitles } from '../../harness/judge/check-titles.ts';
 import { seconds, wrap } from '../text/run.ts';
 import type { Kill, MatrixRow, MatrixSummary, OfficialKill, Share } from './kill-matrix.ts';
 import { courseText, seedCountText, officialText, viewText } from './words.ts';
@@ -15,14 +16,22 @@ export class MatrixTable {
   private readonly width: number;
   private readonly maxSeeds: number;
   private readonly nameWidth: number;
+  private readonly titlesOf: (scenario: string) => CheckTitles | undefined;
   private hasHeading = false;
 
   /**
    * @param width maximum line width, in columns
    * @param maxSeeds maximum number of seeds per range
    * @param scenarios all scenario names that will be printed, to size their column
+   * @param titlesOf returns the titles of a scenario's checks
    */
-  constructor(width: number, maxSeeds: number, scenarios: readonly string[]) {
+  constructor(
+    width: number,
+    maxSeeds: number,
+    scenarios: readonly string[],
+    titlesOf: (scenario: string) => CheckTitles | undefined = () => undefined,
+  ) {
+    this.titlesOf = titlesOf;
     this.width = width;
     this.maxSeeds = maxSeeds;
     this.nameWidth = Math.max(0, ...scenarios.map((name) => name.length));
@@ -62,7 +71,7 @@ export class MatrixTable {
 
   private heading(): string[] {
     const names = ['seeds', 'worst', 's', 'worst', 'found'];
-    const columns = `${'views'.padEnd(VIEW_WIDTH)}${cells(names)}${GAP}check`;
+    const columns = `${'views'.padEnd(VIEW_WIDTH)}${cells(names)}${GAP}failed check`;
     const title =
       'Seeds and seconds until the first failure (median and worst over the seed ranges)';
     return [...wrap(title, '', this.width), pc.dim(' '.repeat(this.margin) + columns)];
@@ -82,7 +91,8 @@ export class MatrixTable {
       : '    ';
     const begin = `${left}${viewText(kill.view).padEnd(VIEW_WIDTH)}${figures}${GAP}`;
     const alarms = falseAlarms === 0 ? '' : ` (false alarms: ${falseAlarms})`;
-    const checkNames = `${checks.join(', ') || '-'}${alarms}`;
+    const titles = checks.map((check) => titleOfCheck(check, this.titlesOf(scenario)) ?? check);
+    const checkNames = `${titles.join('; ') || '-'}${alarms}`;
     const [first = '', ...rest] = wrap(checkNames, ' '.repeat(begin.length), this.width);
     const name = this.isWide || isSameScenario ? [] : [`  ${scenario}`];
     return [...name, begin + first.trimStart(), ...rest];

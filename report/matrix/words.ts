@@ -20,13 +20,13 @@ export function officialText(official: OfficialKill): string {
   const wall = `${(wallMs / 1000).toFixed(2)} s`;
   if (!killed) return `missed in ${passes} passes (${wall} each)`;
   return (
-    `caught in ${found} of ${passes} passes; ${test} failed "${check}" after ${seeds} test runs ` +
-    `(${wall})`
+    `caught in ${found} of ${passes} passes; ${test} failed the check "${check}" ` +
+    `after ${seeds} test runs (${wall})`
   );
 }
 
 /** Summarizes how often the course's own Go test suite caught a bug. */
 export function courseText({ passes, caught, seconds }: CourseCatch): string {
   const after = seconds === undefined ? '' : `, after ${seconds} s`;
-  return `the course's Go tests: caught in ${caught} of ${passes} six-minute passes${after}`;
+  return `the course's Go tests caught it in ${caught} of ${passes} six-minute runs${after}`;
 }

@@ -12,7 +12,9 @@ export function orFileError<T>(
   try {
     return work(file);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === undefined) throw error;
-    throw new FileError(file, `cannot be ${doing}: ${(error as Error).message}`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === undefined) throw error;
+    const isMissing = code === 'ENOENT' && doing === 'read';
+    throw new FileError(file, `cannot be ${doing}: ${isMissing ? 'no such file' : message}`);
   }
 }

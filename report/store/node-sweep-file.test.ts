@@ -131,12 +131,12 @@ test.each<[object, string]>([
   [{ latency: { get: null } }, 'latency.get.count: expected a number'],
   [{ latency: { get: { count: 1, p50: 1 } } }, 'latency.get.p90: expected a number'],
   [{ awaited: 5 }, 'awaited: expected names of probes'],
-  [{ verdict: 'broken' }, 'verdict: Invalid option'],
-  [{ expected: 'luck' }, 'expected: Invalid option'],
-  [{ ...CRASH, reason: 5 }, 'reason: Invalid input: expected string'],
-  [{ ...CRASH, check: {} }, 'check: Invalid input: expected string'],
-  [{ ...CRASH, stack: ['at f'] }, 'stack: Invalid input: expected string'],
-  [{ ...CRASH, story: [null] }, 'story[0]: Invalid input: expected object'],
+  [{ verdict: 'broken' }, 'verdict: expected one of'],
+  [{ expected: 'luck' }, 'expected: expected one of'],
+  [{ ...CRASH, reason: 5 }, 'reason: expected string'],
+  [{ ...CRASH, check: {} }, 'check: expected string'],
+  [{ ...CRASH, stack: ['at f'] }, 'stack: expected string'],
+  [{ ...CRASH, story: [null] }, 'story[0]: expected object'],
 ])('a line with %j is rejected with its number and the field name', (damage, message) => {
   const file = path.join(root, 'sweep.jsonl');
   const writer = SweepWriter.create(file, { ...HEADER, seeds: '1..2' });

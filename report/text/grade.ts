@@ -26,7 +26,7 @@ const MAX_SEEDS = 6;
 /** The explanation that is printed below the score. */
 const FORMULA = 'The score is the percentage of tests that pass with every seed, rounded down.';
 /** The addition to {@link FORMULA} for a grade that includes official tests. */
-const OFFICIAL_RULES = "Official tests count by the course's rules.";
+const OFFICIAL_RULES = "An official test needs only the course's checks to pass.";
 
 /** The information that a grade table needs before any test has run. */
 export interface GradeForm {
@@ -140,34 +140,43 @@ function resultText(row: Omit<GradeRow, 'stricter'>): string {
     const word = verdict === 'unknown' ? pc.yellow('inconclusive') : pc.red('FAIL');
     return `${word} ${failed.length}/${ran} seeds: ${shown}${more}`;
   }
-  if (isOpen(row)) return `${pc.yellow('open')} ${ran}/${seeds} seeds`;
+  if (isOpen(row)) return `${pc.yellow('incomplete')} ${ran}/${seeds} seeds`;
   const word = inItsColour(verdict, spelled(verdict));
   return `${word} ${ran} ${ran === 1 ? 'seed' : 'seeds'}`;
 }
 
-/** Formats the warnings, score and failure kinds at the end of the table. */
+/** Formats the end of the table: the kinds of failure, the warnings, and then the score. */
 function gradeLines(grade: Grade, width: number): string[] {
   const { parts, tests, official, beyond, score, kinds, remarks } = grade;
   const perPart = parts.map(({ part, ...share }) => `${part} ${share.counted}/${share.tests}`);
   const which = `${official.counted} of ${official.tests} official`;
-  const besides = `${beyond.counted} of ${beyond.tests} beyond`;
-  const shares = official.tests === 0 ? '' : ` (${which}, ${besides})`;
+  const extra = `${beyond.counted} of ${beyond.tests} extra`;
+  const shares = official.tests === 0 ? '' : ` (${which}, ${extra})`;
   const formula = official.tests === 0 ? FORMULA : `${FORMULA} ${OFFICIAL_RULES}`;
-  const verb = official.tests === 0 ? 'pass' : 'count';
   return [
+    ...failureLines(kinds, width),
     ...remarks.flatMap((text) => wrap(text, ' ', width).map((line) => pc.yellow(line))),
     ...(perPart.length > 1 ? wrap(perPart.join('   '), ' ', width) : []),
-    ...wrap(`score ${score}: ${grade.counted} of ${tests} tests ${verb}${shares}`, ' ', width).map(
+    ...wrap(`score ${score}: ${grade.counted} of ${tests} tests pass${shares}`, ' ', width).map(
       (line) => pc.bold(line),
     ),
     ...wrap(formula, ' ', width).map((line) => pc.dim(line)),
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
     ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
     ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
-    ...kinds.slice(0, MAX_KINDS).flatMap((kind, i) => ['', ...kindLines(kind, i + 1, width)]),
-    ...(kinds.length > MAX_KINDS ? ['', ` ${kinds.length - MAX_KINDS} other kinds:`] : []),
-    ...kinds.slice(MAX_KINDS).flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width)),
   ];
+}
+
+/** Formats the kinds of failure, with details for the first few, and a blank line after each. */
+function failureLines(kinds: readonly FailureKind[], width: number): string[] {
+  const detailed = kinds
+    .slice(0, MAX_KINDS)
+    .flatMap((kind, i) => [...kindLines(kind, i + 1, width), '']);
+  const others = kinds
+    .slice(MAX_KINDS)
+    .flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width));
+  if (others.length === 0) return detailed;
+  return [...detailed, ` ${counted(kinds.length - MAX_KINDS, 'other kind')}:`, ...others, ''];
 }
 
 /**
@@ -182,7 +191,8 @@ function kindLines(kind: FailureKind, number: number, width: number): string[] {
   const lines = [
     ...[` ${number}  ${first.trimStart()}`, ...rest].map((line) => pc.bold(pc.red(line))),
     ...wrap(failureTitle(smallest), '    ', width),
-    ...field('seen in', `${runs}; shown for ${test.name}, seed ${smallest.seed}`, width),
+    ...field('seen in', runs, width),
+    ...field('shortest', `${test.name}, seed ${smallest.seed}`, width),
   ];
   if (where !== undefined) lines.push(...field('at', where, width));
   if (hint !== undefined) {
@@ -211,7 +221,7 @@ function field(name: string, text: string, width: number): string[] {
 
 /** Returns the heading of the table for several solutions, which has one row per solution. */
 export function classHeading(nameWidth: number): string {
-  return pc.dim(` ${'file'.padEnd(nameWidth)}  score  official   beyond`);
+  return pc.dim(` ${'file'.padEnd(nameWidth)}  score  official    extra`);
 }
 
 /** Formats a solution as one row of the class table, followed by its main failures. */

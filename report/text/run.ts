@@ -27,7 +27,7 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
     ...heading,
     ...bugLines(result.bug, '  '),
     `  ${counts}; ${seconds(simMs)} simulated in ${seconds(wallMs)}`,
-    `  ${activityText(Object.entries(result.activity))}`,
+    ...wrap(activityText(Object.entries(result.activity)), '  ', width, AFTER_COMMA),
     ...latencyLines(result.latency, 'latency'),
     ...lateLines(result.activity[ANSWERED_LATE], '  '),
     ...uncheckedLines(result.unchecked),
@@ -57,9 +57,10 @@ function reasonLines(result: RunResult, width: number): string[] {
   if (where !== undefined && reason?.includes(where) !== true)
     lines.push(...wrap(locationText(where), '   ', width));
   if (stack !== undefined) lines.push(...stackLines(visible(stack)));
+  const whoWidth = Math.max(6, ...story.map(({ who }) => widthOf(clean(who))));
   for (const { timeUs, who, text, isCulprit } of story) {
     const when = seconds(timeUs / 1000).padStart(11);
-    const line = `   ${when}  ${padded(clean(who), 6)}  ${clean(text)}`;
+    const line = `   ${when}  ${padded(clean(who), whoWidth)}  ${clean(text)}`;
     lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
   }
   for (const line of note?.split('\n') ?? []) {
@@ -105,7 +106,7 @@ export function failureBlock(
     verdict === 'pass'
       ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
       : `${verdictText(verdict)}  ${scenario}  seed ${seed}${nameSuffix(result)}${wanted}`;
-  const at = event === undefined ? '' : `event ${event} of ${result.events}`;
+  const at = event === undefined ? '' : `at event ${event} of ${result.events}`;
   const lines = [
     title,
     ...reasonLines(result, width),
@@ -145,7 +146,9 @@ export function sweepBlock(
       `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
       `${seconds(simMs)} simulated in ${seconds(wallMs)}`,
     ...bugLines(summary.bug, '  '),
-    ...(seeds === 0 ? [] : wrap(`median per run: ${activityText(medians)}`, '  ', width)),
+    ...(seeds === 0
+      ? []
+      : wrap(`median per run: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
     ...latencyLines(summary.latency, 'median latency', width),
     ...probeLines(summary, width),
     ...uncheckedLines(summary.unchecked),
@@ -204,8 +207,18 @@ export function seconds(ms: number): string {
   return `${Math.round(ms / 60_000)} min`;
 }
 
+/** The printed wording of the built-in counters, whose stored names are terse. */
+const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> = new Map([
+  ['lost', ['lost message', 'lost messages']],
+  ['late', ['late request', 'late requests']],
+  ['crashes', ['crash', 'crashes']],
+  ['under faults', ['operation during a fault', 'operations during faults']],
+]);
+
 export function activityText(counts: readonly (readonly [string, number])[]): string {
-  return counts.map(([name, count]) => `${count} ${name}`).join(', ');
+  return counts
+    .map(([name, count]) => `${count} ${COUNTER_NOUNS.get(name)?.[count === 1 ? 0 : 1] ?? name}`)
+    .join(', ');
 }
 
 /** Formats latencies, such as `latency p50/p99/max in ms: get 1.20/3.40/5.60`. */
@@ -237,13 +250,24 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Wraps and indents text to a width, and escapes its control characters. */
-export function wrap(text: string, indent: string, width: number = WIDTH): string[] {
+/** Matches the space after a comma, so that the items of a list are not split across lines. */
+const AFTER_COMMA = /(?<=,) /;
+
+/**
+ * Wraps and indents text to a width, and escapes its control characters.
+ * @param breakAt matches the spaces at which a line may break. Default: all
+ */
+export function wrap(
+  text: string,
+  indent: string,
+  width: number = WIDTH,
+  breakAt: RegExp = / /,
+): string[] {
   const lines: string[] = [];
   for (const paragraph of visible(text).split('\n')) {
     let line = '';
     let used = indent.length;
-    for (const word of paragraph.split(' ')) {
+    for (const word of paragraph.split(breakAt)) {
       const columns = widthOf(word);
       if (line !== '' && used + 1 + columns > width) {
         lines.push(indent + line);

@@ -104,7 +104,7 @@ describe('why', () => {
     expect(why(trace, 2)).toEqual([
       's     <- c put #3',
       'c     -x s put #3 LOST',
-      'c     call of put failed',
+      'c     put RPC failed',
     ]);
   });
 

@@ -27,7 +27,7 @@ describe('describing a trace record', () => {
       { kind: 'answer', from: 'server', label: 'get.reply', n: 2, payload: 1 },
       '<- server get.reply #2 1',
     ],
-    [{ kind: 'answer' }, 'call of get failed'],
+    [{ kind: 'answer' }, 'get RPC failed'],
     [{ kind: 'lost', to: 'server', n: 4 }, '-x server get #4 LOST'],
     [{ kind: 'held', to: 'server', n: 4 }, '-| server get #4 HELD'],
     [{ kind: 'duplicated', to: 'server', n: 4 }, '=> server get #4 TWICE'],

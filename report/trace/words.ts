@@ -18,7 +18,7 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
       return `-> ${to} ${what}`;
     case 'message':
     case 'answer':
-      if (from === undefined) return `call of ${label} failed`;
+      if (from === undefined) return `${label} RPC failed`;
       return `<- ${from} ${what}${remark(record, messages)}${content}`;
     case 'lost':
       return `-x ${to} ${what} LOST`;

@@ -49,14 +49,20 @@ export async function matrixCommand(
     view,
     passes: options.official === true ? passes : 0,
   };
-  const cells = cellsOf(new Registry(packs), chosen);
+  const registry = new Registry(packs);
+  const cells = cellsOf(registry, chosen);
   if (cells.length === 0) throw new UsageError(nothingToDo(options));
   if (md !== undefined) prepareExport(md);
   const jobs = Math.min(cells.length, jobsFor(options, cells.length * ranges));
   const interrupted = onInterrupt();
   const startedMs = performance.now();
   const rows: MatrixRow[] = [];
-  const table = new MatrixTable(pageWidth(), most, cells.flatMap(scenarioOf));
+  const table = new MatrixTable(
+    pageWidth(),
+    most,
+    cells.flatMap(scenarioOf),
+    (name) => registry.scenario(name).checkTitles,
+  );
   const status = new StatusLine();
   let count = 0;
   const done = (cell: Cell): void => {
