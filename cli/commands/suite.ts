@@ -39,7 +39,7 @@ export async function suiteCommand(options: SuiteCommandOptions): Promise<number
   // With many seeds, the workers split one test's seeds. With few, they run several tests at once.
   const jobs = jobsFor(options, seedCount(range));
   const workers = jobsFor(options, seedCount(range) * tests.length);
-  warnOfIdleSpecimen(options, tests);
+  warnOfUnusedBug(options, tests);
   const interrupted = onInterrupt();
   const runnerCount = Math.floor(workers / jobs);
   const runners = Array.from({ length: runnerCount }, () => new TestRunner(interrupted));
@@ -91,14 +91,12 @@ function rowOf(test: SuiteTest, { results, summary, stricter }: TestResults): Su
 }
 
 /** Warns if the selected known bug is not used by any selected test, so a pass means nothing. */
-function warnOfIdleSpecimen(
-  { specimen: id }: SuiteCommandOptions,
-  tests: readonly SuiteTest[],
-): void {
+function warnOfUnusedBug({ specimen: id }: SuiteCommandOptions, tests: readonly SuiteTest[]): void {
   if (id === undefined) return;
   const { lab, scenarios } = new Registry(packs).specimen(id);
   if (tests.some((test) => test.lab === lab)) return;
-  process.stderr.write(`${id} takes no part in these tests; it shows in ${scenarios.join(', ')}\n`);
+  const list = scenarios.join(', ');
+  process.stderr.write(`Note: bug ${id} does not affect these tests. It is caught by ${list}\n`);
 }
 
 /** Returns the tests selected by `--lab`, or else those of the known bug's lab, or else all. */
@@ -117,5 +115,6 @@ function chosenTests({ lab, impl, specimen }: SuiteCommandOptions): readonly Sui
 function labOf(specimen: string): string {
   const { id, lab, scenarios } = new Registry(packs).specimen(specimen);
   if (lab !== undefined) return String(lab);
-  throw new UsageError(`--specimen: ${id} is of no lab; it shows in ${scenarios.join(', ')}`);
+  const list = scenarios.join(', ');
+  throw new UsageError(`--bug: ${id} is not a bug in a lab; use "faultlab sweep" with ${list}`);
 }

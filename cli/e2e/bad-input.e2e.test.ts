@@ -73,10 +73,7 @@ describe('invalid values', () => {
     ['suite --lab 3A --seeds 3..1', /--seeds: the range ends at 1, before its start 3/],
     ['suite --lab 3A --seeds 1..3 --count 2', /--seeds cannot be combined with --count/],
     ['suite --lab 2 --impl a.ts --bug KV1', /--impl cannot be combined with --bug/],
-    [
-      'suite --impl a.ts',
-      /--impl: say whose tests it is to pass, with --lab; choose one of 1, 2, 3, 3A/,
-    ],
+    ['suite --impl a.ts', /--impl needs --lab to select the tests; choose one of 1, 2, 3, 3A/],
     ['replay kv/chaos --from x', /--from: expected milliseconds of virtual time, or 1.2s, not "x"/],
     ['replay kv/chaos --from 5 --until 1', /--until/],
     ['replay kv/chaos --why 99999999', /--why: expected the number of an event from 1 to \d+/],

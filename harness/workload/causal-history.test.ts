@@ -60,7 +60,7 @@ test('a final value must be written, and not replaced by a client that has seen 
 
   expect(finalValueProblem(history, 'k', '2')).toBeUndefined();
   expect(finalValueProblem(history, 'k', '3')).toBeUndefined();
-  expect(finalValueProblem(history, 'k', '1')).toContain('b replaced that with "2"');
-  expect(finalValueProblem(history, 'k', null)).toContain('a replaced that with "1"');
+  expect(finalValueProblem(history, 'k', '1')).toContain('b overwrote it with "2"');
+  expect(finalValueProblem(history, 'k', null)).toContain('a overwrote it with "1"');
   expect(finalValueProblem(history, 'k', '4')).toContain('no client wrote');
 });

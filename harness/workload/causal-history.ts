@@ -88,8 +88,10 @@ export function finalValueProblem(
       observers.add(client);
     } else if (status === 'ok' && (value === null || observers.has(client))) {
       const final = JSON.stringify(value);
-      return `${key} ends as ${final}, although ${client} replaced that with "${input.value}"`;
+      const overwrite = `${client} overwrote it with "${input.value}"`;
+      return `the final value of ${key} is ${final}, although ${overwrite}`;
     }
   }
-  return isWritten ? undefined : `${key} ends as ${JSON.stringify(value)}, which no client wrote`;
+  if (isWritten) return undefined;
+  return `the final value of ${key} is ${JSON.stringify(value)}, which no client wrote`;
 }

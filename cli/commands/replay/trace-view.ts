@@ -41,7 +41,7 @@ export interface View {
 export function viewOf(options: ViewOptions): View {
   const { why, event } = options;
   if (why !== undefined && event !== undefined) {
-    throw new UsageError('--why cannot be combined with --event');
+    throw new UsageError('--why cannot be combined with --event; use only one of them');
   }
   const filter: TraceFilter = {
     fromMs: milliseconds(options.from, '--from'),

@@ -82,5 +82,5 @@ function filesIn(path: string): string[] {
     .filter((name) => /(^|[/\\])sweep(-\d+-of-\d+)?(\.\d)?\.jsonl$/.test(name))
     .toSorted();
   if (names.length > 0) return names.map((name) => join(path, name));
-  throw new FileError(path, 'this folder contains no saved sweep');
+  throw new FileError(path, 'this folder contains no saved sweep; run "faultlab sweep" first');
 }
