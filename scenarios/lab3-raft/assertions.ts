@@ -1,20 +1,32 @@
+import { z } from 'zod';
 import type { Command } from '../../raft/index.ts';
 import type { Random, Problem } from '../../sim/index.ts';
 import { PREMISE } from '../../harness/judge/check-titles.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
 
-/** The helpers and assertions of the course's Raft tests, with the same time limits. */
+/** The parameter that extends the time limits, for a Raft with slower timers than the lab's. */
+export const limitFactorField: z.ZodDefault<z.ZodInt> = z
+  .int()
+  .min(1)
+  .max(10)
+  .default(1)
+  .describe('multiplies the time allowed for an election or an agreement');
+
+/** The helpers and assertions of the course's Raft tests, with the same time limits by default. */
 export class Official {
   readonly cluster: Cluster;
   /** Source of a test script's random choices, such as which server to crash. */
   readonly random: Random;
+  /** See {@link limitFactorField}. */
+  readonly limitFactor: number;
   private readonly also: Also;
   private nextStart = 0;
   private nextCommand = 0;
 
   /** @param also extra faults that are injected while the script runs. Defaults to none. */
-  constructor(cluster: Cluster, also: Also = 'none') {
+  constructor(cluster: Cluster, also: Also = 'none', limitFactor: number = 1) {
+    this.limitFactor = limitFactor;
     this.cluster = cluster;
     this.also = also;
     this.random = cluster.t.world.streams.stream('script');
@@ -49,7 +61,7 @@ export class Official {
   /** Waits about 5 s for a connected server to become leader. Returns the latest term's leader. */
   async checkOneLeader(): Promise<number> {
     const { t } = this.cluster;
-    for (let round = 0; round < 10; round++) {
+    for (let round = 0; round < 10 * this.limitFactor; round++) {
       await t.sleep(this.random.between(450, 549));
       const leaders = new Map<number, number[]>();
       for (const i of this.cluster.connected()) {
@@ -68,7 +80,7 @@ export class Official {
     }
     t.expectInTime('a leader within 5 s', false, () => ({
       kind: 'no leader among the connected servers',
-      message: 'no leader was elected among the connected servers within 5 s',
+      message: `no leader was elected among the connected servers within ${5 * this.limitFactor} s`,
     }));
     return -1;
   }
@@ -144,14 +156,14 @@ export class Official {
   async one(command: Command, servers: number, retry: boolean): Promise<number> {
     const { cluster } = this;
     const { t } = cluster;
-    const deadline = t.world.now() + 10_000;
+    const deadline = t.world.now() + 10_000 * this.limitFactor;
     while (t.world.now() < deadline) {
       const index = await this.startAnywhere(command);
       if (index === undefined) {
         await t.sleep(50);
         continue;
       }
-      const until = t.world.now() + 2000;
+      const until = t.world.now() + 2000 * this.limitFactor;
       while (t.world.now() < until) {
         if (this.committed(index) >= servers && this.isChosen(index, command)) {
           t.count('agreements');
@@ -176,7 +188,7 @@ export class Official {
   async wait(index: number, servers: number, term: number): Promise<string | undefined> {
     const { cluster } = this;
     let pause = 10;
-    for (let poll = 0; poll < 30 && this.committed(index) < servers; poll++) {
+    for (let poll = 0; poll < 30 * this.limitFactor && this.committed(index) < servers; poll++) {
       await cluster.t.sleep(pause);
       pause = Math.min(2 * pause, 1280);
       for (const i of cluster.ids.keys()) {

@@ -32,7 +32,7 @@ export class BlackBoxJudge {
   }
 
   /** Registers a server that has just started, and begins polling it for leadership. */
-  began(env: Env, raft: Raft): void {
+  began(env: Env, raft: Pick<Raft, 'getState'>): void {
     this.servers.add(env.id);
     this.wire.isBack(env.id, raft.getState().term);
     const ask = (): void => {

@@ -23,6 +23,7 @@ import { Watch, type Promises } from './invariants/watch.ts';
 import { BlackBoxJudge } from './black-box.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
 import { Chosen, Service } from './service.ts';
+import { StartCheck } from './start-check.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
 
@@ -118,7 +119,8 @@ export class Cluster {
     this.outside = new BlackBoxJudge(beyondCourse(t), this.chosen);
     const watch = new Watch(t, this.ids, options.promises);
     const heard = (id: string, message: ObservedMessage): void => this.whenSpoken(id, message);
-    this.watchers = { watch, outside: this.outside, heard, looksInside: view };
+    const starts = options.promises === 'figure 3' ? undefined : new StartCheck(beyondCourse(t));
+    this.watchers = { watch, outside: this.outside, starts, heard, looksInside: view };
     const { isSynchronous = false } = this.makeOf(t.declaredLayers());
     for (const [i, id] of this.ids.entries()) {
       const program = (env: Env): void => this.undamaged(id, () => this.boot(env));

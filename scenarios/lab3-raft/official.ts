@@ -4,7 +4,7 @@ import { defineScenario, type Scenario } from '../../harness/define/scenario.ts'
 import type { Tester } from '../../harness/define/tester.ts';
 import { viewField, hasCourseRules, rulesField } from '../../harness/define/params.ts';
 import { ALSO, ALSO_TEXT, drawAlso } from './extra-faults.ts';
-import { Official } from './assertions.ts';
+import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, leader, raftLayers, serverIds } from './cluster.ts';
 import { courseFigures } from './course-figures.ts';
 import { stricter } from '../stricter.ts';
@@ -51,6 +51,7 @@ export function officialScenario({
       also: z.enum(ALSO).default('none').describe(ALSO_TEXT),
       rules: rulesField,
       view: viewField,
+      limitFactor: limitFactorField,
     }),
     layers: raftLayers,
     plan: (stream, { also }) => ({
@@ -70,9 +71,9 @@ export function officialScenario({
     },
     selectors: { leader },
     async run(t, cluster) {
-      const { also } = t.params;
+      const { also, limitFactor } = t.params;
       try {
-        await script(new Official(cluster, also), cluster, t);
+        await script(new Official(cluster, also, limitFactor), cluster, t);
       } finally {
         const drawn = new Set(t.plan.faults.map(({ id }) => id));
         const begun = t.world.faultsStarted.filter(({ id }) => drawn.has(id));

@@ -4,13 +4,14 @@ import type { Decisions } from '../../harness/define/plan.ts';
 import { defineScenario, type DrawStream, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { viewField } from '../../harness/define/params.ts';
-import { Official } from './assertions.ts';
+import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { promises, type Promises } from './invariants/watch.ts';
 
 interface Params {
   readonly view: boolean;
   readonly promises: Promises;
+  readonly limitFactor: number;
 }
 
 /** The parameter that selects which invariants are checked on servers that expose a view. */
@@ -60,12 +61,12 @@ export function scriptedScenario({
     name,
     lab: 3,
     description,
-    params: z.object({ view: viewField, promises: promisesField }),
+    params: z.object({ view: viewField, promises: promisesField, limitFactor: limitFactorField }),
     layers: raftLayers,
     atLeast,
     plan,
     setup: (t: Tester<Params, RaftLayers>) =>
       new Cluster(t, { servers, snapshotEvery, applyMs, snapshotMs, savePoint, ...t.params }),
-    run: (t, cluster) => script(new Official(cluster, 'none'), cluster, t),
+    run: (t, cluster) => script(new Official(cluster, 'none', t.params.limitFactor), cluster, t),
   });
 }

@@ -1,14 +1,17 @@
-import type { Command, MakeRaft, Raft, StartResult } from '../../raft/index.ts';
+import type { Command, MakeRaft, Raft, ServerState, StartResult } from '../../raft/index.ts';
 import { LaterReply, UNKNOWN, type Peer } from '../../sim/index.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
 import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
+import type { StartCheck } from './start-check.ts';
 
 export interface Watchers {
   /** Receives all messages, and checks the invariants on servers that expose a view. */
   readonly watch: Watch;
   /** Checks servers that expose no view. If unset, those servers are not checked. */
   readonly outside?: BlackBoxJudge | undefined;
+  /** Checks the results of `start`. If unset, they are not checked. */
+  readonly starts?: StartCheck | undefined;
   /** Called with every message that a server sends or receives. */
   readonly heard?: ((id: string, message: ObservedMessage) => void) | undefined;
   /**
@@ -23,7 +26,7 @@ export interface Watchers {
  */
 export function watchedRaft(
   make: MakeRaft,
-  { watch, outside, heard, looksInside = true }: Watchers,
+  { watch, outside, starts, heard, looksInside = true }: Watchers,
 ): MakeRaft {
   const watched: MakeRaft = (env, peers, me, persister, apply) => {
     const hear: Hear = (message, to) => {
@@ -35,20 +38,35 @@ export function watchedRaft(
     const raft = complete(make(env, overheard, me, persister, apply));
     const ids = peers.map(({ id }) => id);
     const view = looksInside ? raft.view?.() : undefined;
-    if (view === undefined) outside?.began(env, raft);
+    // The term that `getState` has returned last in this incarnation.
+    let reportedTerm = 0;
+    const getState = (): ServerState => {
+      const state = answered('getState', raft.getState(), STATE);
+      reportedTerm = state.term;
+      return state;
+    };
+    if (view === undefined) outside?.began(env, { getState });
     else watch.began(env.id, view);
-    const started = (command: Command, result: StartResult): StartResult => {
-      if (view === undefined && result.isLeader) outside?.started(result.index, command);
-      return result;
+    /** Call this before `start`. Returns the function that checks the result. */
+    const starting = (command: Command): ((result: StartResult) => StartResult) => {
+      const termBefore = reportedTerm;
+      return (result) => {
+        if (!result.isLeader) return result;
+        starts?.accepted(env.id, result.term, termBefore);
+        if (view === undefined) outside?.started(result.index, command);
+        return result;
+      };
     };
     // Copy the methods one by one. A spread would miss them if the user's Raft is a class instance.
     return {
-      start: (command) => started(command, answered('start', raft.start(command), STARTED)),
+      start: (command) => starting(command)(answered('start', raft.start(command), STARTED)),
       ...(raft.startInTime && {
-        startInTime: (command, done) =>
-          raft.startInTime!(command, (result) => done(started(command, result))),
+        startInTime: (command, done) => {
+          const started = starting(command);
+          raft.startInTime!(command, (result) => done(started(result)));
+        },
       }),
-      getState: () => answered('getState', raft.getState(), STATE),
+      getState,
       snapshot: (index, snapshot) => raft.snapshot(index, snapshot),
       handlers: overheardHandlers(hear, ids, raft),
       ...(view === undefined ? {} : { view: () => raft.view!() }),

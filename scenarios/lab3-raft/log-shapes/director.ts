@@ -104,7 +104,7 @@ export class Director {
     const { t } = cluster;
     const [startMs, startRequests] = [t.world.now(), this.requests];
     const isOver = (): boolean =>
-      t.world.now() - startMs >= CATCH_UP_LIMIT_MS ||
+      t.world.now() - startMs >= CATCH_UP_LIMIT_MS * this.official.limitFactor ||
       this.requests - startRequests >= CATCH_UP_LIMIT_REQUESTS;
     const appliedBy = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
     const behind = (index: number): number[] =>
@@ -173,10 +173,11 @@ export class Director {
 
   /** Returns the leader of the connected servers, and fails the run if they elect none. */
   async leader(): Promise<number> {
-    const leader = await this.leaderWithin(ELECTION_LIMIT_MS, 0);
+    const limitMs = ELECTION_LIMIT_MS * this.official.limitFactor;
+    const leader = await this.leaderWithin(limitMs, 0);
     this.cluster.t.expectInTime('a leader once the world has healed', leader !== undefined, () => ({
       kind: 'no leader among the connected servers',
-      message: `a connected majority elected no leader within ${ELECTION_LIMIT_MS / 1000} s`,
+      message: `a connected majority elected no leader within ${limitMs / 1000} s`,
     }));
     return leader ?? 0;
   }

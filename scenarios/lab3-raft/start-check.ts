@@ -1,0 +1,34 @@
+import type { Judge } from './service.ts';
+
+const CHECK = 'Start returns the term of the new entry';
+
+/**
+ * Checks the term that `start` returns for an accepted command. Services compare that term with
+ * later ones to detect that the command was lost, so a wrong term makes them reply wrongly.
+ */
+export class StartCheck {
+  private readonly t: Judge;
+  /** The server that has accepted commands in each term. */
+  private readonly leaders = new Map<number, string>();
+
+  constructor(t: Judge) {
+    this.t = t;
+  }
+
+  /**
+   * Checks a call in which server `id` has accepted a command and returned `term`.
+   * @param termBefore a term that the server had reached before the call
+   */
+  accepted(id: string, term: number, termBefore: number): void {
+    this.t.expect(CHECK, term >= termBefore, () => ({
+      kind: 'an earlier term',
+      message: `Start on ${id} returned term ${term}, but ${id} was already in term ${termBefore}`,
+    }));
+    const first = this.leaders.get(term) ?? id;
+    this.leaders.set(term, first);
+    this.t.expect(CHECK, first === id, () => ({
+      kind: 'two leaders',
+      message: `both ${first} and ${id} accepted a command as the leader of term ${term}`,
+    }));
+  }
+}
