@@ -1,4 +1,4 @@
-import { perRun } from '../harness/define/per-run.ts';
+import { perRun, runEndOf } from '../harness/define/per-run.ts';
 import type { Env, Peer, Timer } from '../sim/index.ts';
 import { PROCESS_STARTED } from './diagnosis.ts';
 import { FileError, type FileCall } from './file-call.ts';
@@ -136,6 +136,8 @@ export class GoProcess implements LockWatcher {
         }
       },
       gobTypes: gobTypesOf(env),
+      runEnd: runEndOf(env),
+      isReplica: receiver !== undefined,
       system: system && {
         files: system.files,
         bind: (network, address) => system.bind(network, address),

@@ -259,7 +259,10 @@ describe.skipIf(!hasGo)(
       const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
       cpSync(packageFile('go/shims/codec'), folder, { recursive: true });
       cpSync(path.join(import.meta.dirname, 'testing/codec'), folder, { recursive: true });
-      writeFileSync(path.join(folder, 'go.mod'), 'module codec\n\ngo 1.22\n');
+      cpSync(packageFile('go/shims/compare'), path.join(folder, 'faultlab/compare'), {
+        recursive: true,
+      });
+      writeFileSync(path.join(folder, 'go.mod'), 'module 6.5840\n\ngo 1.22\n');
       const env = { ...process.env, GOPROXY: 'off', GOTOOLCHAIN: 'local', GOWORK: 'off' };
       const tested = await promisify(execFile)('go', ['test', '.'], { cwd: folder, env });
       expect(tested.stdout).toMatch(/^ok/);
@@ -343,8 +346,15 @@ describe.skipIf(!hasGo)(
         'a shard moved',
         'a shard came back',
         'a controller crashed in a change',
-        'a snapshot was installed',
       ]);
+    });
+
+    test("is not required to show snapshots if its Raft's fields are unknown", async () => {
+      const { info } = await open(labsOf2024, 'kvraft/chaos-3');
+      expect(info.probes.map(({ name }) => name)).toEqual(['a server crashed']);
+      expect(Object.keys(info.atLeast)).toContain('leaders');
+      expect(Object.keys(info.atLeast).filter((name) => name.startsWith('snapshots'))).toEqual([]);
+      expect(info.remarks?.join()).toMatch('cannot count the snapshots');
     });
 
     test('is described with the lab numbers of its edition', () => {

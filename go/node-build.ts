@@ -10,7 +10,7 @@ import { idCounterFiles } from './node-counters.ts';
 import { sourcesOf, type Lab, type LabModule } from './node-module.ts';
 import { createOverlay, readTesterFiles, rewriteSource } from './node-overlay.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from './node-overlay-build.ts';
-import { patchedLibrary } from './node-patches.ts';
+import { patchedLibrary, usesSpareMemory } from './node-patches.ts';
 import { hashSources } from './node-source-hash.ts';
 import { findToolchain, NATIVE_TARGET, type Toolchain } from './node-toolchain.ts';
 
@@ -33,6 +33,8 @@ export interface Program {
    * tests run all servers and clerks in one process.
    */
   readonly sharesGobTypes: boolean;
+  /** True if the program behaves the same if it starts with more memory than it asks for. */
+  readonly canReuseMemory: boolean;
 }
 
 /** The inputs of a build. */
@@ -83,6 +85,7 @@ export async function buildModule(module: LabModule, lab: Lab): Promise<Program>
     support: readWasmExec(toolchain),
     variables: passedVariables(module),
     sharesGobTypes: module.edition <= 2025,
+    canReuseMemory: usesSpareMemory(toolchain),
   };
 }
 

@@ -31,7 +31,15 @@ export interface GoConfig {
   readonly file: string | undefined;
   /** `false` turns off all checks that read Raft's fields. */
   readonly raftFields: FieldNames | false;
+  /** With `--schedule switches`, the longest time that a goroutine stalls, in ms. Default: none. */
+  readonly maxStallMs?: number | undefined;
 }
+
+/** Stalls must stay well below the 10 s after which a blocked call counts as a deadlock. */
+const MAX_STALL_MS = 3000;
+
+const stallError = ({ input }: { readonly input?: unknown }): string =>
+  expected(`an integer from 1 to ${MAX_STALL_MS}`, input);
 
 const required = z.string({ error: ({ input }) => expected('a field name', input) }).optional();
 
@@ -59,6 +67,7 @@ const fieldsSchema = objectWith(
 const fileSchema = objectWith(
   {
     raftFields: z.preprocess((value) => (value === false ? {} : value), fieldsSchema).optional(),
+    maxStallMs: z.int({ error: stallError }).min(1).max(MAX_STALL_MS).optional(),
   },
   'an object',
 );
@@ -78,9 +87,9 @@ export function readConfig({ root, modFolder }: Pick<LabModule, 'root' | 'modFol
   try {
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
     const content = parseJson(text, file);
-    const { raftFields = {} } = validate(fileSchema, content, file, text);
+    const { raftFields = {}, maxStallMs } = validate(fileSchema, content, file, text);
     const isOff = (content as { raftFields?: unknown }).raftFields === false;
-    return { file, raftFields: isOff ? false : raftFields };
+    return { file, raftFields: isOff ? false : raftFields, maxStallMs };
   } catch (error) {
     const { message } = error as Error;
     const text = error instanceof FileError ? message : `${file}: cannot be read: ${message}`;

@@ -3,6 +3,7 @@ import { Script } from 'node:vm';
 import { OPEN_FLAGS, type FileCall } from './file-call.ts';
 import { callWithoutFileSystem } from './no-file-system.ts';
 import type { Program } from './node-build.ts';
+import { InstancePool, type Imports, type WasmInstance } from './node-instance-pool.ts';
 import type { ProcessFiles } from './process-files.ts';
 
 /** A message between the simulator and a program. See shims/host/host.go. */
@@ -40,6 +41,10 @@ export interface InstanceHost {
   changed(lock: number): void;
   /** The address of each type that any process of the run has registered with gob, by name. */
   readonly gobTypes: Map<string, number>;
+  /** The functions to call when the run has ended. All processes of a run share this list. */
+  readonly runEnd: (() => void)[];
+  /** True for a server that runs Raft. It needs more memory than a client. */
+  readonly isReplica?: boolean;
   /** The files and sockets of the process. Undefined outside lab 1. */
   readonly system?: SystemCalls | undefined;
 }
@@ -54,26 +59,14 @@ interface SystemCalls {
 
 /** An object of the class `Go` in the toolchain's wasm_exec.js. Each instance needs its own. */
 interface GoGlue {
-  readonly importObject: { readonly gojs: Record<string, (sp: number) => void> };
+  readonly importObject: { readonly gojs: Imports };
   argv: string[];
   env: Record<string, string>;
   exit: (code: number) => void;
+  exited: boolean;
   mem: DataView;
   run(instance: object): void;
 }
-
-interface Exports {
-  readonly mem: { readonly buffer: ArrayBuffer };
-  resume(): void;
-}
-
-/** The part of the WebAssembly API that is used here. Node's type declarations lack it. */
-const { WebAssembly: wasm } = globalThis as unknown as {
-  readonly WebAssembly: {
-    readonly Module: new (code: Uint8Array) => object;
-    readonly Instance: new (module: object, imports: object) => { readonly exports: Exports };
-  };
-};
 
 /** The offsets of the fields of `mailbox` in shims/host/host.go. */
 const MAILBOX = {
@@ -87,6 +80,7 @@ const MAILBOX = {
   watched: 28,
   seen: 32,
   iterations: 36,
+  maxStallMs: 40,
 };
 
 /** The size of a frame's fields op, id, n and the number of parts, in bytes. */
@@ -105,6 +99,7 @@ const ITERATIONS_PER_MICROSECOND = 8192;
 const MAX_MEMORY_BYTES = 1 << 30;
 
 const NO_FRAMES: readonly Frame[] = [];
+const NO_MEMORY = Buffer.alloc(0) as RawBuffer;
 const decoder = new TextDecoder();
 
 /** The globals that wasm_exec.js uses. They are shadowed by parameters with simulated values. */
@@ -112,12 +107,12 @@ const GLOBALS = ['fs', 'process', 'path', 'crypto', 'performance', 'Date', 'cons
 
 /** A program compiled to machine code, from which any number of instances can be started. */
 export class Template {
-  readonly code: object;
+  readonly pool: InstancePool;
   readonly program: Omit<Program, 'code' | 'support'>;
   private readonly defineGlue: (...globals: unknown[]) => new () => GoGlue;
 
   constructor({ code, support, ...program }: Program) {
-    this.code = new wasm.Module(code);
+    this.pool = new InstancePool(code, program.canReuseMemory);
     this.program = program;
     // run() is made synchronous, so that it leaves no pending promise behind.
     const glue = support
@@ -148,8 +143,9 @@ export class Instance {
   readonly module: string;
   private readonly go: GoGlue;
   private readonly host: InstanceHost;
-  private readonly exports: Exports;
-  private memoryView = Buffer.alloc(0) as RawBuffer;
+  /** Undefined once the run has ended and another process may be using the instance. */
+  private wasm: WasmInstance | undefined;
+  private memoryView = NO_MEMORY;
   /**
    * The address of the struct through which the simulator and the Go program exchange data, or 0
    * until the program has reported it.
@@ -168,9 +164,23 @@ export class Instance {
     this.go.env = { ...variables, GODEBUG: 'randautoseed=1' };
     this.go.exit = (code) => void (this.exitCode = code);
     Object.assign(this.go.importObject.gojs, this.createClockImports());
-    const instance = new wasm.Instance(template.code, this.go.importObject);
-    this.exports = instance.exports;
+    const { gojs } = this.go.importObject;
+    const { instance, release } = template.pool.take(gojs, host.runEnd, host.isReplica === true);
+    this.wasm = instance;
+    // Wait for the end of the run, because checks may still read the memory of a crashed process.
+    if (release !== undefined) host.runEnd.push(() => this.detach(), release);
     this.go.run(instance);
+  }
+
+  private get exports(): WasmInstance['exports'] {
+    if (this.wasm === undefined) throw new Error('a Go process was used after its run had ended');
+    return this.wasm.exports;
+  }
+
+  private detach(): void {
+    this.wasm = undefined;
+    this.memoryView = NO_MEMORY;
+    this.go.exited = true;
   }
 
   /** The program's wall clock, in ms since 1970. */
@@ -244,6 +254,11 @@ export class Instance {
     this.memory().writeUInt32LE(seed, this.mailbox + MAILBOX.switchSeed);
   }
 
+  /** Lets some of the extra goroutine switches last up to `ms`. */
+  allowStalls(ms: number): void {
+    this.memory().writeUInt32LE(ms, this.mailbox + MAILBOX.maxStallMs);
+  }
+
   /**
    * Makes the program call {@link InstanceHost.changed} whenever it takes a lock and the integer at
    * `address` differs from its present value.
@@ -287,7 +302,7 @@ export class Instance {
   }
 
   /** Returns the functions that replace the real clocks and timers of wasm_exec.js. */
-  private createClockImports(): Record<string, (sp: number) => void> {
+  private createClockImports(): Imports {
     const { go, host } = this;
     const setInt64 = (at: number, value: number): void => {
       go.mem.setUint32(at, value, true);

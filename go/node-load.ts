@@ -121,6 +121,18 @@ const NEVER_HIT: Partial<Readonly<Record<Lab, readonly string[]>>> = {
   ],
 };
 
+/**
+ * In labs 4 and 5 the service is part of the Go program, so Faultlab sees snapshots and truncations
+ * only in Raft's fields. If those are unknown, a sweep must not be called vacuous for lack of them.
+ */
+const HIDDEN_LOG = {
+  probes: ['an entry was overwritten', 'a snapshot was installed'],
+  counters: ['snapshots taken', 'snapshots installed'],
+  remark:
+    'Faultlab cannot count the snapshots and overwritten entries of your Raft, so sweeps do not ' +
+    'verify that they occur.',
+};
+
 /** The parts of a lab that the scenarios do not test. */
 const UNTESTED: Partial<Readonly<Record<Lab, string>>> = {
   'lab5-2024':
@@ -156,7 +168,9 @@ const NOT_BUILT: ServerProgram = {
   fields: undefined,
 };
 
-type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'origins'> & { readonly layers: Layers };
+type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'neverCounts' | 'origins'> & {
+  readonly layers: Layers;
+};
 
 /**
  * Loads a Go solution from disk.
@@ -204,10 +218,11 @@ export async function loadGo(
   };
 }
 
-function hashWithConfig(module: LabModule, { file, raftFields }: GoConfig): string {
+function hashWithConfig(module: LabModule, { file, raftFields, maxStallMs }: GoConfig): string {
   const hash = hashSources(module);
   if (file === undefined) return hash;
   const combined = createHash('sha256').update(`${hash} ${JSON.stringify(raftFields)}`);
+  if (maxStallMs !== undefined) combined.update(` ${maxStallMs}`);
   return combined.digest('hex').slice(0, hash.length);
 }
 
@@ -260,9 +275,11 @@ async function buildLayers(
   const layers = startedLayers(module, lab, { start, fields });
   const origins = layerOrigins(wanted, Object.keys(layers));
   const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
+  const isLogHidden = /^lab[45]/.test(lab) && fields?.snapshot === undefined;
   const remarks = [
     describeOrigins(origins),
     note,
+    isLogHidden ? HIDDEN_LOG.remark : undefined,
     UNTESTED[lab],
     ...counters.map(describeIdCounter),
   ];
@@ -270,7 +287,8 @@ async function buildLayers(
     layers,
     origins,
     remarks: remarks.filter((remark) => remark !== undefined),
-    neverHits: NEVER_HIT[lab],
+    neverHits: [...(NEVER_HIT[lab] ?? []), ...(isLogHidden ? HIDDEN_LOG.probes : [])],
+    neverCounts: isLogHidden ? HIDDEN_LOG.counters : [],
   };
 }
 

@@ -102,7 +102,8 @@ function readShims(module: LabModule): Map<string, string> {
     const [folder = ''] = file.split('/');
     const source = adaptShim(module, readFileSync(path.join(shimFolder, entry), 'utf8'));
     if (file === PERSISTER_SHIM) {
-      shims.set('tester1/persister.go', source.replace(/^package raft/m, 'package tester'));
+      const hidden = source.replace('faultlabHidesFields = false', 'faultlabHidesFields = true');
+      shims.set('tester1/persister.go', hidden.replace(/^package raft/m, 'package tester'));
       if (module.raft === 'raft') shims.set(file, adaptPersister(module, source));
     } else if (EXTENDED_PACKAGES.includes(folder)) {
       if (module.raft === 'raft') shims.set(file, source);

@@ -2,6 +2,8 @@
  * Patches Go's runtime and standard library so that programs run deterministically inside the
  * simulator. The build applies the patched files as an overlay; the installation is not modified.
  */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 import { LOG_FD } from './no-file-system.ts';
 import { applyPatches, type Patch } from './node-library-patch.ts';
 import { compareVersions, type Toolchain } from './node-toolchain.ts';
@@ -63,6 +65,8 @@ func Heap() (used, marked uint64)
 	}
 `,
       ],
+      // Some modules, such as go-metrics, mention this signal without a variant for WebAssembly.
+      ['\tSIGTERM\n', '$&\tSIGUSR1\n'],
     ],
   },
   {
@@ -159,6 +163,37 @@ const SCHEDULER_PATCHES: readonly Patch[] = [
     edits: [['cheaprandn(uint32(norder + 1))', 'faultlabSelectPosition(cas.c, norder+1)']],
   },
 ];
+
+/** Patches that let goroutines switch in third-party modules. See shims/locks/dependencies.go. */
+const LOCK_PATCHES: readonly Patch[] = [
+  {
+    file: 'sync/mutex.go',
+    edits: [reportRelease('m *Mutex', 'Unlock')],
+    appended: `
+// FaultlabReleased is called after each release of a lock, unless it is nil.
+var FaultlabReleased func()
+`,
+  },
+  {
+    file: 'sync/rwmutex.go',
+    edits: [reportRelease('rw *RWMutex', 'Unlock'), reportRelease('rw *RWMutex', 'RUnlock')],
+  },
+];
+
+/** Returns an edit that renames a method, and wraps it in one that also reports the release. */
+function reportRelease(receiver: string, method: string): Patch['edits'][number] {
+  return [
+    `func (${receiver}) ${method}() {\n`,
+    `$&	${receiver.split(' ')[0]}.faultlab${method}()
+	if FaultlabReleased != nil {
+		FaultlabReleased()
+	}
+}
+
+func (${receiver}) faultlab${method}() {
+`,
+  ];
+}
 
 /**
  * Patches that split Go's random source in two. The runtime's own random values, such as the seed
@@ -274,6 +309,37 @@ function drawFromGenerator(file: string): Patch {
   };
 }
 
+/**
+ * Grows the memory by half, up to 8 MB at a time, instead of by the amount needed. V8 counts
+ * the whole memory as newly allocated after each step, and soon starts a full garbage collection.
+ */
+const GROWTH_PATCH: Patch = {
+  file: 'runtime/mem_wasm.go',
+  edits: [
+    [
+      'size := growMemory(int32(grow))',
+      'grow = max(grow, min(blocMax/2, 8<<20)/physPageSize)\n\t\t$&',
+    ],
+    ['blocMax = bl + n', 'blocMax += grow * physPageSize'],
+  ],
+};
+
+/**
+ * Returns true if Go's runtime uses memory that already exists before it asks for more. The
+ * addresses of a program's objects are then independent of the memory's size. This is not so in
+ * older releases.
+ */
+export function usesSpareMemory({ root }: Toolchain): boolean {
+  const contains = (file: string, text: string): boolean => {
+    const source = path.join(root, 'src', file);
+    return existsSync(source) && readFileSync(source, 'utf8').includes(text);
+  };
+  return (
+    contains('runtime/os_wasm.go', 'blocMax = uintptr(currentMemory())') &&
+    GROWTH_PATCH.edits.every(([search]) => contains(GROWTH_PATCH.file, String(search)))
+  );
+}
+
 /** Returns the patches that differ between Go releases. */
 function versionPatches(version: string): Patch[] {
   const isAtLeast = (release: string): boolean => compareVersions(version, release) >= 0;
@@ -309,6 +375,8 @@ export function patchedLibrary(toolchain: Toolchain): Map<string, string> {
   return applyPatches(toolchain, [
     ...HOST_PATCHES,
     ...SCHEDULER_PATCHES,
+    ...LOCK_PATCHES,
+    ...(usesSpareMemory(toolchain) ? [GROWTH_PATCH] : []),
     ...RANDOM_PATCHES,
     ...versionPatches(toolchain.version),
   ]);

@@ -42,13 +42,17 @@ export async function loadProgram(
   config: GoConfig,
   watch: WatchInvariants,
 ): Promise<LoadedProgram> {
-  const start = await startOf(module, lab);
+  const start = await startOf(module, lab, config.maxStallMs);
   return /^lab[12]/.test(lab) ? { start } : { ...(await infer(module, config, watch)), start };
 }
 
-async function startOf(module: LabModule, lab: Lab): Promise<Start> {
+async function startOf(module: LabModule, lab: Lab, maxStallMs?: number): Promise<Start> {
   const template = new Template(await buildModule(module, lab));
-  return (around) => new Instance(template, around);
+  return (host) => {
+    const instance = new Instance(template, host);
+    if (maxStallMs !== undefined) instance.allowStalls(maxStallMs);
+    return instance;
+  };
 }
 
 /** The result of {@link hashInferenceCode}, which is computed once per thread. */

@@ -158,7 +158,9 @@ function parseGoroutines(lines: readonly string[], module: string): Goroutine[] 
       const place = /^\t(.*?:\d+)/.exec(lines[i + 1]!)?.[1] ?? '';
       // Frames in the standard library and in Faultlab's shims do not help the student.
       const isOwn = place.startsWith(`${module}/`) && !/\/(faultlab|labrpc|labgob)\//.test(place);
-      if (!isOwn || lines[i]!.startsWith('created by ')) continue;
+      // Only the file names of third-party modules contain a version.
+      const isDependency = /@v\d/.test(place);
+      if (!(isOwn || isDependency) || lines[i]!.startsWith('created by ')) continue;
       frames.push(`    at ${lines[i]!.replace(/\([^()]*\)$/, '')} (${place})`);
     }
     return { title, frames, isMaking };

@@ -29,8 +29,11 @@ function isAscii(text: string): boolean {
   return !/[^\0-\x7f]/.test(text);
 }
 
-/** The offset that {@link storable} adds to each byte. */
-const SHIFT = 0x100;
+/** The offset that {@link storable} adds to each byte, for two UTF-16 code units at once. */
+const SHIFT_PAIR = 0x0100_0100;
+
+/** Reused by {@link storable}, because a new typed array costs more than most conversions. */
+const scratch = new Uint32Array(1 << 16);
 
 /**
  * Converts bytes to a string of the same length for the simulated disk. Saved traces are JSON,
@@ -38,8 +41,10 @@ const SHIFT = 0x100;
  * The low byte of each character is unchanged, so the result can still be used as {@link Bytes}.
  */
 export function storable(bytes: Bytes): string {
-  const given = Buffer.from(bytes, 'latin1');
-  const shifted = new Uint16Array(given.length);
-  for (let i = 0; i < given.length; i++) shifted[i] = given[i]! + SHIFT;
-  return Buffer.from(shifted.buffer).toString('utf16le');
+  const pairs = (bytes.length + 1) >> 1;
+  const words = pairs <= scratch.length ? scratch : new Uint32Array(pairs);
+  const buffer = Buffer.from(words.buffer);
+  const size = buffer.write(bytes, 'utf16le');
+  for (let i = 0; i < pairs; i++) words[i]! |= SHIFT_PAIR;
+  return buffer.toString('utf16le', 0, size);
 }

@@ -78,7 +78,11 @@ export class Target {
     this.scenario = scenario;
     this.implementation = implementation;
     this.code = code;
-    const { name, test, lab, once = false, expect, atLeast = {}, sizes = [] } = scenario;
+    const { name, test, lab, once = false, expect, sizes = [] } = scenario;
+    const uncounted = new Set(code.flatMap(({ neverCounts = [] }) => neverCounts));
+    const atLeast = Object.fromEntries(
+      Object.entries(scenario.atLeast ?? {}).filter(([counter]) => !uncounted.has(counter)),
+    );
     const isAwaited = ({ name: probe }: ProbeBound): boolean =>
       !code.some(({ neverHits = [] }) => neverHits.includes(probe));
     // A user's implementation of a system need not call `env.probe`, so do not expect it to reach

@@ -18,6 +18,7 @@ import type { HistoryLine } from '../define/history.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import { latencyOf } from '../define/latency.ts';
 import { parseParams } from '../define/params.ts';
+import { endRun } from '../define/per-run.ts';
 import type { Plan } from '../define/plan.ts';
 import { ANSWERED_LATE, type RunResult } from '../judge/result.ts';
 import type { Span } from '../define/span.ts';
@@ -120,7 +121,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const result = resultOf(scenario, tester, finding);
   const unchecked = finding === undefined ? uncheckedOf(scenario, tester, options) : [];
-  return {
+  const run: Run = {
     plan: asStarted(plan, tester.world.faultsStarted),
     result: unchecked.length === 0 ? result : { ...result, unchecked },
     history: tester.history.lines,
@@ -132,6 +133,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
   };
+  endRun(tester);
+  return run;
 }
 
 /**

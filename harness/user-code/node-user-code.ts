@@ -33,6 +33,8 @@ export interface UserCode {
   readonly needs?: NeededParam | undefined;
   /** Probes that this code cannot reach. Sweeps do not require them. */
   readonly neverHits?: readonly string[] | undefined;
+  /** Activity counters that cannot be measured for this code. Sweeps do not require them. */
+  readonly neverCounts?: readonly string[] | undefined;
   /** True if the code's events take a lot of real time. */
   readonly isSlow?: boolean;
   /** Evaluates the code with fresh module state and returns its exports. */

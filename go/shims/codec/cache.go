@@ -1,9 +1,10 @@
 package codec
 
 import (
-	"bytes"
 	"reflect"
 	"unsafe"
+
+	"6.5840/faultlab/compare"
 )
 
 // appendCached is like Append, but reuses the previous encoding of a slice's unchanged prefix.
@@ -73,14 +74,11 @@ func (c *sliceCache) unchangedPrefix(first unsafe.Pointer, n int) int {
 		return 0
 	}
 	before := unsafe.Pointer(c.elements.Pointer())
-	if bytes.Equal(memory(first, uintptr(n)*c.size), memory(before, uintptr(n)*c.size)) {
+	size := uintptr(n) * c.size
+	if size == 0 {
 		return n
 	}
-	same := 0
-	for at := uintptr(0); bytes.Equal(memory(offset(first, at), c.size), memory(offset(before, at), c.size)); at += c.size {
-		same++
-	}
-	return same
+	return compare.CommonPrefix(memory(first, size), memory(before, size)) / int(c.size)
 }
 
 func memory(p unsafe.Pointer, size uintptr) []byte { return (*[1 << 30]byte)(p)[:size:size] }

@@ -4,6 +4,7 @@ import (
 	"encoding"
 	"encoding/gob"
 	"reflect"
+	"time"
 	"unsafe"
 )
 
@@ -52,6 +53,10 @@ func isScalar(kind reflect.Kind) bool {
 }
 
 func (c *coder) initFor(t reflect.Type) {
+	if t == reflect.TypeOf(time.Time{}) {
+		c.initTime(t)
+		return
+	}
 	if hasOwnEncoding(t) {
 		c.initWithGob(t)
 		return

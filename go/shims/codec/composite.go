@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"reflect"
+	"time"
 	"unsafe"
 )
 
@@ -26,6 +27,30 @@ func (c *coder) initWithGob(t reflect.Type) {
 			panic(codecError{err})
 		}
 		return b
+	}
+}
+
+// initTime is like initWithGob, but encodes and decodes the zero time only once. Gob needs tens of
+// microseconds per value, and some logs have an unused time in every entry.
+func (c *coder) initTime(t reflect.Type) {
+	c.initWithGob(t)
+	write, read := c.write, c.read
+	var zero []byte
+	c.write = func(b []byte, v unsafe.Pointer) []byte {
+		if *(*time.Time)(v) != (time.Time{}) {
+			return write(b, v)
+		}
+		if zero == nil {
+			zero = write(nil, v)
+		}
+		return append(b, zero...)
+	}
+	c.read = func(b []byte, v unsafe.Pointer) []byte {
+		if zero != nil && bytes.HasPrefix(b, zero) {
+			*(*time.Time)(v) = time.Time{}
+			return b[len(zero):]
+		}
+		return read(b, v)
 	}
 }
 

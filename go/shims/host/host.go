@@ -79,6 +79,8 @@ var mailbox struct {
 	watched, seen uint32
 	// iterations counts the loop iterations since the simulator last called into the program.
 	iterations uint32
+	// maxStallMs is the longest stall. If it is 0, goroutines only pause briefly.
+	maxStallMs uint32
 }
 
 var (
@@ -95,7 +97,7 @@ func init() {
 
 // maxGarbage is the number of bytes that may be allocated, beyond twice the live heap, before a
 // collection.
-const maxGarbage = 16 << 20
+const maxGarbage = 4 << 20
 
 // Making is the number of the solution's constructors, such as Make, that are running. While it is
 // not 0, Pause pauses no goroutine, because a server must start without delay.
@@ -104,10 +106,10 @@ var Making int
 // Pause returns how many ms a goroutine should sleep after it has released a lock. 0 means yield,
 // and -1 means continue. If extra switches are enabled, one call in four yields or sleeps.
 func Pause() int {
-	x := mailbox.switchSeed
-	if x == 0 || Making > 0 {
+	if !IsSwitching() {
 		return -1
 	}
+	x := mailbox.switchSeed
 	x ^= x << 13
 	x ^= x >> 17
 	x ^= x << 5
@@ -116,6 +118,9 @@ func Pause() int {
 	case 0:
 		return 0
 	case 1:
+		if mailbox.maxStallMs > 0 && x%pausesPerStall == 0 {
+			return int(x>>8%mailbox.maxStallMs) + 1
+		}
 		return int(x>>8)%maxPauseMs + 1
 	}
 	return -1
@@ -123,6 +128,12 @@ func Pause() int {
 
 // maxPauseMs is short enough that several pauses fit into an election timeout.
 const maxPauseMs = 20
+
+// One in this many pauses becomes a stall, which may outlast an election.
+const pausesPerStall = 64
+
+// IsSwitching reports whether goroutines may currently switch where they release a lock.
+func IsSwitching() bool { return mailbox.switchSeed != 0 && Making == 0 }
 
 // Listen sets the handler for incoming frames. The handler must not block.
 func Listen(f func(Frame)) { take = f }

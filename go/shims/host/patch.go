@@ -1,6 +1,10 @@
 package host
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"6.5840/faultlab/compare"
+)
 
 // Solutions persist their whole log on every change, and the log grows long. Only the changed
 // blocks are sent to the simulated disk, as a record. A record holds the length of the new state,
@@ -15,6 +19,9 @@ const block = 16
 func patch(old, state []byte) []byte {
 	record := binary.AppendUvarint(nil, uint64(len(state)))
 	for at := 0; at < len(state); at += block {
+		if at < len(old) {
+			at += compare.CommonPrefix(old[at:], state[at:]) / block * block
+		}
 		from := at
 		for at < len(state) && !isSameBlock(old, state, at) {
 			at += block

@@ -1,6 +1,6 @@
 package host
 
-import "bytes"
+import "6.5840/faultlab/compare"
 
 // Persister stores Raft's state and snapshot on the simulated disk.
 type Persister struct {
@@ -38,7 +38,7 @@ func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 // one. It is 3 if the snapshot is unchanged and the message holds only a patch to the saved state.
 func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
-	isSame := bytes.Equal(snapshot, p.snapshot)
+	isSame := compare.Equal(snapshot, p.snapshot)
 	if p.sent == sent && mailbox.outLen > p.start {
 		// No frame has been sent since the last save, so no node can have observed it. Replace it.
 		mailbox.outLen = p.start
@@ -76,7 +76,7 @@ func (p *Persister) saveAll(isSame bool) {
 
 // Holds reports whether these are the most recently saved state and snapshot.
 func (p *Persister) Holds(state, snapshot []byte) bool {
-	return bytes.Equal(state, p.state) && bytes.Equal(snapshot, p.snapshot)
+	return compare.Equal(state, p.state) && compare.Equal(snapshot, p.snapshot)
 }
 
 // Clone copies b. As in the course, the copy of nil is an empty slice.

@@ -4,13 +4,14 @@ import (
 	"encoding/json"
 	"reflect"
 	"strings"
+	"unsafe"
 
 	"6.5840/faultlab/codec"
 )
 
 // method is an RPC handler.
 type method struct {
-	call        reflect.Value
+	call        func(args, reply reflect.Value)
 	args, reply reflect.Type
 }
 
@@ -99,12 +100,28 @@ func Serve(service interface{}) []string {
 		t := value.Method(i).Type()
 		if t.NumIn() == 2 && t.NumOut() == 0 && t.In(1).Kind() == reflect.Ptr {
 			full := name + "." + value.Type().Method(i).Name
-			methods[full] = method{value.Method(i), t.In(0), t.In(1).Elem()}
+			methods[full] = method{callerOf(value, i), t.In(0), t.In(1).Elem()}
 			names = append(names, full)
 		}
 	}
 	services[name] = names
 	return names
+}
+
+// callerOf returns a function that calls handler i of a service. A call by reflection costs as much
+// as a typical handler. If the receiver and both parameters are pointers, the handler is called
+// directly instead, which works because all pointers are passed in the same way.
+func callerOf(service reflect.Value, i int) func(args, reply reflect.Value) {
+	bound := service.Method(i)
+	if service.Kind() != reflect.Ptr || bound.Type().In(0).Kind() != reflect.Ptr {
+		return func(args, reply reflect.Value) { bound.Call([]reflect.Value{args, reply}) }
+	}
+	function := service.Type().Method(i).Func.Interface()
+	// The second word of an interface that holds a function is that function.
+	direct := (*[2]func(receiver, args, reply unsafe.Pointer))(unsafe.Pointer(&function))[1]
+	return func(args, reply reflect.Value) {
+		direct(unsafe.Pointer(service.Pointer()), unsafe.Pointer(args.Pointer()), unsafe.Pointer(reply.Pointer()))
+	}
 }
 
 // idle holds the handler goroutines that are waiting for a request. They are reused because their
@@ -136,7 +153,7 @@ func handle(f Frame) {
 	} else if err := json.Unmarshal(f.Parts[1], args.Interface()); err != nil {
 		panic(err)
 	}
-	m.call.Call([]reflect.Value{args.Elem(), reply})
+	m.call(args.Elem(), reply)
 	if Traced {
 		Tell(f.Text(0) + " " + content(args.Interface()) + " answers " + content(reply.Interface()))
 	}

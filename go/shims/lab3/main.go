@@ -25,8 +25,7 @@ func makeRaft(f host.Frame) {
 	s.raft = program.Fill(raft.Make, f, s.applyCh.Interface())[0]
 	s.isConditional = isConditional(s.raft)
 	program.Questions["start"] = func(f host.Frame) {
-		results := program.Call(s.raft, "Start", host.Command(f.Parts[1]))
-		index, term, isLeader := program.Int(results[0]), program.Int(results[1]), results[2].Bool()
+		index, term, isLeader := program.Start(s.raft, host.Command(f.Parts[1]))
 		host.Send(host.Result, f.Id, 0, host.Numbers(index, term, program.Yes(isLeader)))
 	}
 	program.Questions["snapshot"] = s.snapshot

@@ -76,10 +76,15 @@ func traceRelease(lock interface{}) {
 	}
 }
 
-// pause is called after a lock is released. It yields or sleeps if host.Pause says so. Yielding
-// runs the goroutines that are ready. Sleeping also lets messages arrive.
+// pause is called after a lock is released.
 func pause() {
 	host.Unlocked()
+	switchGoroutines()
+}
+
+// switchGoroutines yields or sleeps at the points that the simulator has drawn. Yielding runs the
+// goroutines that are ready. Sleeping also lets messages arrive.
+func switchGoroutines() {
 	switch ms := host.Pause(); {
 	case ms == 0:
 		runtime.Gosched()

@@ -39,6 +39,26 @@ func Call(receiver interface{}, name string, args ...interface{}) []reflect.Valu
 	return method.Call(values)
 }
 
+// Start calls a Raft's Start. Scenarios call Start and GetState thousands of times per run, so both
+// avoid reflection if the method has the course's signature.
+func Start(raft, command interface{}) (index, term int, isLeader bool) {
+	if usual, ok := raft.(interface {
+		Start(interface{}) (int, int, bool)
+	}); ok {
+		return usual.Start(command)
+	}
+	results := Call(raft, "Start", command)
+	return Int(results[0]), Int(results[1]), results[2].Bool()
+}
+
+func getState(raft interface{}) (term int, isLeader bool) {
+	if usual, ok := raft.(interface{ GetState() (int, bool) }); ok {
+		return usual.GetState()
+	}
+	results := Call(raft, "GetState")
+	return Int(results[0]), results[1].Bool()
+}
+
 // Int returns the value of a result of any integer type.
 func Int(result reflect.Value) int {
 	return int(result.Convert(reflect.TypeOf(0)).Int())

@@ -2,7 +2,11 @@
 // the solution and call their methods.
 package program
 
-import "6.5840/faultlab/host"
+import (
+	"6.5840/faultlab/host"
+	// Third-party modules need this package for goroutine switches, even if the solution has no locks.
+	_ "6.5840/faultlab/locks"
+)
 
 var (
 	// Layers maps a name such as "raft" or "clerk" to the function that creates that part of the

@@ -19,8 +19,8 @@ func Serve(made ...interface{}) {
 			raft := service
 			shape = host.Shape(service)
 			Questions["state"] = func(f host.Frame) {
-				state := Call(raft, "GetState")
-				host.Send(host.Result, f.Id, 0, host.Numbers(Int(state[0]), Yes(state[1].Bool())))
+				term, isLeader := getState(raft)
+				host.Send(host.Result, f.Id, 0, host.Numbers(term, Yes(isLeader)))
 			}
 		}
 	}

@@ -6,12 +6,16 @@ package raft
 import (
 	"sync"
 
+	"6.5840/faultlab/compare"
 	"6.5840/faultlab/host"
 )
 
 // faultlabEmptyIsNil is set by the build for the 2020 edition, whose Persister returns nil before
 // the first save. Later editions return an empty slice.
 const faultlabEmptyIsNil = false
+
+// faultlabHidesFields is set by the build in tester1, whose fields the student's Raft cannot reach.
+const faultlabHidesFields = false
 
 // Persister has the fields of the course's Persister, because students use them directly and add
 // methods that do. It has the methods of all editions.
@@ -20,6 +24,8 @@ type Persister struct {
 	raftstate, snapshot []byte
 	// saved connects to the simulated disk. It is nil in a Persister that the student has created.
 	saved *host.Persister
+	// isShared is true once other code may refer to raftstate, which must then not be overwritten.
+	isShared bool
 }
 
 // faultlabMutex saves the fields of its Persister when it is unlocked.
@@ -30,6 +36,7 @@ type faultlabMutex struct {
 
 func (m *faultlabMutex) Unlock() {
 	if m.persister != nil {
+		m.persister.isShared = true
 		m.persister.faultlabSync()
 	}
 	m.Mutex.Unlock()
@@ -44,10 +51,14 @@ func (p *Persister) faultlabSync() {
 
 func (p *Persister) faultlabSave(state, snapshot []byte) {
 	// Copy the snapshot only if it has changed. Most calls pass the one that is already stored.
-	if string(snapshot) != string(p.snapshot) {
+	if !compare.Equal(snapshot, p.snapshot) {
 		p.snapshot = host.Clone(snapshot)
 	}
-	p.raftstate = host.Clone(state)
+	if faultlabHidesFields && !p.isShared {
+		p.raftstate = append(p.raftstate[:0], state...)
+	} else {
+		p.raftstate = host.Clone(state)
+	}
 	if p.saved != nil {
 		p.saved.Save(state, snapshot)
 	}
@@ -84,7 +95,8 @@ func (p *Persister) SaveRaftState(state []byte) { p.faultlabSave(state, p.snapsh
 func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.faultlabSave(state, snapshot) }
 
 func (p *Persister) Copy() *Persister {
-	return &Persister{raftstate: p.raftstate, snapshot: p.snapshot}
+	p.isShared = true
+	return &Persister{raftstate: p.raftstate, snapshot: p.snapshot, isShared: true}
 }
 
 func (p *Persister) Checkpoint() *Persister {

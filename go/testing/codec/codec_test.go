@@ -164,3 +164,28 @@ func TestNilPointerPanics(t *testing.T) {
 	}()
 	Append(nil, (*pair)(nil))
 }
+
+// The shortcut for the zero time does not confuse it with other times.
+func TestZeroTime(t *testing.T) {
+	times := []time.Time{{}, time.Unix(5, 0).UTC(), {}}
+	message, err := Append(nil, times)
+	if err != nil {
+		t.Fatal(err)
+	}
+	decoded := []time.Time{time.Unix(9, 0), {}, time.Unix(9, 0)}
+	if err := Decode(message, &decoded); err != nil || !reflect.DeepEqual(decoded, times) {
+		t.Errorf("decoded %v (%v), not %v", decoded, err, times)
+	}
+}
+
+// The cache finds a change at any position of a log that spans many chunks of package compare.
+func TestCacheFindsEveryChange(t *testing.T) {
+	log := make([]int16, 301)
+	for i := range log {
+		log[i] = 256
+		expected, _ := Append(nil, log)
+		if saved, err := appendCached(nil, log); err != nil || !bytes.Equal(saved, expected) {
+			t.Fatalf("the change at %d was not saved (%v)", i, err)
+		}
+	}
+}
