@@ -83,7 +83,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await says(page, '.top-bar', 'Deliberate bug R13');
     await says(page, '.try', "The scenario's script injects");
     await page.getByRole('button', { name: /^Try 60/ }).click();
-    await page.getByRole('button', { name: 'seed 2: violation, Commit Rule' }).click();
+    await page.getByRole('button', { name: /^seed 2: violation, .*a leader commits only/ }).click();
     await says(page, 'header', 'raft/figure-8-by-hand seed 2');
   });
 

@@ -157,7 +157,7 @@ describePages('the playground', (pages) => {
     await open('experiment=kv/chaos');
     await waitForText(page, '.place', 'kv/chaos');
     await open('mistake=R13');
-    await waitForText(page, '.failure', 'Commit Rule');
+    await waitForText(page, '.failure', /failed check: "a leader commits only/);
     await waitForText(page, '.top-bar', 'Deliberate bug R13');
   });
 

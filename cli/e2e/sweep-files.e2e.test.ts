@@ -162,9 +162,9 @@ test('the dot, GitHub and file reporters can be combined', async () => {
 
   expect(dots.out).toMatch(/^lock\/chaos {2}1\.\.40\n\.\.V\.V\.\.V[.V]{32}\nVIOLATION/);
   expect(kept('a/out/j.xml')).toMatch(/<testsuite name="lock\/chaos" tests="40" failures="1\d"/);
-  expect(kept('a/out/page.html')).toContain('mutual exclusion');
+  expect(kept('a/out/page.html')).toContain('at most one client holds a lock at a time');
   expect(github.out).toMatch(
-    /\n::error title=lock\/chaos seed 5%3A mutual exclusion::c\d acquired lock "l\d"/,
+    /\n::error title=lock\/chaos seed 5%3A failed check%3A "at most .*::c\d acquired lock "l\d"/,
   );
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
 });
