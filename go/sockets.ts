@@ -7,6 +7,7 @@ import { FileError } from './file-call.ts';
 import type { FileSystem } from './file-system.ts';
 import type { GoProcess, Target } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
+import { PollPacer } from './poll-pacer.ts';
 
 /** The pause before a message is sent again, in ms. */
 const RETRY_MS = 20;
@@ -128,6 +129,7 @@ export function socketHandlers(env: Env, process: GoProcess): Record<string, Cal
  */
 export function socketService(env: Env, table: SocketTable, coordinator?: Peer): Target {
   let calls = 0;
+  const pacer = new PollPacer();
   const send = (to: Listener, method: string, args: object, done: (reply: never) => void): void => {
     const peer = to.node === coordinator?.id ? coordinator : env.peer(to.node);
     peer.request(method, { ...args, incarnation: to.incarnation }, (reply) => {
@@ -149,6 +151,10 @@ export function socketService(env: Env, table: SocketTable, coordinator?: Peer):
     if (operation === 'dial') return dial(first, second, done);
     const call = { id: `${env.id} ${env.incarnation} ${++calls}`, method: second, args };
     const to = JSON.parse(first) as Listener;
-    return send(to, 'call', call, ({ answer }: { answer: Bytes }) => done(answer));
+    return send(to, 'call', call, ({ answer }: { answer: Bytes }) => {
+      const delayMs = pacer.delayMs(`${second} ${args} ${answer}`, env.monotonic());
+      if (delayMs === 0) done(answer);
+      else env.setTimer(delayMs, () => done(answer));
+    });
   };
 }
