@@ -146,6 +146,8 @@ export class GoProcess implements LockWatcher {
     };
     this.readClocks();
     this.program = start(this.host);
+    // An `init` function that opens a file is blocked until here, and `main` has not started yet.
+    if (system !== undefined) this.executeFileCalls(system);
     this.program.enter(TO.seed, env.random.uint32() | 0, env.random.uint32() | 0, []);
     env.log(() => {
       this.program.enter(TO.trace, 0, 0, []);
@@ -316,6 +318,8 @@ export class GoProcess implements LockWatcher {
   /** Executes the queued file calls. Each result resumes the program, which may queue more. */
   private executeFileCalls({ files, onError }: ProcessSystem): void {
     for (let call = this.fileCalls.shift(); call !== undefined; call = this.fileCalls.shift()) {
+      // Another goroutine may have ended the process since this call was queued.
+      if (this.program.exitCode !== undefined) break;
       const { name, args, done } = call;
       try {
         const result = files.call(name, args, this.program.wallClockMs);

@@ -59,6 +59,25 @@ describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
     expect({ verdict, reason }).toEqual({ verdict: 'pass' });
   });
 
+  test.each([
+    ['/dev/null', /^$/],
+    ['worker.log', /^$/],
+    ['missing/worker.log', /^panic: open missing\/worker\.log: no such file/],
+  ])('may open %s for its log in an init function', async (file, expected) => {
+    vi.stubEnv('LOG_FILE', file);
+    const source = `package mr
+import ("log"; "os")
+func init() {
+	file, err := os.Create(os.Getenv("LOG_FILE"))
+	if err != nil { panic(err) }
+	log.SetOutput(file)
+	log.Print("started")
+}`;
+    const module = withFiles(oneWorker, { 'mr/log.go': source });
+    const { reason = '' } = await run(module, 'mapreduce/wc', { params: { words: 60 } });
+    expect(reason).toMatch(expected);
+  });
+
   test('gets more time in chaos while the job makes progress', async () => {
     vi.stubEnv('HABIT', 'is slow');
     const { verdict, reason } = await run(oneWorker, 'mapreduce/chaos-shared', { faults: [] });

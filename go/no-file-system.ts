@@ -4,7 +4,7 @@
  */
 import { FileError, OPEN_FLAGS, type FileCall } from './file-call.ts';
 
-/** The descriptor of every log file. It is far above any that lab 1's file system hands out. */
+/** The descriptor whose writes go to the trace. Ordinary files in lab 1 get far lower numbers. */
 export const LOG_FD: number = 2 ** 30;
 
 /** The start of the line that is printed when a process tries to read a file. */

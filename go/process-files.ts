@@ -1,6 +1,7 @@
 import type { Env } from '../sim/index.ts';
 import { FileError, OPEN_FLAGS } from './file-call.ts';
 import type { FileSystem, Inode } from './file-system.ts';
+import { LOG_FD } from './no-file-system.ts';
 import { basename, dirname, resolvePath } from './posix-path.ts';
 
 /** The input files that a process of lab 1 can read, and a callback that observes its renames. */
@@ -26,6 +27,9 @@ const FIRST_FD = 3;
 
 /** Calls that succeed and do nothing: all writes are durable, and there are no permissions. */
 const IGNORED_CALLS = ['fsync', 'chmod', 'fchmod', 'chown', 'fchown', 'lchown', 'utimes'];
+
+/** Devices that solutions open for their logs. What they write there goes to the trace. */
+const LOG_DEVICES = ['/dev/null', '/dev/stdout', '/dev/stderr'];
 
 /** The open files and the working directory of one process of lab 1. */
 export class ProcessFiles {
@@ -81,6 +85,7 @@ export class ProcessFiles {
     const { fileSystem } = this;
     switch (name) {
       case 'open':
+        if (LOG_DEVICES.includes(file)) return LOG_FD;
         return this.withInput(file, (input) => this.open(file, Number(argument), input));
       case 'stat':
       case 'lstat':
@@ -107,6 +112,7 @@ export class ProcessFiles {
   }
 
   private callOnDescriptor(name: string, fd: number, args: readonly unknown[]): unknown {
+    if (fd === LOG_FD && name === 'close') return undefined;
     const file = this.openFiles.get(fd);
     if (file === undefined) throw new FileError('EBADF');
     // The position is null unless the program has called Seek, ReadAt or WriteAt.
