@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { PollPacer } from './poll-pacer.ts';
 
-/** Makes 100 calls, each `gapMs` after the previous reply, and returns the delays of the replies. */
+/** Makes 100 calls, each `gapMs` after the previous reply. Returns the delays of the replies. */
 function delays(callAt: (i: number) => string, gapMs: number): number[] {
   const pacer = new PollPacer();
   let nowMs = 0;
