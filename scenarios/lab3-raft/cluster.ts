@@ -209,7 +209,7 @@ export class Cluster {
   async snapshotNow(i: number, index: number): Promise<void> {
     await this.t.enter(this.ids[i]!, () => {
       const server = this.server(i);
-      if (server === undefined || server.service.lastApplied < index) return;
+      if (server === undefined || index < 1 || server.service.lastApplied < index) return;
       server.raft.snapshot(index, server.service.snapshot(index));
     });
   }

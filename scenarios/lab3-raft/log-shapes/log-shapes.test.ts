@@ -70,6 +70,12 @@ describe('without access to internal state', () => {
       check: 'apply order',
     },
     {
+      bug: 'installing a snapshot does not raise the commit index',
+      change: ['this.persist(data);\n      this.commitIndex = index;', 'this.persist(data);'],
+      scenario: 'raft/snapshot-ahead',
+      check: 'apply order',
+    },
+    {
       bug: 'a late heartbeat lowers the commit index',
       change: ['    if (index <= this.commitIndex) return;\n', ''],
       scenario: 'raft/snapshot-ahead',

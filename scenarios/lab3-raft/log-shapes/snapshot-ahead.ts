@@ -5,6 +5,7 @@
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
 import type { Official } from '../assertions.ts';
+import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 import { Director } from './director.ts';
 
@@ -27,10 +28,7 @@ async function compactAhead(official: Official, director: Director): Promise<voi
 
   faults.begin({ kind: 'loss', from: to, to: from, ppm: 1_000_000 });
   // One heartbeat, with an old commit index, arrives only after the follower's snapshot.
-  const lateMs = HEARTBEAT_MS + REPLICATION_MS;
-  const stopDelaying = faults.begin({ kind: 'delay', from, to, extraMs: [lateMs, lateMs] });
-  await t.sleep(HEARTBEAT_MS);
-  stopDelaying();
+  await delayHeartbeat(cluster, faults, from, to);
   await director.submit(leader, random.between(4, 8));
   await t.sleep(REPLICATION_MS);
 
@@ -48,6 +46,43 @@ async function compactAhead(official: Official, director: Director): Promise<voi
   await director.catchUp();
 }
 
+/** Sends two snapshots to a follower whose replies are lost. The older one arrives last. */
+async function reorderSnapshots(official: Official, director: Director): Promise<void> {
+  const { cluster, random } = official;
+  const { t, ids } = cluster;
+  const faults = new FaultSwitch(t.world, 'reordered snapshots');
+  const leader = await director.leader();
+  const [from, to] = [ids[leader]!, ids[(leader + random.between(1, 2)) % cluster.size]!];
+  const commitAndCompact = async (): Promise<void> => {
+    const lift = faults.begin({ kind: 'loss', from, to, ppm: 1_000_000 });
+    await director.submit(leader, 2);
+    await t.sleep(HEARTBEAT_MS);
+    await cluster.snapshotNow(leader, cluster.server(leader)?.service.lastApplied ?? 0);
+    lift();
+  };
+
+  faults.begin({ kind: 'loss', from: to, to: from, ppm: 1_000_000 });
+  await commitAndCompact();
+  await delayHeartbeat(cluster, faults, from, to);
+  await commitAndCompact();
+  await t.sleep(REPLICATION_MS + HEARTBEAT_MS);
+  faults.liftAll();
+  await director.catchUp();
+}
+
+/** Delays the leader's next request to a follower until after the next round of replication. */
+async function delayHeartbeat(
+  { t }: Cluster,
+  faults: FaultSwitch,
+  from: string,
+  to: string,
+): Promise<void> {
+  const lateMs = HEARTBEAT_MS + REPLICATION_MS;
+  const lift = faults.begin({ kind: 'delay', from, to, extraMs: [lateMs, lateMs] });
+  await t.sleep(HEARTBEAT_MS);
+  lift();
+}
+
 export const snapshotAhead: ScriptedTest = {
   name: 'raft/snapshot-ahead',
   description: "a follower's replies are lost, and it takes a snapshot of what it has received",
@@ -57,5 +92,6 @@ export const snapshotAhead: ScriptedTest = {
     const director = new Director(official);
     await director.catchUp();
     for (let round = 0; round < ROUNDS; round++) await compactAhead(official, director);
+    await reorderSnapshots(official, director);
   },
 };
