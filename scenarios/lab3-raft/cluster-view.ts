@@ -91,10 +91,18 @@ export const logsPanel: Panel<RaftFields> = {
 function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCounter[] {
   const term = Math.max(0, ...servers.map(({ fields }) => fields.term ?? 0));
   const members = servers.map(({ id }) => id);
-  const replies = messages.filter(
-    ({ type, request }) =>
-      type === 'RequestVote.reply' && (request as RequestVoteArgs | undefined)?.term === term,
-  );
+  const candidacies = servers.flatMap(({ id, updates }) => {
+    const start = updates.find(({ fields }) => fields.term === term && fields.role !== 'follower');
+    return start === undefined ? [] : [{ id, atMs: start.atMs }];
+  });
+  // Votes follow the start of the election, so older messages need not be searched.
+  const startMs = Math.min(...candidacies.map(({ atMs }) => atMs));
+  const replies = messages
+    .slice(messages.findLastIndex(({ atMs }) => atMs < startMs) + 1)
+    .filter(
+      ({ type, request }) =>
+        type === 'RequestVote.reply' && (request as RequestVoteArgs | undefined)?.term === term,
+    );
   const voters = (candidate: string, isGranted: boolean): string[] =>
     replies
       .filter(
@@ -102,17 +110,13 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
           to === candidate && (content as RequestVoteReply).voteGranted === isGranted,
       )
       .map(({ from }) => from);
-  return servers
-    .filter(({ updates }) =>
-      updates.some(({ fields }) => fields.term === term && fields.role !== 'follower'),
-    )
-    .map(({ id }) => ({
-      label: `Votes for ${id} in term ${term}`,
-      members,
-      yes: [id, ...voters(id, true)],
-      no: voters(id, false),
-      needed: Math.floor(members.length / 2) + 1,
-    }));
+  return candidacies.map(({ id }) => ({
+    label: `Votes for ${id} in term ${term}`,
+    members,
+    yes: [id, ...voters(id, true)],
+    no: voters(id, false),
+    needed: Math.floor(members.length / 2) + 1,
+  }));
 }
 
 export const raftCluster: ClusterView = clusterView<RaftFields>({

@@ -70,7 +70,7 @@ const COMMIT_STEPS = {
 
 /** Returns the machines that have received each record of the latest commit. */
 function readCommit({ messages }: ClusterState<Shown>): DataTable {
-  const recent = messages.slice(-400);
+  const recent = messages.slice(-400).filter(({ type }) => type !== 'ask' && type !== 'ask.reply');
   const txOf = (content: unknown) => (content as Logged<TransactionAtRegion>).content.tx;
   const lock = recent.findLast(({ type }) => type === 'LOCK');
   const rows = Object.entries(COMMIT_STEPS).map(([id, needsCpu]) => {

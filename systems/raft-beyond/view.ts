@@ -58,8 +58,16 @@ export function revealReplica(t: Tester<unknown, unknown>, env: Env, node: RaftN
   t.world.observe(env.id, () => t.reveal('replica', env.id, snapshot));
 }
 
+/** The result of the last search of each node's snapshots, most of which are undefined. */
+const searched = new WeakMap<object, { length: number; replica: ShownReplica | undefined }>();
+
+/** Returns a node's latest snapshot. It searches only those that are new since the last call. */
 function replicaOf(node: NodeState): ShownReplica | undefined {
-  return node.revealed<ShownReplica | undefined>('replica').findLast(Boolean);
+  const snapshots = node.revealed<ShownReplica | undefined>('replica');
+  const last = searched.get(snapshots);
+  const replica = snapshots.slice(last?.length).findLast(Boolean) ?? last?.replica;
+  searched.set(snapshots, { length: snapshots.length, replica });
+  return replica;
 }
 
 /** Labels an entry with its kind. A configuration is labelled with the numbers of its voters. */

@@ -3,7 +3,7 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 const run: RunSpec = {
   scenario: 'vm-ft/quiet',
   seed: '1',
-  params: { hosts: 2, clients: 1, operations: 1, keys: 1, chaosMs: 600 },
+  params: { hosts: 2, clients: 1, operations: 1, keys: 1, chaosMs: 450 },
 };
 
 const append = (atMs: number): Move => ({

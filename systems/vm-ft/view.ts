@@ -33,6 +33,9 @@ const TONES: Readonly<Record<HostRole, Tone>> = {
   spare: 'quiet',
 };
 
+/** The number of messages that are searched for the entries that fit on the screen. */
+const RECENT_MESSAGES = 50;
+
 /** Returns the interrupt's kind for an interrupt entry, and otherwise the entry's own kind. */
 function subjectOf({ kind, data }: Entry): string {
   const subject = kind === 'interrupt' ? (data as Interrupt).kind : kind;
@@ -44,6 +47,7 @@ function testAndSetOf({ updates, fields }: NodeState<ShownHost>): DataCell {
   if (fields.role === 'primary' && fields.isAlone === true && fields.live !== undefined) {
     return { text: 'won', tone: 'good' };
   }
+  if (fields.role !== 'spare') return '-';
   // A host also is a spare when it starts, but then it shows all of its fields.
   const change = updates.findLast(({ changed }) => changed.role !== undefined)?.changed;
   const hasLost = change?.role === 'spare' && change.generation === undefined;
@@ -87,7 +91,9 @@ const cluster: ClusterView = clusterView<ShownHost>({
       read({ messages, servers }) {
         const newest = Math.max(...servers.map(({ fields }) => fields.generation ?? 0));
         const backups = servers.filter(({ fields }) => fields.role === 'backup');
+        const last = messages.findLastIndex(({ type }) => type === 'entry');
         const entries = messages
+          .slice(Math.max(0, last - RECENT_MESSAGES), last + 1)
           .filter(({ type }) => type === 'entry')
           .map(({ content }) => content as InGeneration & { readonly entry: Entry })
           .filter(({ generation }) => generation === newest)

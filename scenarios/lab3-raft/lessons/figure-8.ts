@@ -6,7 +6,7 @@ const [S1, S2, S3, S4, S5] = ['s0', 's1', 's2', 's3', 's4'] as const;
 const run: RunSpec = {
   scenario: 'raft/quiet',
   seed: '8',
-  params: { servers: 5, operations: 1, thinkMs: 0, chaosMs: 6000 },
+  params: { servers: 5, operations: 1, thinkMs: 0, chaosMs: 3500 },
   world: { profile: 'steady' },
 };
 
@@ -73,7 +73,7 @@ const challenge: Challenge = {
   text:
     'This Raft commits entries of earlier terms by counting replicas, so S1 has just committed ' +
     'entry 2. Get a server that lacks that entry elected.',
-  run: { ...run, moves: c },
+  run: { ...run, params: { ...run.params, chaosMs: 6000 }, moves: c },
   bug: 'R13',
   goal: { check: 'Leader Completeness' },
   maxMoves: 4,
