@@ -48,6 +48,7 @@ figure.card > .scroll { flex: 0 1 600px; }
 figure.card figcaption { flex: 1 1 20rem; min-width: 0; padding: .5rem; font-size: 14px; }
 figure.card span { display: inline; font-size: inherit; }
 figure.card table { color: var(--text); }
+figure.card td .good, figure.card td .bad { white-space: nowrap; }
 figure.card th { white-space: normal; }
 figure.card p a:not(:hover) { text-decoration: underline; }
 h2 a { color: inherit; text-decoration: none; }

@@ -106,3 +106,21 @@ test('a curve is wider where another one covers it', () => {
   expect(svgOf(100)).toContain('stroke-width="5.5"');
   expect(svgOf(50)).not.toContain('stroke-width="5.5"');
 });
+
+test('a figure with many curves has one plot per curve', () => {
+  const curves = Array.from({ length: 7 }, (_, i) => ({
+    ...figure.curves[0]!,
+    name: `curve ${i}`,
+  }));
+  const many = { ...figure, curves };
+  const svg = figureSvg(
+    many,
+    measuredCurves(
+      many,
+      curves.map(() => [100]),
+    ),
+  );
+
+  expect(svg.match(/class="series small"/g)).toHaveLength(7);
+  expect(svg).toContain('>curve 6</text>');
+});

@@ -7,6 +7,8 @@ const PLOT = { left: 58, right: 580, top: 58, bottom: 318 };
 /** The space between the y axis and the lowest x value, so that no point lies on the axis. */
 const INSET = 14;
 const LEGEND_ROW = 21;
+/** The grid of small plots: its number of columns, and the size of a cell. */
+const SMALL = { columns: 3, width: 178, height: 150 };
 /** A generous estimate of the width of a character, because text cannot be measured here. */
 const CHAR_WIDTH = 7.4;
 
@@ -18,9 +20,10 @@ const COLOURS = [
   'var(--hue-purple,#a8487f)',
   'var(--hue-orange,#b86e00)',
   'var(--hue-sky,#2a8fc7)',
-  'var(--hue-yellow,#8f7d00)',
-  'var(--hue-grey,#6a737d)',
 ];
+
+/** A figure with more curves than this gets one small plot per curve, because they would tangle. */
+const MAX_CURVES = COLOURS.length;
 
 /**
  * Every rule starts with `.chart`, because the style of an inline SVG applies to the whole page.
@@ -31,6 +34,8 @@ const STYLE = [
   '.chart .paper{fill:var(--card,#fff)}.chart .grid{stroke:var(--line,#d9dee4)}',
   '.chart .series{fill:none;stroke:currentColor;stroke-width:2}',
   '.chart .reference{stroke-width:1.25}.chart .dot{fill:currentColor;stroke:none}',
+  '.chart .small .reference{stroke-width:1}.chart .small polyline{stroke-width:1.5}',
+  '.chart .other{fill:none;stroke:var(--line,#d9dee4)}',
   '.chart .unchecked{stroke-dasharray:2 2.3}.chart .gap{stroke-width:1;opacity:.45}',
 ].join('');
 
@@ -72,9 +77,9 @@ function text(x: number, y: number, content: string, attributes: string = ''): s
 function legend(
   figure: Figure,
   curves: readonly MeasuredCurve[],
-  hasOverlap: boolean,
+  { bottom, hasOverlap }: Drawing,
 ): [string[], number] {
-  let [x, y] = [PLOT.left, PLOT.bottom + 66];
+  let [x, y] = [PLOT.left, bottom + 66];
   const entry = (
     label: string,
     colour: string,
@@ -87,8 +92,7 @@ function legend(
     x = Math.round(x + width);
     return labelled;
   };
-  const line = (left: number, top: number, dash: string = ''): string =>
-    `<path d="M${left} ${top}h22"${dash}/>`;
+  const line = (left: number, top: number): string => `<path d="M${left} ${top}h22"/>`;
   const grey = 'var(--dim,#58616c)';
   const kinds = [
     entry('measured', grey, (left, top) => line(left, top) + dot(left + 11, top)),
@@ -96,32 +100,31 @@ function legend(
   ];
   if (curves.some(({ curve, points }) => points.some(({ x }) => !isChecked(figure, curve, x)))) {
     const label = `${referenceLabel(figure)} (not checked)`;
-    kinds.push(entry(label, grey, (left, top) => ring(left + 11, top, 0, false)));
+    kinds.push(entry(label, grey, (left, top) => ring(left + 11, top, RING, false)));
   }
-  if (curves.length === 1) return [kinds, y + 14];
+  if (curves.length === 1 || curves.length > MAX_CURVES) return [kinds, y + 14];
   [x, y] = [PLOT.left, y + LEGEND_ROW];
-  const names = curves.map(({ curve }, i) =>
-    entry(curve, COLOURS[i % COLOURS.length]!, (left, top) => line(left, top, dashOf(i))),
-  );
+  const names = curves.map(({ curve }, i) => entry(curve, COLOURS[i]!, line));
   if (!hasOverlap) return [[...kinds, ...names], y + 14];
   const note = 'Where curves coincide, the lower one is drawn wider.';
   const noted = text(PLOT.left, y + LEGEND_ROW, note, ' class="axis"');
   return [[...kinds, ...names, noted], y + LEGEND_ROW + 14];
 }
 
-/** Curves that reuse a colour are dashed. */
-const dashOf = (curve: number): string => (curve < COLOURS.length ? '' : ' stroke-dasharray="6 3"');
+/** The radii of a measurement's dot and of a reference value's ring, in px. */
+const DOT = 2.75;
+const RING = 5.5;
 /** The growth of a mark's radius, in px, for each mark that is drawn on top of it. */
 const GROWTH = 1.75;
 /** Marks that are closer than this, in px, hide each other. */
 const NEAR = 2.5;
 
-const dot = (x: number, y: number, covers: number = 0): string =>
-  `<circle class="dot" cx="${x}" cy="${y}" r="${2.75 + covers * GROWTH}"/>`;
+const dot = (x: number, y: number, radius: number = DOT): string =>
+  `<circle class="dot" cx="${x}" cy="${y}" r="${radius}"/>`;
 
-function ring(x: number, y: number, covers: number = 0, isJudged: boolean = true): string {
+function ring(x: number, y: number, radius: number = RING, isJudged: boolean = true): string {
   const classes = isJudged ? 'reference' : 'reference unchecked';
-  return `<circle class="${classes}" cx="${x}" cy="${y}" r="${5.5 + covers * GROWTH}"/>`;
+  return `<circle class="${classes}" cx="${x}" cy="${y}" r="${radius}"/>`;
 }
 
 /** A point in px: its x, the y of its measured value, and the y of its reference value. */
@@ -130,6 +133,10 @@ interface Plotted {
   readonly y: number;
   readonly referenceY: number;
   readonly isJudged: boolean;
+}
+
+function pointsOf(points: readonly Plotted[]): string {
+  return points.map(({ x, y }) => `${x},${y}`).join(' ');
 }
 
 /**
@@ -161,14 +168,98 @@ function drawSeries(
       Math.abs(y - referenceY) > 9 ? `<path class="gap" d="M${x} ${y}V${referenceY}"/>` : '';
     return (
       gap +
-      ring(x, referenceY, coversOf('referenceY', point), isJudged) +
-      dot(x, y, coversOf('y', point))
+      ring(x, referenceY, RING + GROWTH * coversOf('referenceY', point), isJudged) +
+      dot(x, y, DOT + GROWTH * coversOf('y', point))
     );
   });
-  const line = `<polyline points="${own.map(({ x, y }) => `${x},${y}`).join(' ')}"${dashOf(i)}/>`;
+  const line = `<polyline points="${pointsOf(own)}"/>`;
   const drawn = [line, ...widened, ...marks].join('');
-  const svg = `<g class="series" style="color:${COLOURS[i % COLOURS.length]}">${drawn}</g>`;
+  const svg = `<g class="series" style="color:${COLOURS[i]}">${drawn}</g>`;
   return { svg, isCovered: widened.length > 0 };
+}
+
+/** The scales of a figure's axes. */
+interface Axes {
+  readonly xs: Scale;
+  readonly ys: Scale;
+}
+
+/** The elements of the plot area, its lower edge, and whether one curve covers another. */
+interface Drawing {
+  readonly elements: readonly string[];
+  readonly bottom: number;
+  readonly hasOverlap: boolean;
+}
+
+/** The functions that convert values to px in a plot. */
+interface Projection {
+  atX(x: number): number;
+  atY(y: number): number;
+}
+
+function projectionOf({ xs, ys }: Axes, { left, right, top, bottom }: typeof PLOT): Projection {
+  const rounded = (value: number): number => Math.round(value * 10) / 10;
+  return {
+    atX: (x) => rounded(left + INSET + xs.shareOf(x) * (right - left - INSET)),
+    atY: (y) => rounded(bottom - ys.shareOf(y) * (bottom - top)),
+  };
+}
+
+function plot(figure: Figure, { curve, points }: MeasuredCurve, to: Projection): Plotted[] {
+  return points.map(({ x, measured, expected }) => {
+    const isJudged = isChecked(figure, curve, x);
+    return { x: to.atX(x), y: to.atY(measured), referenceY: to.atY(expected), isJudged };
+  });
+}
+
+/** Draws a plot's grid and its ticks. A small plot labels only every other tick. */
+function drawGrid(axes: Axes, area: typeof PLOT, isSmall: boolean): string[] {
+  const { xs, ys } = axes;
+  const to = projectionOf(axes, area);
+  const labelled = ({ ticks }: Scale): number[] => ticks.filter((_, i) => !isSmall || i % 2 === 0);
+  return [
+    ...labelled(ys).map((y) => `<path class="grid" d="M${area.left} ${to.atY(y)}H${area.right}"/>`),
+    ...(area.left === PLOT.left ? labelled(ys) : []).map((y) =>
+      text(area.left - 8, to.atY(y) + 4, tickText(y, ys), ' text-anchor="end"'),
+    ),
+    ...labelled(xs).map((x) =>
+      text(to.atX(x), area.bottom + 21, tickText(x, xs), ' text-anchor="middle"'),
+    ),
+  ];
+}
+
+/** Draws all curves in one plot. */
+function drawTogether(figure: Figure, curves: readonly MeasuredCurve[], axes: Axes): Drawing {
+  const plotted = curves.map((curve) => plot(figure, curve, projectionOf(axes, PLOT)));
+  const series = plotted.map((_, i) => drawSeries(plotted, i));
+  return {
+    elements: [...drawGrid(axes, PLOT, false), ...series.map(({ svg }) => svg)],
+    bottom: PLOT.bottom,
+    hasOverlap: series.some(({ isCovered }) => isCovered),
+  };
+}
+
+/** Draws one small plot per curve, with the other curves in grey for comparison. */
+function drawApart(figure: Figure, curves: readonly MeasuredCurve[], axes: Axes): Drawing {
+  const areas = curves.map((_, i) => {
+    const left = PLOT.left + (i % SMALL.columns) * SMALL.width;
+    const top = PLOT.top + 18 + Math.floor(i / SMALL.columns) * SMALL.height;
+    return { left, right: left + SMALL.width - 16, top, bottom: top + SMALL.height - 52 };
+  });
+  const elements = areas.flatMap((area, i) => {
+    const plotted = curves.map((curve) => plot(figure, curve, projectionOf(axes, area)));
+    const marks = plotted[i]!.map(
+      ({ x, y, referenceY, isJudged }) => ring(x, referenceY, 3.5, isJudged) + dot(x, y, 1.5),
+    );
+    const own = `<polyline points="${pointsOf(plotted[i]!)}"/>${marks.join('')}`;
+    return [
+      text(area.left, area.top - 8, curves[i]!.curve, ' class="title"'),
+      ...drawGrid(axes, area, true),
+      ...plotted.map((other) => `<polyline class="other" points="${pointsOf(other)}"/>`),
+      `<g class="series small" style="color:${COLOURS[0]}">${own}</g>`,
+    ];
+  });
+  return { elements, bottom: areas.at(-1)!.bottom, hasOverlap: false };
 }
 
 /** Renders a figure as SVG, with the measurements as lines and the reference values as rings. */
@@ -182,25 +273,11 @@ export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): str
     points.flatMap(({ measured, expected }) => [measured, expected]),
     150,
   );
-  const rounded = (value: number): number => Math.round(value * 10) / 10;
-  const atX = (x: number): number =>
-    rounded(PLOT.left + INSET + xs.shareOf(x) * (PLOT.right - PLOT.left - INSET));
-  const atY = (y: number): number =>
-    rounded(PLOT.bottom - ys.shareOf(y) * (PLOT.bottom - PLOT.top));
   const titleOf = (name: string, { isLogarithmic }: Scale): string =>
-    isLogarithmic ? `${name} (log scale)` : name;
-  const plotted = curves.map(({ curve, points: own }) =>
-    own.map(({ x, measured, expected }): Plotted => {
-      const isJudged = isChecked(figure, curve, x);
-      return { x: atX(x), y: atY(measured), referenceY: atY(expected), isJudged };
-    }),
-  );
-  const series = plotted.map((_, i) => drawSeries(plotted, i));
-  const [keys, height] = legend(
-    figure,
-    curves,
-    series.some(({ isCovered }) => isCovered),
-  );
+    isLogarithmic ? `${name}, log scale` : name;
+  const draw = curves.length > MAX_CURVES ? drawApart : drawTogether;
+  const drawing = draw(figure, curves, { xs, ys });
+  const [keys, height] = legend(figure, curves, drawing);
   // A long title is squeezed to fit.
   const squeeze =
     figure.title.length * CHAR_WIDTH > WIDTH - 28
@@ -214,18 +291,13 @@ export function figureSvg(figure: Figure, curves: readonly MeasuredCurve[]): str
     `<rect class="paper" width="${WIDTH}" height="${height}" rx="8"/>`,
     text(14, 22, figure.title, ` class="title"${squeeze}`),
     text(14, 42, titleOf(figure.axes.y, ys), ' class="axis"'),
-    ...ys.ticks.map((y) => `<path class="grid" d="M${PLOT.left} ${atY(y)}H${PLOT.right}"/>`),
-    ...ys.ticks.map((y) => text(PLOT.left - 8, atY(y) + 4, tickText(y, ys), ' text-anchor="end"')),
-    ...xs.ticks.map((x) =>
-      text(atX(x), PLOT.bottom + 21, tickText(x, xs), ' text-anchor="middle"'),
-    ),
     text(
       (PLOT.left + PLOT.right) / 2,
-      PLOT.bottom + 41,
+      drawing.bottom + 41,
       titleOf(figure.axes.x, xs),
       ' class="axis" text-anchor="middle"',
     ),
-    ...series.map(({ svg }) => svg),
+    ...drawing.elements,
     ...keys,
     '</svg>',
     '',

@@ -14,9 +14,9 @@ const FONT_PX = 12;
 /** Draws bars and marks on a time axis. Each row's label is above its bars. */
 export function IntervalsPanel(props: PanelProps<TimeIntervals>): VNode {
   const { content, highlights, width, nowMs, named } = props;
-  const { rows } = content;
+  const { rows, rangeMs } = currentPartOf(content, nowMs);
   if (rows.length === 0) return <Empty />;
-  const [fromMs, untilMs] = content.rangeMs ?? rangeOf(rows, nowMs);
+  const [fromMs, untilMs] = rangeMs ?? rangeOf(rows, nowMs);
   const xOf = (ms: number): number =>
     Math.min(width, Math.max(0, ((ms - fromMs) / (untilMs - fromMs)) * width));
   const bottom = TOP + rows.length * ROW;
@@ -120,6 +120,16 @@ function Row({ row: { id, bars = [], marks = [] }, xOf, nowMs, width, named }: R
       })}
     </>
   );
+}
+
+/**
+ * A panel's content changes only at events, so an idle run can leave its fixed range behind. The
+ * bars that move with the cursor would then be off the axis, so only their rows are returned.
+ */
+function currentPartOf(content: TimeIntervals, nowMs: number): TimeIntervals {
+  const moving = content.rows.filter(({ bars = [] }) => bars.some(({ isRelative }) => isRelative));
+  const isPast = nowMs > (content.rangeMs?.[1] ?? Infinity);
+  return isPast && moving.length > 0 ? { rows: moving } : content;
 }
 
 function extentOf({ fromMs, untilMs, isRelative }: IntervalBar, nowMs: number): [number, number] {
