@@ -107,6 +107,7 @@ export const lambda: Pack = defineSystem({
       source: "the system's handout",
       tests: [],
       questions: [
+        'Does publish() resolve only once the manifest is saved? A new skeleton saves none yet.',
         'Is every chunk compared with its name, including those from the local disk?',
         'What does the publisher do if the root is retired before it has saved the manifest?',
         'What does a worker do if its root has been deleted?',

@@ -112,7 +112,12 @@ const publishedBytes: Check = {
         (line) => (line.input as Job).seed === image && line.completed! < invoked,
       );
       if ('error' in outcome && outcome.error === NOT_PUBLISHED && !wasPublished) continue;
-      const expected = describeOutcome(callHandler(job, flatten(imageOf(image)), () => 0));
+      const chunks = flatten(imageOf(image));
+      // If the image could not be read, the message names its chunks instead of a handler's error.
+      const hasRun = !('error' in outcome) || outcome.error.startsWith(`task ${taskOf(job)} `);
+      const expected = describeOutcome(
+        hasRun ? callHandler(job, chunks, () => 0) : { value: chunks },
+      );
       const actual = describeOutcome(outcome);
       if (actual === expected) continue;
       const message = `${client} started image${image} and got ${actual} instead of ${expected}`;
