@@ -4,6 +4,8 @@ import { isInFlight, MessageIndex, type IndexedMessage } from '../trace/message-
 import { messageOf } from '../trace/messages.ts';
 import type { Place, TraceEvent } from './trace-event.ts';
 
+const CATEGORY = 'message';
+
 /** A trace record of a message, with the position of its event in the export. */
 interface PlacedRecord extends Place, Pick<TraceRecord, 'label' | 'from' | 'to' | 'n'> {
   /** True if the record delivers a request whose caller had already given up. */
@@ -18,7 +20,7 @@ export class MessageSpans {
   private readonly index = new MessageIndex<PlacedRecord>();
 
   /** Adds the messages that an event delivers, sends or loses. */
-  add({ event, notes }: EventGroup, place: Place): void {
+  add({ event, notes }: EventGroup, { pid, ts }: Place): void {
     for (const record of event === undefined ? notes : [event, ...notes]) {
       const key = messageOf(record);
       if (key === undefined) continue;
@@ -26,7 +28,7 @@ export class MessageSpans {
       const isLate =
         record === event &&
         notes.some((note) => note.kind === 'late' && note.n === n && note.from === from);
-      this.index.add(key, kind, record.event, { ...place, label, from, to, n, isLate });
+      this.index.add(key, kind, record.event, { pid, ts, label, from, to, n, isLate });
     }
   }
 
@@ -41,13 +43,14 @@ export class MessageSpans {
 
 function* arrows(
   { sent, ends }: IndexedMessage<PlacedRecord>,
-  id: string,
+  prefix: string,
 ): Generator<TraceEvent, undefined> {
+  const [cat, name] = [CATEGORY, sent.label];
   for (const [copy, { isLost, record }] of ends.entries()) {
     if (isLost) continue;
-    const arrow = { cat: 'message', id: `${id}.${copy}`, name: sent.label, tid: 1 } as const;
-    yield { ...arrow, ph: 's', pid: sent.pid, ts: sent.ts };
-    yield { ...arrow, ph: 'f', bp: 'e', pid: record.pid, ts: record.ts };
+    const id = `${prefix}.${copy}`;
+    yield { cat, id, name, tid: 1, ph: 's', pid: sent.pid, ts: sent.ts };
+    yield { cat, id, name, tid: 1, ph: 'f', bp: 'e', pid: record.pid, ts: record.ts };
   }
 }
 
@@ -64,7 +67,7 @@ function* span(
   const isOpen = isInFlight(message);
   if (isOpen) fates.push(incidents.at(-1)?.kind === 'held' ? 'held' : 'in flight');
   const untilUs = isOpen ? endUs : Math.max(...[...ends, ...incidents].map((e) => e.record.ts));
-  const common = { cat: 'message', id, name, pid, tid: 1 } as const;
+  const common = { cat: CATEGORY, id, name, pid, tid: 1 } as const;
   yield { ...common, ph: 'b', ts: sent.ts, args: { from, to, n } };
   for (const { kind, record } of incidents) yield { ...common, ph: 'n', name: kind, ts: record.ts };
   yield { ...common, ph: 'e', ts: untilUs, args: { fate: fates.join(', ') } };

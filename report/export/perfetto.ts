@@ -143,7 +143,8 @@ class RunWriter {
   private *inside(group: EventGroup, place: Place): Generator<TraceEvent, undefined> {
     this.messages.add(group, place);
     for (const note of group.notes) {
-      yield* note.kind === 'state' ? this.shows(note, place) : this.happens(note, place);
+      if (note.kind === 'state') yield* this.shows(note, place);
+      else if (note.kind !== 'send') yield* this.happens(note, place);
     }
   }
 

@@ -1,5 +1,5 @@
 import { groupBy, lowerBound } from '../../report/lists.ts';
-import { MessageIndex, type IndexedMessage } from '../../report/trace/message-index.ts';
+import { MessageIndex, type Incident } from '../../report/trace/message-index.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import type { RunData } from './run-data.ts';
 
@@ -96,22 +96,20 @@ function flightsOf(data: RunData): Row[] {
     const key = `${data.from[i]} ${data.to[i]} ${data.label[i]} ${n}`;
     index.add(key, data.kindAt(i), data.event[i] as number, i);
   }
-  return index.all.flatMap(rowsOf);
+  const rows: Row[] = [];
+  for (const { sent, incidents, ends } of index.all) {
+    if (ends.length === 0) rows.push({ sent, arrival: -1, ended: -1, fate: 'in flight' });
+    ends.forEach(({ isLost, record: ended, arrival = -1 }, copy) => {
+      const fate = isLost ? 'lost' : copy > 0 ? 'duplicated' : fateOnDelivery(incidents);
+      rows.push({ sent, arrival, ended, fate });
+    });
+  }
+  return rows;
 }
 
-function rowsOf({ sent, incidents, ends }: IndexedMessage<number>): Row[] {
-  if (ends.length === 0) return [{ sent, arrival: -1, ended: -1, fate: 'in flight' }];
-  const incident = incidents.findLast(({ kind }) => kind !== 'duplicated');
-  const first =
-    incident === undefined ? 'delivered' : incident.kind === 'held' ? 'held' : 'damaged';
-  return ends.map(({ isLost, record, arrival = -1 }, copy): Row => {
-    return {
-      sent,
-      arrival,
-      ended: record,
-      fate: isLost ? 'lost' : copy > 0 ? 'duplicated' : first,
-    };
-  });
+function fateOnDelivery(incidents: readonly Incident<number>[]): Fate {
+  const last = incidents.findLast(({ kind }) => kind !== 'duplicated');
+  return last === undefined ? 'delivered' : last.kind === 'held' ? 'held' : 'damaged';
 }
 
 /** Marks delivered messages as delayed if they took much longer than others of their type. */
