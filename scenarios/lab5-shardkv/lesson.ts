@@ -50,6 +50,11 @@ export const movingShard: Lesson = {
     },
     {
       act: 'Delete them at group 1',
+      ask: {
+        question: 'Group 2 has confirmed the install. Does group 1 still need its frozen copies?',
+        options: ['Yes', 'No'],
+        answer: 'No',
+      },
       windowMs: [1007.8, 1009],
       say:
         'The move is complete. At every moment, at least one group stored each shard, and at ' +

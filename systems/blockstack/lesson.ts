@@ -72,8 +72,8 @@ export const namesOnAChain: Lesson = {
         'Each name node trusts its own chain after ten blocks, ' +
         'and cannot know that another one exists.',
       highlight: [
-        { node: 'n0', note: 'follows m0' },
-        { node: 'n1', note: 'follows m1' },
+        { node: 'n0', note: 'on the side of m0' },
+        { node: 'n1', note: 'on the side of m1' },
         { panel: 'Names', ids: ['n0', 'n1'], note: 'one name with two owners' },
         { panel: 'Blocks with operations', note: 'two branches' },
       ],

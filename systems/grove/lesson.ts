@@ -71,7 +71,7 @@ export const readsWithoutARound: Lesson = {
     {
       act: 'Replace the configuration',
       ask: {
-        question: 'a0 installs a new epoch on s0 and s1 within 110 ms. When can writes resume?',
+        question: 'a0 installs a new epoch on s0 and s1 within a few ms. When can writes resume?',
         options: ['As soon as both have the state', 'When the lease of s2 has expired'],
         answer: 'When the lease of s2 has expired',
       },

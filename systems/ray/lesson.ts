@@ -68,7 +68,7 @@ export const ownership: Lesson = {
         options: ['Only map1', 'load1 and map1', 'The whole job'],
         answer: 'load1 and map1',
       },
-      windowMs: [99, 800],
+      windowMs: [99, 550],
       say:
         'The owner is alive, so it still has the lineage. It runs map1 again, and first load1, ' +
         'because that argument was lost too. The values on the other workers are reused.',
@@ -86,7 +86,7 @@ export const ownership: Lesson = {
         options: ['Yes, the value exists', 'No, it fails and runs again'],
         answer: 'No, it fails and runs again',
       },
-      windowMs: [79, 950],
+      windowMs: [79, 665],
       say:
         'Only w0 knew about the future, so the value and its borrower share its fate. The ' +
         'driver, which is the nearest live caller, runs produce again and gets a new future.',

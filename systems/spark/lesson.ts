@@ -98,7 +98,7 @@ export const lineage: Lesson = {
         options: ['No, it is done', 'Yes, its output was on w1'],
         answer: 'Yes, its output was on w1',
       },
-      windowMs: [149, 1100],
+      windowMs: [149, 745],
       say:
         'The dependency of sum1 is wide: each of its partitions needs a piece of every map ' +
         'output. The output of w1 is gone, so the whole stage waits until it is computed again.',
