@@ -68,7 +68,7 @@ export const ownership: Lesson = {
         options: ['Only map1', 'load1 and map1', 'The whole job'],
         answer: 'load1 and map1',
       },
-      windowMs: [99, 550],
+      windowMs: [99, 554.7],
       say:
         'The owner is alive, so it still has the lineage. It runs map1 again, and first load1, ' +
         'because that argument was lost too. The values on the other workers are reused.',
