@@ -7,14 +7,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { problemsIn } from './testing/node-axe.ts';
-import { describePages } from './testing/node-pages.ts';
+import { describePages, TIMEOUT_MS } from './testing/node-pages.ts';
 
 describePages('the site', (pages) => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'faultlab-site-'));
     execFileSync(process.execPath, [packageFile('dist/site/node-main.js'), folder]);
-  });
+  }, TIMEOUT_MS);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test('starts with a running Raft cluster, and loads no other system', async () => {

@@ -15,7 +15,7 @@ export interface Look {
 }
 
 /** The timeout of one browser action, in ms. It is long so that a busy machine fails no test. */
-const TIMEOUT_MS = 120_000;
+export const TIMEOUT_MS = 120_000;
 
 /**
  * Opens pages from files. All pages share one tab, because each new tab starts a browser process.
