@@ -16,6 +16,7 @@ import { FileSystem } from './file-system.ts';
 import { GoProcess, type Start, type Target } from './go-process.ts';
 import type { GoExitError } from './panic.ts';
 import { ProcessFiles, type FileHooks } from './process-files.ts';
+import { RerunPacer } from './rerun-pacer.ts';
 import { socketHandlers, socketService, SocketTable } from './sockets.ts';
 import { decodeUtf8, utf8 } from './text.ts';
 import { basename, dirname } from './posix-path.ts';
@@ -146,7 +147,7 @@ function workerLayer(lab: Lab1): MakeWorker {
       const process = startProcess(lab, env, hooks, onExit, reject);
       env.serve(socketHandlers(env, process));
       process.provide('socket', socketService(env, sockets, host.coordinator));
-      process.provide('application', applicationService(lab, host, app, reject));
+      process.provide('application', applicationService(lab, env, host, app, reject));
       process.invoke('work', 0, [lab.address], () => {
         process.end();
         resolve();
@@ -183,11 +184,15 @@ function inputsOf(
 /** Returns the service that runs the scenario's map and reduce functions for a worker. */
 function applicationService(
   lab: Lab1,
+  env: Env,
   { splits = [] }: WorkerHost,
   app: Application,
   onError: (error: unknown) => void,
 ): Target {
+  const pacer = new RerunPacer();
   const run = async (phase: string, key: string, value: string): Promise<string> => {
+    const delayMs = pacer.delayMs(phase, key);
+    if (delayMs > 0) await env.sleep(delayMs);
     if (phase === 'reduce') return await reduceOf(app, key, (JSON.parse(value) ?? []) as string[]);
     const split = splits.find((candidate) => lab.pathOf(candidate) === key) ?? { file: key };
     const pairs = await mapOf(app, split, value);
