@@ -20,7 +20,12 @@ function diagnoseSteps(
   }
   return diagnose({
     trace: trace.toColumns(),
-    result: { event: steps.length, class: 'safety', ...result } as RunResult,
+    result: {
+      event: steps.length,
+      simMs: steps.length * 1000,
+      class: 'safety',
+      ...result,
+    } as RunResult,
     history: history as HistoryLine[],
   });
 }
@@ -71,4 +76,13 @@ test('points to a save that dropped the snapshot only if that server restarted a
   const advice = expect.stringMatching('raft.go:30: .* every Save must pass the current snapshot');
   expect(diagnoseSteps([save, ['s1', PROCESS_STARTED]], result)).toEqual([advice]);
   expect(diagnoseSteps([save, ['s2', PROCESS_STARTED]], result)).toEqual([]);
+});
+
+test('does not call a worker stuck if it stopped calling long before the run ended', () => {
+  const call: Step = ['w0', '/tmp/mr Master.Ask {} replied {Task:2} (called at worker.go:5)'];
+  const steps = Array.from({ length: 12 }, () => call);
+  expect(diagnoseSteps(steps, { class: 'liveness' })).toEqual([
+    expect.stringMatching('w0 is stuck'),
+  ]);
+  expect(diagnoseSteps(steps, { class: 'liveness', simMs: 60_000 })).toEqual([]);
 });

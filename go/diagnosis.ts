@@ -157,8 +157,8 @@ function lastChanges(lines: readonly Line[], named: readonly string[]): Line[] {
 }
 
 /** Describes the call that the oldest pending operation has repeated most recently. */
-function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[] {
-  for (const { client, invokedUs, input } of pendingWork(history, lines)) {
+function repeatedCalls(run: FailedRun, lines: readonly Line[]): string[] {
+  for (const { client, invokedUs, input } of pendingWork(run, lines)) {
     const calls = lines
       .filter(({ node, timeUs }) => node === client && timeUs >= invokedUs)
       .map(({ text }) => CALL.exec(text))
@@ -189,10 +189,10 @@ function repeatedCalls({ history }: FailedRun, lines: readonly Line[]): string[]
  * history.
  */
 function pendingWork(
-  history: FailedRun['history'],
+  { history, result }: FailedRun,
   lines: readonly Line[],
 ): Pick<FailedRun['history'][number], 'client' | 'invokedUs' | 'input'>[] {
-  const sinceUs = (lines.at(-1)?.timeUs ?? 0) - RECENT_US;
+  const sinceUs = result.simMs * 1000 - RECENT_US;
   const callers = lines.filter(({ text, timeUs }) => timeUs >= sinceUs && CALL.test(text));
   const others = [...new Set(callers.map(({ node }) => node))].filter(
     (node) => !SERVER.test(node) && !history.some(({ client }) => client === node),
