@@ -83,7 +83,7 @@ export const twoFacedPrimary: Lesson = {
     },
     {
       act: 'Run for longer, with four clients',
-      change: { params: { chaosMs: 450 } },
+      change: { params: {} },
       ask: {
         question: 'The lies of r0 leave a request unexecuted. What do the backups do?',
         options: ['They skip the request', 'They replace the primary'],
