@@ -103,6 +103,8 @@ export class Cluster {
   private cutsMade = 0;
   /** The servers that take a snapshot at each index, in addition to `snapshotEvery`. */
   private readonly snapshotPoints = new Map<number, readonly string[]>();
+  /** The time that each service takes for its next message, instead of up to `applyMs`. */
+  private readonly stalls = new Map<string, number>();
 
   constructor(t: Tester<unknown, RaftLayers>, options: ClusterOptions) {
     const { servers, snapshotEvery = 0, applyMs = 0, snapshotMs = 0, mayRepeat = false } = options;
@@ -205,6 +207,11 @@ export class Cluster {
     this.snapshotPoints.set(index, ids);
   }
 
+  /** Makes a service take `ms` for its next message. It has no effect if `applyMs` is 0. */
+  stallService(i: number, ms: number): void {
+    this.stalls.set(this.ids[i]!, ms);
+  }
+
   /** Passes a snapshot up to `index` to a server, unless it has not applied that index. */
   async snapshotNow(i: number, index: number): Promise<void> {
     await this.t.enter(this.ids[i]!, () => {
@@ -300,7 +307,12 @@ export class Cluster {
 
   private applierOf(env: Env, { isSynchronous = false }: MakeRaft): Apply {
     const { applyMs } = this;
-    const pauseMs = applyMs === 0 ? undefined : () => env.random.between(0, applyMs);
+    const drawPauseMs = (): number => {
+      const stallMs = this.stalls.get(env.id);
+      this.stalls.delete(env.id);
+      return stallMs ?? env.random.between(0, applyMs);
+    };
+    const pauseMs = applyMs === 0 ? undefined : drawPauseMs;
     return applier(env, (message) => this.take(env, message), { isSynchronous, pauseMs });
   }
 

@@ -76,6 +76,12 @@ describe('without access to internal state', () => {
       check: 'apply order',
     },
     {
+      bug: "the service's snapshot replaces a newer one from the leader",
+      change: ['if (index <= this.log.snapshotIndex || index > this.lastApplied) return;', ''],
+      scenario: 'raft/snapshot-ahead',
+      check: 'a reconnected server catches up',
+    },
+    {
       bug: 'a late heartbeat lowers the commit index',
       change: ['    if (index <= this.commitIndex) return;\n', ''],
       scenario: 'raft/snapshot-ahead',

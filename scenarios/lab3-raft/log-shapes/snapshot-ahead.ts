@@ -4,94 +4,136 @@
  * must neither reject the request forever, nor skip its new entries, nor go back in time.
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
+import type { Random } from '../../../sim/index.ts';
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 import { Director } from './director.ts';
 
 const ROUNDS = 4;
+const ALWAYS = 1_000_000;
 
 /** Slightly longer than the labs' heartbeat interval, in ms. */
 const HEARTBEAT_MS = 120;
 /** Time for entries to reach the follower, and then for their commit index to reach it, in ms. */
 const REPLICATION_MS = 3 * HEARTBEAT_MS;
 
-async function compactAhead(official: Official, director: Director): Promise<void> {
-  const { cluster, random } = official;
-  const { t, ids } = cluster;
-  const faults = new FaultSwitch(t.world, `round at ${t.world.now()}`);
-  const leader = await director.leader();
-  const follower = (leader + random.between(1, 2)) % cluster.size;
-  const [from, to] = [ids[leader]!, ids[follower]!];
-  const applied = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
-  const acknowledged = applied(follower);
+/** The two servers of a round. The third server works normally, so that entries commit. */
+interface Pair {
+  readonly leader: number;
+  readonly follower: number;
+}
 
-  faults.begin({ kind: 'loss', from: to, to: from, ppm: 1_000_000 });
-  // One heartbeat, with an old commit index, arrives only after the follower's snapshot.
-  await delayHeartbeat(cluster, faults, from, to);
-  await director.submit(leader, random.between(4, 8));
-  await t.sleep(REPLICATION_MS);
+class SnapshotRacer {
+  private readonly cluster: Cluster;
+  private readonly random: Random;
+  private readonly director: Director;
+  private readonly faults: FaultSwitch;
 
-  faults.begin({ kind: 'loss', from, to, ppm: 1_000_000 });
-  const ahead = Math.min(applied(follower), applied(leader));
-  if (ahead > acknowledged + 1) {
-    t.count('snapshots ahead of the leader');
-    if (random.chance(3, 4)) await cluster.snapshotNow(follower, ahead);
-    if (random.chance(1, 2)) await cluster.snapshotNow(leader, acknowledged + 1);
+  constructor(official: Official) {
+    this.cluster = official.cluster;
+    this.random = official.random;
+    this.director = new Director(official);
+    this.faults = new FaultSwitch(this.cluster.t.world);
   }
-  await director.submit(leader, random.between(0, 2));
-  if (random.chance(1, 3)) await director.reboot(follower);
-  await t.sleep(HEARTBEAT_MS);
-  faults.liftAll();
-  await director.catchUp();
-}
 
-/** Sends two snapshots to a follower whose replies are lost. The older one arrives last. */
-async function reorderSnapshots(official: Official, director: Director): Promise<void> {
-  const { cluster, random } = official;
-  const { t, ids } = cluster;
-  const faults = new FaultSwitch(t.world, 'reordered snapshots');
-  const leader = await director.leader();
-  const [from, to] = [ids[leader]!, ids[(leader + random.between(1, 2)) % cluster.size]!];
-  const commitAndCompact = async (): Promise<void> => {
-    const lift = faults.begin({ kind: 'loss', from, to, ppm: 1_000_000 });
-    await director.submit(leader, 2);
-    await t.sleep(HEARTBEAT_MS);
-    await cluster.snapshotNow(leader, cluster.server(leader)?.service.lastApplied ?? 0);
+  async run(): Promise<void> {
+    await this.director.catchUp();
+    for (let i = 0; i < ROUNDS; i++) await this.round((pair) => this.compactAhead(pair));
+    await this.round((pair) => this.reorderSnapshots(pair));
+    await this.round((pair) => this.overtakeService(pair));
+  }
+
+  private async round(disturb: (pair: Pair) => Promise<void>): Promise<void> {
+    const leader = await this.director.leader();
+    const follower = (leader + this.random.between(1, 2)) % this.cluster.size;
+    await disturb({ leader, follower });
+    this.faults.liftAll();
+    await this.director.catchUp();
+  }
+
+  /** The follower compacts entries for which its acknowledgements were lost. */
+  private async compactAhead(pair: Pair): Promise<void> {
+    const { cluster, director, random } = this;
+    const { leader, follower } = pair;
+    const acknowledged = this.applied(follower);
+    this.drop(follower, leader);
+    // One heartbeat, with an old commit index, arrives only after the follower's snapshot.
+    await this.delayHeartbeat(pair);
+    await director.submit(leader, random.between(4, 8));
+    await cluster.t.sleep(REPLICATION_MS);
+
+    this.drop(leader, follower);
+    const ahead = Math.min(this.applied(follower), this.applied(leader));
+    if (ahead > acknowledged + 1) {
+      cluster.t.count('snapshots ahead of the leader');
+      if (random.chance(3, 4)) await cluster.snapshotNow(follower, ahead);
+      if (random.chance(1, 2)) await cluster.snapshotNow(leader, acknowledged + 1);
+    }
+    await director.submit(leader, random.between(0, 2));
+    if (random.chance(1, 3)) await director.reboot(follower);
+    await cluster.t.sleep(HEARTBEAT_MS);
+  }
+
+  /** The leader sends two snapshots, and the older one arrives last. */
+  private async reorderSnapshots(pair: Pair): Promise<void> {
+    this.drop(pair.follower, pair.leader);
+    await this.compactWithoutFollower(pair);
+    await this.delayHeartbeat(pair);
+    await this.compactWithoutFollower(pair);
+    await this.cluster.t.sleep(REPLICATION_MS + HEARTBEAT_MS);
+  }
+
+  /** A snapshot from the leader arrives while the follower's service prepares an older one. */
+  private async overtakeService(pair: Pair): Promise<void> {
+    const { cluster, director } = this;
+    const { leader, follower } = pair;
+    const stallMs = 3 * REPLICATION_MS;
+    cluster.stallService(follower, stallMs);
+    cluster.snapshotAt(this.applied(follower) + 1, [cluster.ids[follower]!]);
+    await director.submit(leader, 1);
+    await cluster.t.sleep(REPLICATION_MS);
+    await this.compactWithoutFollower(pair);
+    await cluster.t.sleep(stallMs);
+    // The restart reveals whether the older snapshot has replaced the newer one.
+    await director.catchUp();
+    await director.reboot(follower);
+  }
+
+  /** Commits entries that the follower does not receive, and compacts them on the leader. */
+  private async compactWithoutFollower({ leader, follower }: Pair): Promise<void> {
+    const lift = this.drop(leader, follower);
+    await this.director.submit(leader, 2);
+    await this.cluster.t.sleep(HEARTBEAT_MS);
+    await this.cluster.snapshotNow(leader, this.applied(leader));
     lift();
-  };
+  }
 
-  faults.begin({ kind: 'loss', from: to, to: from, ppm: 1_000_000 });
-  await commitAndCompact();
-  await delayHeartbeat(cluster, faults, from, to);
-  await commitAndCompact();
-  await t.sleep(REPLICATION_MS + HEARTBEAT_MS);
-  faults.liftAll();
-  await director.catchUp();
-}
+  /** Delays the leader's next request to the follower until after one round of replication. */
+  private async delayHeartbeat({ leader, follower }: Pair): Promise<void> {
+    const { t, ids } = this.cluster;
+    const lateMs = HEARTBEAT_MS + REPLICATION_MS;
+    const link = { from: ids[leader]!, to: ids[follower]! };
+    const lift = this.faults.begin({ kind: 'delay', ...link, extraMs: [lateMs, lateMs] });
+    await t.sleep(HEARTBEAT_MS);
+    lift();
+  }
 
-/** Delays the leader's next request to a follower until after the next round of replication. */
-async function delayHeartbeat(
-  { t }: Cluster,
-  faults: FaultSwitch,
-  from: string,
-  to: string,
-): Promise<void> {
-  const lateMs = HEARTBEAT_MS + REPLICATION_MS;
-  const lift = faults.begin({ kind: 'delay', from, to, extraMs: [lateMs, lateMs] });
-  await t.sleep(HEARTBEAT_MS);
-  lift();
+  private drop(from: number, to: number): () => void {
+    const { ids } = this.cluster;
+    return this.faults.begin({ kind: 'loss', from: ids[from]!, to: ids[to]!, ppm: ALWAYS });
+  }
+
+  private applied(server: number): number {
+    return this.cluster.server(server)?.service.lastApplied ?? 0;
+  }
 }
 
 export const snapshotAhead: ScriptedTest = {
   name: 'raft/snapshot-ahead',
-  description: "a follower's replies are lost, and it takes a snapshot of what it has received",
+  description: 'a follower gets entries and snapshots that are older than its own snapshot',
   servers: 3,
+  applyMs: 1,
   atLeast: { 'snapshots ahead of the leader': 1 },
-  async script(official) {
-    const director = new Director(official);
-    await director.catchUp();
-    for (let round = 0; round < ROUNDS; round++) await compactAhead(official, director);
-    await reorderSnapshots(official, director);
-  },
+  script: (official) => new SnapshotRacer(official).run(),
 };
