@@ -412,6 +412,13 @@ const planted: readonly Planted[] = [
     params: { view: false },
   },
   {
+    bug: 'the clerk assumes that a put which a deposed leader rejected was not applied',
+    file: shardkv,
+    find: ' || rejection.isMaybe === true',
+    replace: '',
+    shows: ['shardkv/deposed-put', 1, 'linearizable'],
+  },
+  {
     bug: 'a frozen shard still serves gets',
     file: shardkv,
     find: `    if (status !== 'serving') return WRONG_GROUP;

@@ -20,7 +20,7 @@ const platform = { host: nodeHost(), clockMs: () => 0 };
 /**
  * Returns the runs of a pack to compare: the one that the playground opens, each challenge's
  * solution, which adds moves and a known bug, and one chaos scenario, which adds random faults. The
- * other scenarios run the same system on the same simulator.
+ * other scenarios take much longer, and are compared only if FAULTLAB_DEEP is 1.
  */
 function specsOf(pack: Pack): RunSpec[] {
   const solutions = (pack.lessons ?? []).flatMap(({ challenge }) =>
@@ -28,7 +28,10 @@ function specsOf(pack: Pack): RunSpec[] {
   );
   const chaos = pack.scenarios.find(({ name, once }) => once !== true && name.includes('chaos'));
   expect(chaos, `${pack.name} has a chaos scenario`).toBeDefined();
-  return [playgroundSpec(pack), ...solutions, { scenario: chaos!.name, seed: '2' }];
+  const isDeep = process.env['FAULTLAB_DEEP'] === '1';
+  const scenarios = isDeep ? pack.scenarios.filter(({ once }) => once !== true) : [chaos!];
+  const seeded = scenarios.map(({ name }) => ({ scenario: name, seed: '2' }));
+  return [playgroundSpec(pack), ...solutions, ...seeded];
 }
 
 function scriptOf(name: string): string {

@@ -33,6 +33,7 @@ export const lab5: Pack = definePack({
   beyond: [
     { scenario: 'shardkv/old-owner', part: '5A' },
     { scenario: 'shardkv/lost-reply', part: '5A' },
+    { scenario: 'shardkv/deposed-put', part: '5A' },
     { scenario: 'shardkv/slow-ctrler', part: '5C' },
     { scenario: 'shardkv/any-version', part: '5A' },
     { scenario: 'shardkv/late-requests', part: '5C' },

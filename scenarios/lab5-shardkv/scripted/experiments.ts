@@ -1,6 +1,7 @@
 import type { ScriptedTest } from '../scripted.ts';
 import { deadDestination } from './dead-destination.ts';
 import { deletionBound } from './deletion-bound.ts';
+import { deposedPut } from './deposed-put.ts';
 import { eightCtrlers } from './eight-ctrlers.ts';
 import { gidAgain } from './gid-again.ts';
 import { halfMoved } from './half-moved.ts';
@@ -28,6 +29,7 @@ export const experiments: readonly ScriptedTest[] = [
   lateCtrler,
   deadDestination,
   lostReply,
+  deposedPut,
   anyVersion,
   longOutage,
   oldOwner,
