@@ -15,6 +15,13 @@ testSystem(gfs, { seeds: 1, slow: [figure3.name] });
 const curves = figure3.curves.map((curve) => ({ ...curve, set: { ...curve.set, megabytes: 64 } }));
 testFiguresBreak({ ...gfs, figures: [{ ...figure3, runs: 1, curves }] });
 
+test('a new master does not place a chunk on the only chunkserver that has reported', async () => {
+  // With this seed, the first append overtakes two heartbeats, and the third disk is the bad one.
+  const bitRot = gfs.scenarios.find(({ name }) => name === 'gfs/bit-rot')!;
+
+  expect((await runScenario(bitRot, 109)).result.verdict).toBe('pass');
+});
+
 test('regions are classified as in Table 1', () => {
   const replicas = [
     ['a', 'b', 'c', '', 'e'],

@@ -67,6 +67,7 @@ export class Master {
   private readonly heardAt = new Map<string, number>();
   /** An earlier incarnation may have granted a lease just before this time. */
   private readonly restartedAt: number;
+  private readonly startedAt: number;
 
   constructor(env: Env, settings: GfsSettings) {
     this.env = env;
@@ -76,6 +77,7 @@ export class Master {
     this.log = new WriteAheadLog(env);
     for (const record of this.log.found) this.apply(record);
     this.restartedAt = this.chunks.size > 0 ? env.monotonic() : -Infinity;
+    this.startedAt = env.monotonic();
     const enqueue = oneAtATime();
     env.serve({
       name: (request: NameRequest) => enqueue(() => this.onName(request)),
@@ -190,6 +192,7 @@ export class Master {
    */
   private async agreeOnVersion(chunk: Chunk): Promise<void> {
     const { handle, version: current } = chunk;
+    if (current === 0 && this.awaitsChunkservers()) return;
     const existing = this.currentReplicas(chunk);
     const missing = Math.max(0, REPLICAS - existing.length);
     const chosen = this.placement.choose(this.spareServers(chunk), missing, (id) =>
@@ -216,6 +219,15 @@ export class Master {
       }
       if (isConfirmed) added = [];
     }
+  }
+
+  /**
+   * Returns true if this incarnation knows too few chunkservers for a new chunk, and more may still
+   * report. A chunk that is created sooner would have too few replicas until its lease has expired.
+   */
+  private awaitsChunkservers(): boolean {
+    const isStarting = this.env.monotonic() < this.startedAt + ATTEMPTS * this.settings.retryMs;
+    return isStarting && this.liveServers().length < REPLICAS;
   }
 
   protected nextVersion(chunk: Chunk): number {

@@ -95,7 +95,6 @@ export const scenarios: readonly GfsScenario[] = [
     atLeast: { crashes: 2 },
     plan(stream, { chunkservers }) {
       const [, ...node] = stream('survivor').shuffle(fleet('s', chunkservers));
-      // On a steady network, the master knows all chunkservers before it places the first chunk.
       return { profile: 'steady', faults: [{ id: 'all but one', kind: 'crash', node, atMs: 150 }] };
     },
     async run(t, cluster) {
