@@ -118,8 +118,8 @@ export class FieldMatcher {
     const remaining = ({ applied, snapshot }: Sample): number => applied - snapshot + placeholders;
     if (![0, 1].includes(placeholders) || !holds(compacted, this.log, remaining)) {
       throw new NoMatchingField(
-        `${this.log} still had ${length} entries after Snapshot was called with index ` +
-          `${sample.snapshot} of ${sample.applied}`,
+        `${this.log} still had ${length} entries after ${sample.applied} entries were applied ` +
+          `and Snapshot was called with index ${sample.snapshot}`,
       );
     }
     // Accept a field such as `log[0].Index` only if the log always has a placeholder entry.

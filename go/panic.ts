@@ -10,7 +10,10 @@ interface Goroutine {
   readonly isMaking: boolean;
 }
 
-/** Maps the simulator's requests to the names of the Go functions that they call, for messages. */
+/**
+ * Maps each request of the simulator, such as `state`, to the Go function that it calls, such as
+ * `GetState`. The error message for a call that does not return uses these names.
+ */
 const FUNCTION_NAMES: Readonly<Record<string, string>> = {
   start: 'Start',
   state: 'GetState',

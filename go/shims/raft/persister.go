@@ -28,7 +28,8 @@ type Persister struct {
 	isShared bool
 }
 
-// faultlabMutex saves the fields of its Persister when it is unlocked.
+// faultlabMutex is the mutex of a Persister. Unlock also writes raftstate and snapshot to the
+// simulated disk, because a student's method may have modified those fields directly.
 type faultlabMutex struct {
 	sync.Mutex
 	persister *Persister
