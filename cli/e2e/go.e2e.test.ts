@@ -1,5 +1,5 @@
 /** Tests the built `grade` command on a folder with labs in Go. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
@@ -43,6 +43,23 @@ test.skipIf(!hasGo)('grade continues after a lab that does not compile', async (
   const module = withFiles(labsOf2024, { 'kvraft/more.go': 'package kvraft\nvar _ = lost' });
   const { out } = await run(['grade', module, '--lab', '2,4C'], { cwd: here });
   expect(out).toMatch(/Lab 4, official tests: \d+ not compiled\nLab 2, Faultlab's scenarios: /);
+  rmSync(here, { recursive: true });
+});
+
+test.skipIf(!hasGo)('grade fails a test that hangs, and says why it skips the rest', async () => {
+  const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const file = 'raft1/raft.go';
+  // Faultlab cannot interrupt a loop inside a function literal on one line.
+  const source = readFileSync(path.join(fixedLeader, file), 'utf8');
+  const module = withFiles(fixedLeader, {
+    [file]: source.replace('return &Server{', 'func() { for {} }(); $&'),
+    'faultlab.json': '{ "raftFields": false }',
+  });
+  const options = { cwd: here, env: { FAULTLAB_HANG_MS: '2000' } };
+  const { code, out } = await run(['grade', module, '--lab', '3A', '--jobs', '2'], options);
+  expect(out).toMatch(/^FAIL {2}TestInitialElection3A {2}seed 1\n.* an infinite loop$/m);
+  expect(out).toMatch(/official tests: [12] failed, [12] not run \(an earlier run did not end\)/);
+  expect(code).toBe(1);
   rmSync(here, { recursive: true });
 });
 

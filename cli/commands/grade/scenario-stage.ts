@@ -63,7 +63,8 @@ export class ScenarioRunner {
   private readonly runners: readonly TestRunner[];
   /** Repeats failed runs with a trace, while `runners` continue with the next tests. */
   private readonly tracer: TestRunner;
-  private costlyRuns = 0;
+  /** The number of costly runs of each test. */
+  private readonly costlyRuns = new Map<GradedTest, number>();
   private budget: QuickBudget | undefined;
 
   constructor(job: GradeJob, interrupted: AbortSignal, listener: GradeListener) {
@@ -165,6 +166,8 @@ export class ScenarioRunner {
 
   private async attempt(runner: TestRunner, file: string, test: GradedTest): Promise<Attempt> {
     if (this.interrupted.aborted) return { notRun: 'interrupted' };
+    if (this.job.quick !== undefined && this.hasTooManyCostlyRuns())
+      return { notRun: 'an earlier run did not end' };
     const allowance = this.allowanceFor(test);
     if (allowance === undefined) return { notRun: 'the time for a quick grade is over' };
     const spec = this.specOf(file, test, allowance);
@@ -174,7 +177,7 @@ export class ScenarioRunner {
       if (wasKilled(outcome) && isMachineBusy()) {
         // A busy machine can cause a run to be killed. Count the code as failed only if it is
         // killed twice.
-        this.costlyRuns -= allResults(outcome).filter(isCostly).length;
+        this.costlyRuns.delete(test);
         outcome = await runner.run(spec);
       }
       return { outcome, isTimed: allowance.hasTime !== undefined };
@@ -185,6 +188,10 @@ export class ScenarioRunner {
         ? { verdict: 'crash', compileErrors: error.message }
         : { unsupported: error.message };
     }
+  }
+
+  private hasTooManyCostlyRuns(): boolean {
+    return [...this.costlyRuns.values()].reduce((sum, count) => sum + count, 0) >= MAX_COSTLY_RUNS;
   }
 
   private async toRow(file: string, test: GradedTest, attempt: Attempt): Promise<GradeRow> {
@@ -208,6 +215,8 @@ export class ScenarioRunner {
     const { quick, range, jobs, pack } = this.job;
     const { scenario, set, schedule, isOfficial } = test;
     const seeds = quick === undefined ? seedCount(range) : 1;
+    // A test that starts always gets its first seed, also when it runs again by the course's rules.
+    const minRuns = this.hasTooManyCostlyRuns() ? 0 : 1;
     return {
       scenario,
       options: { impl: file, set, schedule, pack },
@@ -215,12 +224,12 @@ export class ScenarioRunner {
       workers: Math.min(jobs ?? jobsFor({}, seeds * RUNS_PER_SEED), seeds),
       isOfficial,
       isDecided: (results) =>
-        this.costlyRuns >= MAX_COSTLY_RUNS ||
+        (results.length >= minRuns && this.hasTooManyCostlyRuns()) ||
         results.some(isCostly) ||
         isHopeless(results.map((result) => !isAsExpected(result))),
       onResult: (result, options, done) => {
         this.listener.progress?.(`${test.name}  ${done} seeds`);
-        if (isCostly(result)) this.costlyRuns++;
+        if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);
         else if (result.digest !== '')
           this.last = { file, test: withOptions(test, options), result };
       },
@@ -275,13 +284,8 @@ function isMachineBusy(): boolean {
 }
 
 /** Returns true if a run's worker was killed, which leaves the run without a digest. */
-function wasKilled(outcome: TestResults): boolean {
-  return allResults(outcome).some(({ digest }) => digest === '');
-}
-
-/** Returns the distinct results of a test under both sets of rules. */
-function allResults({ results, stricter }: TestResults): RunResult[] {
-  return [...new Set([...results, ...(stricter?.results ?? [])])];
+function wasKilled({ results, stricter }: TestResults): boolean {
+  return [...results, ...(stricter?.results ?? [])].some(({ digest }) => digest === '');
 }
 
 /** Returns true if a failed run hung, crashed its worker or produced events endlessly. */
