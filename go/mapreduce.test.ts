@@ -78,6 +78,14 @@ func init() {
     expect(reason).toMatch(expected);
   });
 
+  test('gets no verdict if Worker needs an argument that the course does not pass', async () => {
+    const source = readFileSync(path.join(oneWorker, 'mr/mr.go'), 'utf8');
+    const module = withFiles(oneWorker, {
+      'mr/mr.go': source.replace(/^(func Worker\(.*)\) \{$/m, '$1, reduces int) {'),
+    });
+    await expect(run(module, 'mapreduce/wc')).rejects.toThrow(/no verdict: Worker has a parameter/);
+  });
+
   test('gets more time in chaos while the job makes progress', async () => {
     vi.stubEnv('HABIT', 'is slow');
     const { verdict, reason } = await run(oneWorker, 'mapreduce/chaos-shared', { faults: [] });

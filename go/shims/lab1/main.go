@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"reflect"
 
 	"6.5840/faultlab/host"
 	"6.5840/faultlab/program"
@@ -22,6 +23,8 @@ func main() {
 }
 
 func makeCoordinator(f host.Frame) {
+	rejectExtraParameters("MakeCoordinator", mr.MakeCoordinator)
+	rejectExtraParameters("Worker", mr.Worker)
 	var files []string
 	decode(f.Parts[program.State], &files)
 	// made is nil until the coordinator's constructor returns. The simulator may ask for Done
@@ -31,6 +34,23 @@ func makeCoordinator(f host.Frame) {
 		host.Send(host.Result, f.Id, program.Yes(made != nil && made.Done()))
 	}
 	made = program.Fill(mr.MakeCoordinator, f, files)[0].(interface{ Done() bool })
+}
+
+// rejectExtraParameters ends the run without a verdict if a student has added a parameter, whose
+// value is in their own copy of the main programs. The course passes two arguments to each
+// function, and since 2026 the name of a socket before them.
+func rejectExtraParameters(name string, function interface{}) {
+	t := reflect.TypeOf(function)
+	count := t.NumIn()
+	if t.IsVariadic() {
+		count--
+	}
+	if count > 0 && t.In(0).Kind() == reflect.String {
+		count--
+	}
+	if count > 2 {
+		panic(name + " has a parameter that the course's programs in main/ do not pass")
+	}
 }
 
 func mapf(file, content string) []mr.KeyValue {
