@@ -13,15 +13,16 @@ export type ListEffect =
   | { readonly kind: 'nothing' };
 
 /**
- * Decides a history of an initially empty, append-only list. It groups the operations into blocks,
- * which must be contiguous in any linearization (see `placeBlocks`). Every list that was read must
- * be a prefix of the longest one, so all reads and all observed appends form the initial block.
- * Each append that was never read is its own, later block.
+ * Decides a history of an initially empty, append-only list. The operations are grouped into
+ * blocks, which are sets of operations that must be contiguous in any linearization (see
+ * `placeBlocks`). Every list that was read must be a prefix of the longest one, so the first block
+ * holds all reads and all appends whose element was read. Each other append forms a later block of
+ * its own.
  *
  * Returns undefined if an element that was read could come from more than one append.
  *
- * A pending append is omitted unless its element was read. It takes O(n log n) and is linear in the
- * number of elements read, because each list is compared with the longest one once.
+ * A pending append is omitted unless its element was read. For n operations whose reads return m
+ * elements in total, this function takes O(n log n + m) time.
  */
 export function decideGrownList<I, O>(
   part: Part<I, O>,
@@ -63,7 +64,10 @@ class GrownList extends BlockObject<ListEffect> {
     return this.effects[operation]!.kind === 'append';
   }
 
-  /** Finds two reads of which neither is a prefix of the other. */
+  /**
+   * Finds two reads that disagree, such as [1, 2] and [1, 3]: neither list is a prefix of the
+   * other.
+   */
   findDisagreement(): Evidence | undefined {
     const { elements, longest, wording } = this;
     for (const [operation, effect] of this.effects.entries()) {

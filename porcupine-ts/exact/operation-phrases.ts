@@ -26,7 +26,7 @@ export class OperationPhrases {
     this.textOf = textOf;
   }
 
-  /** The prefix `key "x": `, or an empty string if there is only one object. */
+  /** The start of an explanation, such as `key "x": `. Empty if the history has no keys. */
   get where(): string {
     const { key } = this.part;
     return key === undefined || key === '' ? '' : `key ${JSON.stringify(key)}: `;

@@ -1,23 +1,27 @@
 /**
- * The partial orders that the beam search in `repeated-values.ts` keeps, and the ways in which it
- * extends them.
+ * The beam search in `repeated-values.ts` builds a linearization of a register history step by
+ * step. This module defines an unfinished linearization (a candidate) and the ways to extend one.
  */
 import { NEVER, type Timeline } from '../history/timeline.ts';
 import type { ValueEffect } from './unique-values.ts';
 
-/** A write, followed by the operations up to the next write. Times are timeline positions. */
+/**
+ * A write, followed by the operations up to the next write. Each time is an index into the
+ * history's list of calls and returns.
+ */
 interface Block {
   /**
-   * The key by which blocks are sorted. It is twice the time of the write, plus 1 unless the write
-   * was inserted before an already placed one, so that an inserted write sorts first.
+   * The sort key of this group of operations. It is 2t + 1 if its write takes effect at time t. It
+   * is 2t if the write was later inserted just before another write at time t, so that it sorts
+   * first.
    */
   readonly rank: number;
-  /** Index of the write that starts this block, or -1 if the block holds the initial value. */
+  /** Index of the write that comes first in this group, or -1 for the register's initial value. */
   readonly write: number;
   readonly start: number;
-  /** The time of the next block's write, or {@link NEVER} for the current block. */
+  /** The time at which the next write takes effect, or {@link NEVER} if there is none yet. */
   readonly end: number;
-  /** The register's value at the end of the block. */
+  /** The register's value just before the next write. */
   readonly value: unknown;
 }
 
@@ -37,23 +41,26 @@ export interface Candidate {
   readonly unplaced: readonly number[];
   readonly current: Block;
   /**
-   * The earlier blocks to which a compare-and-set that is not in the order yet may still be added.
+   * Earlier blocks (a write and the operations up to the next write) into which an unordered
+   * compare-and-set may still be inserted.
    */
   readonly recent: readonly Block[];
   readonly placed: Placement | undefined;
   /**
-   * An estimate of how easy this order is to extend. Writes that are not in the order yet raise it,
-   * because they can supply values, and such reads lower it.
+   * An estimate of how easy this order is to extend. Each write that is not in the order yet raises
+   * the score, because it can supply a value. Each read that is not in the order yet lowers the
+   * score, because it needs a value.
    */
   readonly score: number;
   /**
-   * A measure of the remaining freedom, used to break ties. For each compare-and-set that is not in
-   * the order yet, it adds the latest time at which that operation can still join an earlier block.
+   * Breaks ties between candidates, where higher is better. Some compare-and-sets that are not in
+   * the order yet can still be inserted at an earlier point. This is the sum of their latest such
+   * times.
    */
   readonly lateness: number;
   /**
-   * A hash for finding equivalent candidates. It covers the register's value, the unplaced
-   * operations and the ways to place them.
+   * A hash for finding equivalent candidates. It covers the register's value, the operations that
+   * are not in the order yet, and whether each of those can be inserted at an earlier point.
    */
   readonly hash: number;
 }
@@ -109,7 +116,7 @@ export class RegisterMoves {
     return changes.filter(({ unplaced }) => !unplaced.includes(due));
   }
 
-  /** Returns the placed operations in linearization order. */
+  /** Returns the operations that a candidate has ordered so far, from first to last. */
   linearizationOf({ placed }: Candidate): number[] {
     const all: Placement[] = [];
     for (let each = placed; each !== undefined; each = each.previous) all.push(each);
@@ -120,8 +127,9 @@ export class RegisterMoves {
   }
 
   /**
-   * Returns the ways to add `chain` to the order. The chain's first operation needs the register to
-   * hold the given value, so a write of that value may have to be added first.
+   * Returns the ways to add the operations in `chain` to the order, one directly after another. The
+   * first of them needs the register to hold `value`, so a write of `value` may have to be added
+   * too.
    */
   private supply(
     candidate: Candidate,
@@ -156,8 +164,8 @@ export class RegisterMoves {
   }
 
   /**
-   * Starts a new block with `chain`, whose first operation is a write. The block is tried at the
-   * current time and, if possible, just before the current block.
+   * Returns the ways to add the operations in `chain`, the first of which is a write. They can take
+   * effect now or, if they were all called early enough, just before the latest write in the order.
    */
   private startBlock(candidate: Candidate, chain: readonly number[], now: number): Candidate[] {
     const { current, recent } = candidate;
@@ -174,7 +182,8 @@ export class RegisterMoves {
   }
 
   /**
-   * Appends `chain` to a block. After each operation, also places the reads that have become legal.
+   * Adds the operations in `chain` to the end of `block`, which is a write and the operations that
+   * follow it. After each one, also adds the waiting reads that the register's new value satisfies.
    */
   private extend(candidate: Candidate, block: Block, chain: readonly number[]): Candidate {
     const { callAt } = this.timeline;
@@ -199,9 +208,7 @@ export class RegisterMoves {
     return this.create(unplaced, replace(candidate.current), candidate.recent.map(replace), placed);
   }
 
-  /**
-   * Returns true if the operation changes nothing and is legal while the register has the value.
-   */
+  /** Returns true if the operation is read-only and is legal while the register holds `value`. */
   private isSatisfied(operation: number, value: unknown): boolean {
     const effect = this.effects[operation]!;
     if (effect.kind === 'cas') return effect.held === false && effect.from !== value;

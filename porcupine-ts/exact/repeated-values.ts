@@ -2,9 +2,10 @@
  * Looks for a linearization of a register history with repeated values, using a beam search.
  *
  * The general search tries the subsets of the overlapping writes, which is hopeless for 50 clients.
- * This search instead scans the returns in time order, and places an operation only when it has to:
- * when it is about to return, or when it supplies the value for one that is. It can still insert
- * operations into the past, because a write hides whatever comes directly before it.
+ * This search instead scans the returns in time order, and adds an operation to the order only if
+ * it is about to return, or if it writes the value that a returning operation needs. An operation
+ * can also be inserted just before a write that is already in the order, because that write
+ * overwrites its effect.
  */
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
@@ -20,13 +21,13 @@ const MIN_WIDTH = 2;
 const MAX_WIDTH = 2048;
 const WIDTH_FACTOR = 4;
 /**
- * When all candidates fail, the search goes back this many returns, multiplied by the number of
- * times that it has failed at that point.
+ * When no candidate order can be extended, the search backtracks by this many returns. It
+ * backtracks twice as far after a second failure at the same point, and so on.
  */
 const REWIND_RETURNS = 64;
 /**
- * The search gives up after examining this many operations, plus an allowance per operation in the
- * history.
+ * The search gives up after examining `MIN_WORK + n * WORK_PER_OPERATION` operations, where n is
+ * the number of operations in the history.
  */
 const MIN_WORK = 50_000_000;
 const WORK_PER_OPERATION = 4000;
@@ -82,8 +83,8 @@ function callsBeforeEachReturn(
 }
 
 /**
- * Advances the beam over all returns. If all candidates fail, it goes back and retries with a wider
- * beam.
+ * Processes the returns in time order, keeping only the best few candidate orders (the beam). If
+ * none of them can be extended, the search backtracks and retries with more candidates.
  */
 function beamSearch(
   moves: RegisterMoves,
@@ -120,8 +121,8 @@ function beamSearch(
 }
 
 /**
- * Sorts candidates from the most to the least promising. Of those with the same hash, it keeps only
- * the ones that can insert a write or a compare-and-set at a later point than the others.
+ * Sorts candidates from the most to the least promising. Drops a candidate if a better one has the
+ * same hash and at least as much freedom to insert operations (`lateness`).
  */
 function distinct(candidates: Candidate[]): Candidate[] {
   const latenessOf = new Map<number, number>();

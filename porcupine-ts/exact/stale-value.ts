@@ -13,16 +13,16 @@ interface Observation {
 
 /**
  * A placeholder that differs from every value. It is recorded as the value that a successful
- * compare-and-set observed: that operation saw both its old and its new value, so at least one of
- * the two differs from any given value.
+ * compare-and-set observed. A change from 1 to 2, for example, saw both values, so it saw a value
+ * other than x for every x.
  */
 const ANOTHER = Symbol('another value');
 
 /**
- * Looks for a stale read: an operation that observed a value although a different value was
- * observed before it, and no write of its value was in progress since then. This proves in one pass
- * that the history is not linearizable, even if values repeat. Returns undefined if there is no
- * stale read, which proves nothing.
+ * Looks for a stale read. For example, one operation observes 1, a later operation observes 2, and
+ * no write of 2 is in progress from the first one's call to the second one's return. A stale read
+ * proves that the history is not linearizable, even if values repeat. Returns undefined if there is
+ * no stale read, in which case the history may still be illegal.
  */
 export function findStaleValue<I, O>(
   part: Part<I, O>,
@@ -31,10 +31,13 @@ export function findStaleValue<I, O>(
 ): Decision | undefined {
   const effects = part.operations.map(effectOf);
   const { entries, operationCount, callAt, returnAt } = part.timeline;
-  /** For each value, the latest return among the writes of it that have been called so far. */
+  /** For each value, the time at which its last write returns. Only writes called so far count. */
   const writtenUntil = new Map<unknown, number>([[initial, -1]]);
   const observations = new LatestObservations();
-  /** For each in-progress operation, the latest earlier observation of a different value. */
+  /**
+   * For each in-progress operation, the latest operation that finished before it was called and
+   * observed a different value.
+   */
   const before = new Map<number, Observation>();
   for (const entry of entries) {
     const operation = entry % operationCount;
@@ -68,8 +71,8 @@ function observedValueOf(effect: ValueEffect): unknown {
 }
 
 /**
- * Tracks two of the operations that have observed the register: the one that was called last, and
- * the last one among those that observed a different value.
+ * Finds the latest-called operation that observed anything other than a given value. Two entries
+ * are enough: the latest observation, and the latest one whose value differs from that one's.
  */
 class LatestObservations {
   private last: Observation | undefined;

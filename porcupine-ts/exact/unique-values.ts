@@ -9,7 +9,8 @@ import { BlockObject } from './blocks/block-object.ts';
 export type ValueEffect =
   | { readonly kind: 'read' | 'write'; readonly value: unknown }
   /**
-   * Sets the value to `to` if it is `from`. `held` says whether it did, or is undefined if unknown.
+   * A compare-and-set, which changes the value from `from` to `to`. `held` is true if it succeeded,
+   * false if it failed, and undefined if the result is unknown.
    */
   | {
       readonly kind: 'cas';
@@ -21,10 +22,10 @@ export type ValueEffect =
   | { readonly kind: 'nothing' };
 
 /**
- * Decides a register history in which each value is written only once. It groups the operations
- * into blocks, which must be contiguous in any linearization (see `placeBlocks`). A write and its
- * reads form one block, and a successful compare-and-set joins the blocks of its old and new
- * values.
+ * Decides a register history in which each value is written only once. The operations are grouped
+ * into blocks, which are sets of operations that must be contiguous in any linearization (see
+ * `placeBlocks`). A write and its reads form one block, and a successful compare-and-set joins the
+ * blocks of its old and new values.
  *
  * Returns undefined if a value that was read has several possible writers (the initial value counts
  * as one), or if a failed or unknown compare-and-set expected a value that the register may have
@@ -52,7 +53,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
   private readonly found = new Map<unknown, number>();
   /** For each value, the compare-and-set that replaced it. */
   private readonly replacedBy = new Map<unknown, number>();
-  /** For each block, the register's value at its start. */
+  /** For each block (a write and the operations that depend on it), the value that was written. */
   private readonly firstValues: unknown[];
 
   constructor(part: Part<unknown, unknown>, initial: unknown, effects: readonly ValueEffect[]) {
@@ -96,7 +97,8 @@ class UniqueValues extends BlockObject<ValueEffect> {
       if (value === this.initial) continue;
       if (writer === undefined) return this.explainUnwrittenValue(value, finder);
       const effect = effects[writer]!;
-      // Its new value was observed, so the compare-and-set succeeded even if its result is unknown.
+      // The value that this compare-and-set writes was observed, so it must have succeeded, even if
+      // its result is unknown.
       if (effect.kind === 'cas' && !found.has(effect.from)) found.set(effect.from, writer);
     }
     const looks = (effect: ValueEffect, operation: number): boolean =>
@@ -114,7 +116,11 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return this.writers.has(effect.from) || effect.from === this.initial;
   }
 
-  /** Assigns operations to blocks. Returns evidence if an operation fits in none. */
+  /**
+   * Groups each write with the reads and compare-and-sets that depend on its value. Returns
+   * evidence of a violation if two compare-and-sets replaced the same value, or if some form a
+   * cycle.
+   */
   fillBlocks(): Evidence | undefined {
     const { effects, blocks, found } = this;
     const readers = new Map<unknown, number[]>();
@@ -143,7 +149,10 @@ class UniqueValues extends BlockObject<ValueEffect> {
     return cycle === undefined ? undefined : this.explainCycle(cycle);
   }
 
-  /** Fills a block with the reads of a value, the compare-and-set that replaced it, and so on. */
+  /**
+   * Adds to a group of adjacent operations (`block`) the reads of the value `first`, then the
+   * compare-and-set that replaced that value, then the reads of the new value, and so on.
+   */
   private fillFrom(
     first: unknown,
     block: number,

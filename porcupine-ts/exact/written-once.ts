@@ -13,7 +13,7 @@ export type OnceEffect =
   | { readonly kind: 'read'; readonly value: unknown }
   | { readonly kind: 'nothing' };
 
-/** Sort keys for the operations: before the successful write, the write itself, and after it. */
+/** Sort keys for operations before the successful write, for that write, and for later ones. */
 const BEFORE = 0;
 const WRITE = 1;
 const AFTER = 2;
@@ -22,9 +22,9 @@ const AFTER = 2;
  * Decides a history of a write-once register, which only requires finding the successful write.
  * Unlike most exact algorithms, it never needs the general search.
  *
- * If several writes may have succeeded, choosing the earliest-called one is safe. The other
- * completed writes must take effect after the successful one whichever it is, so only its call time
- * matters.
+ * If several writes may have succeeded, it is safe to assume that the one called first did. All
+ * other completed writes must take effect after the successful write, so an earlier call only
+ * leaves them more time.
  *
  * @param effectOf - must use null for the absence of a value
  */

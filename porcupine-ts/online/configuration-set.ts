@@ -11,18 +11,21 @@ const SHRINK_FACTOR = 8;
  * A set of configurations. Each is a model state and a bit mask of the operations that have taken
  * effect. An operation's bit is called its slot.
  *
- * An optional slot holds an operation that need never take effect. If two configurations differ
- * only in that one has used more optional operations, that one is **dominated** and is not stored.
- * Without this, k abandoned operations would multiply the set by 2^k.
+ * A slot is optional if its operation was abandoned, and so never has to take effect. Suppose that
+ * configuration B equals A, except that additional optional operations have taken effect in B. Then
+ * A **dominates** B, because A allows everything that B does, and B is not stored. Without this
+ * rule, k abandoned operations would multiply the size of the set by 2^k.
  *
  * Comparison is exact, so a hash collision cannot cause a wrong verdict. Entries keep their order,
  * so the set can grow while it is being iterated.
  */
 export class ConfigurationSet {
-  /** Number of configurations. */
+  /** Number of entries in the set. */
   size: number = 0;
   private stride = 1;
-  /** Each entry's state, followed by its mask. */
+  /**
+   * For each entry, its state number and then its bit mask of operations that have taken effect.
+   */
   private entries: Int32Array = new Int32Array(0);
   /** Each bucket holds an entry index plus 1, or 0 if it is empty. */
   private buckets: Int32Array = new Int32Array(CAPACITY_MIN * BUCKETS_PER_ENTRY);
@@ -31,7 +34,7 @@ export class ConfigurationSet {
   /**
    * Empties the set.
    *
-   * @param optional - a mask of the optional slots, whose length sets the length of all masks
+   * @param optional - a bit mask of the abandoned operations. All masks in the set get its length.
    */
   reset(optional: Int32Array): void {
     const fitting = Math.max(CAPACITY_MIN, this.size) * BUCKETS_PER_ENTRY;
@@ -48,7 +51,7 @@ export class ConfigurationSet {
     if (this.entries.length < needed) this.entries = new Int32Array(needed);
   }
 
-  /** Returns the state of a configuration. */
+  /** Returns the number of the model state that an entry holds. */
   stateAt(entry: number): number {
     return this.entries[entry * this.stride]!;
   }
@@ -65,7 +68,7 @@ export class ConfigurationSet {
     }
   }
 
-  /** Copies a configuration's mask into `mask`, padding it with zeros. */
+  /** Copies an entry's bit mask of applied operations into `mask`, and pads `mask` with zeros. */
   readMask(entry: number, mask: Int32Array): void {
     const offset = entry * this.stride + 1;
     const words = this.stride - 1;
@@ -75,9 +78,11 @@ export class ConfigurationSet {
   }
 
   /**
-   * Adds a configuration, unless it is already present or dominated.
+   * Adds a state with its bit mask of applied operations. Does nothing if an existing entry is
+   * equal, or differs only in having applied fewer abandoned operations.
    *
-   * @param replaceFrom - entries from this index on may be replaced by one that dominates them
+   * @param replaceFrom - an entry at this index or later is overwritten if the new entry makes it
+   * redundant
    */
   add(state: number, mask: Int32Array, replaceFrom: number): void {
     const last = this.buckets.length - 1;
@@ -101,7 +106,7 @@ export class ConfigurationSet {
     if (this.size * BUCKETS_PER_ENTRY >= this.buckets.length) this.grow();
   }
 
-  /** Writes into `common` the bits that are set in every configuration. */
+  /** Sets `common` to the bit mask of the operations that have taken effect in every entry. */
   intersect(common: Int32Array): void {
     common.fill(-1);
     for (let entry = 0; entry < this.size; entry++) {
@@ -124,7 +129,9 @@ export class ConfigurationSet {
   }
 
   /**
-   * Returns whether the entry at `offset` dominates the given configuration or is dominated by it.
+   * Compares the entry at `offset` with the given state and mask. The entry dominates if the two
+   * are equal, or if the entry differs only in having applied fewer abandoned operations. It is
+   * dominated if it differs only in having applied more of them.
    */
   private compare(
     offset: number,
@@ -163,7 +170,7 @@ export class ConfigurationSet {
     }
   }
 
-  /** A multiply-and-rotate hash of the state and the bits that are not optional. */
+  /** A multiply-and-rotate hash of the state and the mask, ignoring abandoned operations. */
   private hash(state: number, mask: Int32Array): number {
     let h = Math.imul(state, 0x85ebca77);
     for (let word = 0; word < mask.length; word++) {

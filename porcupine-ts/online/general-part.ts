@@ -9,8 +9,9 @@ import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
 
 /**
- * The state table is rebuilt once it holds this many times more states than there are possible
- * configurations, because most of the states are then unused.
+ * The table of model states is rebuilt once it has this many entries for each configuration (a
+ * state, and which operations have taken effect) that is still possible. Most entries are then
+ * unused.
  */
 const STATES_SLACK = 4;
 const STATES_MIN = 64;
@@ -21,14 +22,14 @@ const STATES_NAMED = 3;
  * Checks one partition of a history online for any model, using **just-in-time linearization**
  * (Lowe, "Testing for linearizability", 2017, section 5).
  *
- * A frontier moves over the calls and returns in order, and tracks every possible configuration: a
+ * The checker processes the calls and returns in order, and tracks every possible configuration: a
  * state, plus the in-progress operations that have taken effect. Operations take effect as late as
- * possible. At the return of x, each configuration without x is extended by every sequence of
- * in-progress operations that ends in x. Read-only operations take effect as soon as they are
- * legal. If no configuration is left, the part is not linearizable.
+ * possible. When an operation x returns, each configuration without x is extended by every sequence
+ * of in-progress operations that ends in x. Read-only operations take effect as soon as they are
+ * legal. If no configuration is left, the partition is not linearizable.
  *
- * An operation's result determines when it can take effect, so the frontier waits at a return until
- * all operations in progress there have settled. Everything behind the frontier is discarded.
+ * An operation's result determines when it can take effect, so the checker waits at a return until
+ * all operations in progress there have returned or been abandoned. Processed events are discarded.
  */
 export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   outcome: OnlineOutcome<I, O> = 'open';
@@ -51,8 +52,8 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
    */
   private current = new ConfigurationSet();
   /**
-   * Reusable sets for processing a return: the resulting configurations, and those visited on the
-   * way.
+   * Reusable sets of configurations (a state, and which operations have taken effect). While a
+   * return is processed, `following` collects the results, and `visited` the intermediate steps.
    */
   private following = new ConfigurationSet();
   private readonly visited = new ConfigurationSet();
@@ -103,7 +104,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** Processes a return. Keeps only the configurations in which that operation has taken effect. */
+  /** Processes a return. Keeps only the possibilities in which that operation has taken effect. */
   private passReturn(operation: OnlineOperation<I, O>): void {
     const { slots, current, visited, following } = this;
     slots.settle();
@@ -136,7 +137,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     this.forgetStates();
   }
 
-  /** Extends a configuration by each in-progress operation that is legal in it. */
+  /**
+   * Tries each in-progress operation as the next step from one configuration (a state, and which
+   * operations have taken effect). `entry` is the configuration's index in `visited`.
+   */
   private extend(entry: number, target: number): void {
     const { slots, visited, maskBefore, maskAfter } = this;
     const state = visited.stateAt(entry);
@@ -147,8 +151,8 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       this.budget.steps++;
       const after = this.states.step(state, slot);
       if (after === NO_STATE) continue;
-      // Skip an abandoned operation that would have no effect here. It may stay unused, and using
-      // it up now could only rule out orders.
+      // Skip an abandoned operation that would have no effect here. An abandoned operation never
+      // has to take effect, and applying it now would only prevent it from being applied later.
       if (after === state && slots.isOptional(slot)) continue;
       maskAfter.set(maskBefore);
       setBit(maskAfter, slot);
@@ -157,9 +161,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   }
 
   /**
-   * Stores a new configuration, after adding to it all read-only operations that are legal in
-   * `state`. It is stored in `following` if the `target` operation has taken effect, and otherwise
-   * in `visited` to be extended further.
+   * Stores the configuration that consists of `state` and the operations in `maskAfter`, after
+   * adding all read-only operations that are legal in `state`. The configuration goes into
+   * `following` if the returning operation (`target`) has taken effect, and otherwise into
+   * `visited` to be extended.
    */
   private arrive(state: number, target: number, replaceFrom: number): void {
     const { slots, maskAfter } = this;
@@ -202,7 +207,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     };
   }
 
-  /** Releases abandoned operations that have taken effect in every configuration. */
+  /** Discards the abandoned operations that have taken effect in every order still possible. */
   private forgetCertain(): void {
     const { slots, current, maskBefore } = this;
     if (slots.optional.every((bits) => bits === 0)) return;

@@ -19,7 +19,7 @@ export interface OnlineOptions {
   /**
    * Maximum number of configurations (a state, and which operations have taken effect) that the
    * general algorithm holds at once for one partition. If it is exceeded, the verdict is `unknown`.
-   * Each takes about 30 bytes. Default: 1,000,000.
+   * A configuration takes about 30 bytes. Default: 1,000,000.
    */
   readonly maxConfigurations?: number | undefined;
   /**
@@ -33,7 +33,7 @@ export interface OnlineOptions {
 interface WatchedPart<I, O> {
   readonly key: string | undefined;
   operations: number;
-  /** The part's checker. Undefined once it has stopped. */
+  /** The checker of this partition. Undefined after a violation, or once a limit was reached. */
   checker: OnlinePart<I, O> | undefined;
 }
 
@@ -43,8 +43,9 @@ interface OpenCall<I, O> {
 }
 
 /**
- * Checks a history while it is being produced. Settled operations are discarded, so memory use
- * depends on concurrency and the number of parts, not on the length of the run.
+ * Checks a history while it is being produced. Operations are discarded once they have been
+ * checked. Memory use therefore depends on the number of concurrent operations and of partitions
+ * (such as keys), and not on the length of the run.
  *
  * Report events in the order in which they happen. An operation can be checked once all operations
  * in progress at its return have settled, that is, returned or been abandoned. A violation is
@@ -57,8 +58,9 @@ interface OpenCall<I, O> {
  * - Stop the run when `verdict` is no longer `ok so far`, and call `finish` at the end.
  *
  * A call that never settles keeps all later operations in memory, so abandon calls that take too
- * long. An abandoned operation is kept for as long as it could still take effect. That may be
- * forever, except with versioned keys, where it ends once its version has passed.
+ * long. An abandoned operation stays in memory for as long as it could still take effect, which may
+ * be forever. The `versioned-kv` model is an exception: it discards an abandoned put once the key's
+ * version is higher than the one that the put specified.
  */
 export class OnlineChecker<S, I, O> {
   private readonly model: Model<S, I, O>;
@@ -72,7 +74,7 @@ export class OnlineChecker<S, I, O> {
   private operations = 0;
   private heldNow = 0;
   private violationFound: OnlineViolation<I, O> | undefined;
-  /** The first limit that made the checker give up on a part. */
+  /** The first limit that made the checker give up on a partition, such as one key. */
   private exceededLimit: UnknownReason | undefined;
   private result: OnlineResult<I, O> | undefined;
 
@@ -113,7 +115,8 @@ export class OnlineChecker<S, I, O> {
   /**
    * Records that a client calls an operation.
    *
-   * @param id - identifies the operation until it settles, after which it may be reused
+   * @param id - identifies the operation until it returns or is abandoned. The id may then be
+   * reused.
    * @throws HistoryError if the id is in use, the client has a call in progress, or `finish` was
    * called. The event is then ignored.
    * @throws ModelError if the model breaks its contract
@@ -196,7 +199,7 @@ export class OnlineChecker<S, I, O> {
     return this.result;
   }
 
-  /** Notifies the part's checker that an operation was called or has settled. */
+  /** Notifies a partition's checker that an operation was called, returned or was abandoned. */
   private notify(part: WatchedPart<I, O>, operation: OnlineOperation<I, O>): void {
     const { checker } = part;
     // Ignore all events after a violation, because they cannot undo it.

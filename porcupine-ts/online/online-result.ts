@@ -15,15 +15,15 @@ export type OnlineVerdict = 'ok so far' | 'illegal' | 'unknown';
  * numbers.
  */
 export interface OnlineViolation<I, O> extends Omit<Violation<I, O>, 'attempt'> {
-  /** The caller's id of the operation to look at first. */
+  /** The id that was passed to `call` for the operation that the violation is blamed on. */
   readonly id: OperationId;
-  /** The caller's ids of the operations in `operations`, in the same order. */
+  /** The ids passed to `call` for the operations in `operations`, in the same order. */
   readonly ids: readonly OperationId[];
 }
 
 /**
- * The final result of an online check. It has no linearizations, because they are not stored. The
- * reason `memory` means that `maxConfigurations` was reached.
+ * The final result of an online check. It contains no linearization, because the checker does not
+ * store one. The reason `memory` means that `maxConfigurations` was reached.
  */
 export interface OnlineResult<I, O> extends Omit<
   CheckResult<I, O>,

@@ -9,27 +9,29 @@ const NO_SLOT = -1;
  * operation keeps its slot until it has certainly taken effect, which may be never.
  */
 export class OpenSlots<I, O> {
-  /** The operation in each slot. A free slot keeps its last operation until it is reused. */
+  /**
+   * The operation in each slot (bit position in a mask). A free slot keeps its last operation until
+   * it is reused.
+   */
   readonly operations: OnlineOperation<I, O>[] = [];
-  /** A mask of the slots whose operations were abandoned and are therefore optional. */
+  /** A bit mask of the abandoned operations, which may or may not take effect. */
   optional: Int32Array = new Int32Array(0);
-  /** 1 for slots whose operations are proven to change no state. */
+  /** For each slot (bit position), 1 if its operation is known to be read-only, and otherwise 0. */
   readonly readOnly: number[] = [];
 
   private readonly isReadOnly: (operation: OnlineOperation<I, O>) => boolean;
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
   /**
-   * The slots that were assigned since the last call of `settle`, which marks them as read-only or
-   * optional.
+   * The slots (bit positions) of the operations that were added since the last call of `settle`.
    */
   private fresh: number[] = [];
   /**
-   * For each slot with an abandoned operation, the slot of an earlier abandoned operation with
-   * equal input. The two are interchangeable, so the earlier one is always used first.
+   * For each abandoned operation, the slot (bit position) of an earlier abandoned operation with
+   * the same input. The two are interchangeable, so the earlier one is always applied first.
    */
   private readonly twin: number[] = [];
-  /** For each input, the slot of the latest abandoned operation with that input. */
+  /** For each input, the slot (bit position) of the latest abandoned operation with that input. */
   private readonly lastAlike = new Map<string, number>();
 
   constructor(isReadOnly: (operation: OnlineOperation<I, O>) => boolean) {
@@ -41,22 +43,22 @@ export class OpenSlots<I, O> {
     return this.slotOf.size;
   }
 
-  /** Returns true if the operation holds a slot. */
+  /** Returns true if the operation has been added with `take` and not yet released. */
   has(operation: OnlineOperation<I, O>): boolean {
     return this.slotOf.has(operation);
   }
 
-  /** The slots in use. */
+  /** The slots (bit positions) that are currently assigned to operations. */
   get used(): Iterable<number> {
     return this.slotOf.values();
   }
 
-  /** Returns the slot that an operation holds. */
+  /** Returns an operation's slot, which is its bit position in the masks of applied operations. */
   of(operation: OnlineOperation<I, O>): number {
     return this.slotOf.get(operation)!;
   }
 
-  /** Assigns a slot to an operation. */
+  /** Adds an operation, and assigns it a free slot (bit position). */
   take(operation: OnlineOperation<I, O>): void {
     const slot = this.free.pop() ?? this.operations.length;
     this.operations[slot] = operation;
@@ -64,7 +66,7 @@ export class OpenSlots<I, O> {
     this.fresh.push(slot);
   }
 
-  /** Frees a slot. */
+  /** Removes the operation in a slot (bit position), so that another operation can use the slot. */
   release(slot: number): void {
     this.slotOf.delete(this.operations[slot]!);
     this.free.push(slot);
@@ -79,8 +81,8 @@ export class OpenSlots<I, O> {
   }
 
   /**
-   * Marks each newly added operation as read-only or optional (abandoned), if it is. All of them
-   * must have returned or been abandoned.
+   * Records which of the newly added operations are read-only and which were abandoned. Call this
+   * only once all of them have returned or been abandoned.
    */
   settle(): void {
     const words = (this.operations.length + 31) >>> 5;
@@ -98,14 +100,15 @@ export class OpenSlots<I, O> {
     this.fresh = [];
   }
 
-  /** Returns true if the slot's operation was abandoned. */
+  /** Returns true if the operation at bit position `slot` was abandoned. */
   isOptional(slot: number): boolean {
     return hasBit(this.optional, slot);
   }
 
   /**
-   * Returns true if the operation may follow those in the mask. Abandoned operations with equal
-   * inputs are interchangeable, so only the first unused one is allowed.
+   * Returns true if the operation at bit position `slot` may take effect after those in `mask`.
+   * Abandoned operations with equal inputs are interchangeable, so only the first unused one is
+   * allowed.
    */
   mayFollow(mask: Int32Array, slot: number): boolean {
     if (hasBit(mask, slot)) return false;
@@ -122,17 +125,17 @@ export class OpenSlots<I, O> {
   }
 }
 
-/** Returns true if the slot's bit is set. */
+/** Returns true if bit number `slot` of the mask is set. */
 export function hasBit(mask: Int32Array, slot: number): boolean {
   return ((mask[slot >>> 5]! >>> (slot & 31)) & 1) === 1;
 }
 
-/** Sets the bit of the slot. */
+/** Sets bit number `slot` of the mask. */
 export function setBit(mask: Int32Array, slot: number): void {
   mask[slot >>> 5]! |= 1 << (slot & 31);
 }
 
-/** Clears the bit of the slot. */
+/** Clears bit number `slot` of the mask. */
 export function clearBit(mask: Int32Array, slot: number): void {
   mask[slot >>> 5]! &= ~(1 << (slot & 31));
 }

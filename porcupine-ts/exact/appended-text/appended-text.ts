@@ -18,48 +18,48 @@ export type TextEffect =
   | { readonly kind: 'nothing' };
 
 /**
- * The period from one put to the next, or before the first put. Within one epoch, the string only
- * grows.
+ * An epoch is the period from one put to the next, or before the first put. Within an epoch, the
+ * string only grows.
  */
 interface Epoch {
   readonly block: number;
-  /** The put that starts the epoch, or {@link NONE} for the initial epoch. */
+  /** The put that starts this period, or {@link NONE} for the period before the first put. */
   readonly put: number;
   readonly start: string;
-  /** The longest value observed in the epoch. `reader` is an operation that observed it. */
+  /** The longest string observed before the next put. `reader` is an operation that observed it. */
   longest: string;
   reader: number;
-  /** The operations that observed a value of this epoch. */
+  /** The operations that observed the string after `put` and before the next put. */
   readonly readers: number[];
   /** The appends that built the longest value, in order. */
   readonly appends: number[];
   /**
-   * For each prefix length of `longest`, how many appends built that prefix. NONE if the prefix
-   * ends in the middle of a value.
+   * For each prefix length of `longest`, the number of appends that built that prefix, or NONE if
+   * the prefix ends inside a written value. Appending "ab" and "c" to "" gives [0, NONE, 1, 2].
    */
   appendsAt: Int32Array;
   /**
-   * An append that returned `longest` as the previous value, and so must be the epoch's last.
-   * {@link NONE} if there is none.
+   * An append that reported `longest` as the previous value, and so must be the last append before
+   * the next put. {@link NONE} if there is none.
    */
   last: number;
 }
 
 /**
  * Checks a string that supports put and append. Splits each observed string into the writes that
- * produced it, and groups operations into blocks, which must be contiguous in a linearization.
+ * produced it, and groups each put with the appends and reads that must directly follow it.
  */
 export class AppendedText extends BlockObject<TextEffect> {
   private readonly puts: Sources;
   private readonly appended: Sources;
   /**
-   * The timeline position at which the first put returned. From then on, the string cannot be in
-   * its initial epoch.
+   * The time at which the first put returned. Every string that is read after that time must start
+   * with the value of a put.
    */
   private readonly firstPut: number;
-  /** The epochs, keyed by their put. */
+  /** For each put, what is known about the period (epoch) from that put to the next. */
   private readonly epochs = new Map<number, Epoch>();
-  /** For each operation that observed a string, the epoch of that string. */
+  /** For each operation that observed a string, the period between two puts in which it did so. */
   private readonly epochOf: (Epoch | undefined)[];
   /** For each block (a group of adjacent operations), the put that starts it. */
   private readonly putOf: number[] = [NONE];
@@ -125,7 +125,7 @@ export class AppendedText extends BlockObject<TextEffect> {
     return undefined;
   }
 
-  /** Finds the appends that built the longest string of each epoch. */
+  /** Splits the longest string that was observed after each put into the appends that built it. */
   takeApart(): Problem | undefined {
     for (const epoch of this.epochs.values()) {
       const { longest, start, appends, block } = epoch;
@@ -148,8 +148,9 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * Adds each read to the block of the put that its string starts with. Gives each write that no
-   * read observed a block of its own.
+   * Groups the operations that must be adjacent in a linearization. For example, a read of "ab"
+   * joins the group of put("a") and append("b"). A write that no read observed forms a group of its
+   * own. Returns evidence of a violation if a read contradicts the other operations in its group.
    */
   fillBlocks(): Problem | undefined {
     const { blocks, effects } = this;
@@ -228,7 +229,7 @@ export class AppendedText extends BlockObject<TextEffect> {
 
   /**
    * Returns the append that must have extended the string at offset `at`, or NONE, or SEVERAL if it
-   * is ambiguous. An append that is already placed elsewhere cannot be used again.
+   * is ambiguous. An append that already explains another piece of text is not considered.
    */
   private appendAt(text: string, at: number, window: Window): number {
     const { finder } = this.appended;
@@ -332,8 +333,8 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * Returns the operation that observed the shortest string with more than `length` characters,
-   * among those between the same two puts.
+   * Returns the operation that observed the shortest string with more than `length` characters.
+   * Only the given epoch (the period between two puts) is searched.
    */
   private shortestBeyond({ longest, reader, readers }: Epoch, length: number): number {
     let shortest = longest.length;
@@ -415,8 +416,8 @@ export class AppendedText extends BlockObject<TextEffect> {
 }
 
 /**
- * For each put, returns the position by which it has certainly been overwritten: the earliest
- * return of a put that was called after it returned.
+ * For each put P, returns the time by which P has certainly been overwritten. That is the earliest
+ * return among the puts that were called after P returned.
  */
 function replacedAt(puts: readonly Source[], { operationCount }: Timeline): Int32Array {
   const replaced = new Int32Array(operationCount);

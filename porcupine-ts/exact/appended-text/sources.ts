@@ -11,15 +11,16 @@ export interface Source {
   /** Position of the operation's call in the `Timeline`. */
   readonly from: number;
   /**
-   * The timeline position after which no read can observe this write any more. It is always greater
-   * than `from`.
+   * The end of the period in which this write can explain an observed string, as a position in the
+   * `Timeline`. For an append, this is its return. For a put, it is when the put has certainly been
+   * overwritten.
    */
   readonly until: number;
 }
 
 /**
- * The operations that put or appended the same string, in call order. For each of them, it also
- * stores the largest `until` so far, which lets a lookup stop early.
+ * The operations that put or appended the same string, in call order. `latest[i]` is the largest
+ * `until` among `sources[0]` to `sources[i]`, which lets a lookup stop early.
  */
 interface SameText {
   readonly sources: readonly Source[];

@@ -3,9 +3,10 @@ import { NONE } from '../blocks/blocks.ts';
 /**
  * Finds which of a set of strings occur at a given offset in a longer string.
  *
- * The strings are sorted. Every prefix of a query sorts at or before the query, and is also a
- * prefix of the last string that does so. One binary search therefore finds the longest match, and
- * each string links to its next shorter prefix.
+ * The strings are sorted, and each one links to the longest other string that is a prefix of it. A
+ * binary search finds the last string that sorts at or before the query. Every match is a prefix of
+ * that string, so following the links finds all matches. For example, with "a", "ab" and "abc", the
+ * query "abd" leads to "abc", and from there to the matches "ab" and "a".
  */
 export class TextFinder {
   /** The distinct strings, sorted. */

@@ -23,8 +23,8 @@ export interface Window {
    */
   readonly before: number;
   /**
-   * An append that returned a previous value of exactly this length, and so must have extended the
-   * string at this offset. NONE if there is none.
+   * An append whose result shows that the string ended at this offset before the append, so that
+   * its value must start here. NONE if there is none.
    */
   readonly claimedBy: number;
 }
@@ -37,8 +37,8 @@ export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];
   /**
-   * For each index i into the readers, which are sorted by the length that they saw, the reader at
-   * index i or later that returned first.
+   * `returnsFirst[i]` is the operation that returned first among `readers[i]`, `readers[i + 1]` and
+   * so on. Those are the operations that observed a string at least as long as `readers[i]` did.
    */
   private readonly returnsFirst: Int32Array;
   private next: number = 0;
@@ -64,7 +64,10 @@ export class Windows {
     }
   }
 
-  /** Returns the bounds of the append at offset `length`. Call it with increasing offsets. */
+  /**
+   * Returns the time bounds on the append whose value starts at offset `length`. The offset must
+   * increase from one call to the next.
+   */
   at(length: number): Window {
     let claimedBy = NONE;
     for (; this.next < this.readers.length; this.next++) {

@@ -38,8 +38,9 @@ export abstract class BlockObject<E> implements BlockPhrases {
   protected abstract textOf(effect: E): OperationText;
 
   /**
-   * Orders the blocks and returns the verdict. If the grouping has already found a `problem`,
-   * returns the verdict for that problem instead.
+   * Orders the groups of adjacent operations (blocks) in time, and returns the verdict. If
+   * `problem` is set, the grouping has already failed: the result is then `illegal`, or undefined
+   * for `not applicable`.
    */
   decide(problem: Problem | undefined): Decision | undefined {
     if (problem === 'not applicable') return undefined;

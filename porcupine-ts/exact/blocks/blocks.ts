@@ -1,26 +1,29 @@
 import type { Timeline } from '../../history/timeline.ts';
 
-/** Marks the absence of an operation or a block. */
+/** Used in place of an index, such as that of an operation, when there is none. */
 export const NONE = -1;
 
-/** The number of the block whose operations come before the first write. It may be empty. */
+/**
+ * The index of the first block (group of adjacent operations), which starts from the object's
+ * initial state. This block may be empty.
+ */
 export const INITIAL_BLOCK = 0;
 
 /**
- * Marks an operation that observed or produced one specific state, and so must take effect exactly
- * at its position in the block.
+ * Marks an operation that observed or produced one specific state, such as a read of a whole log.
+ * It must take effect exactly at its assigned position among the other operations.
  */
 export const EXACTLY = 0;
 /**
  * Marks an operation that shows only that the object had reached some state, as when a get finds a
- * log entry. The operation may take effect at its position in the block or at any later one. This
- * is valid only if the object has a single block.
+ * log entry. The operation may take effect at its assigned position or at any later one. Use this
+ * only if all operations are in one group (see `Blocks`).
  */
 export const REACHED = 1;
 /**
  * Marks an operation that shows only that the object had not yet passed some state, as when a get
- * finds no log entry. The operation may take effect at its position in the block or at any earlier
- * one. This is valid only if the object has a single block.
+ * finds no log entry. The operation may take effect at its assigned position or at any earlier one.
+ * Use this only if all operations are in one group (see `Blocks`).
  */
 export const NOT_LEFT = 2;
 
@@ -34,13 +37,13 @@ export const NOT_LEFT = 2;
  * operations take effect in order of **rank**, and those with equal rank in any order.
  */
 export class Blocks {
-  /** Number of blocks, the initial one included. */
+  /** Number of blocks (groups of adjacent operations), including the one for the initial state. */
   count: number = 1;
-  /** The block of each operation, or {@link NONE}. */
+  /** For each operation, the index of the group that it belongs to, or {@link NONE}. */
   readonly of: Int32Array;
   readonly ranks: Int32Array;
   readonly tells: Uint8Array;
-  /** Completed operations that are legal in any state, and so belong to no block. */
+  /** Completed operations that are legal in any state, and so can go anywhere in the order. */
   readonly free: number[] = [];
 
   constructor({ operationCount }: Timeline) {
@@ -49,30 +52,36 @@ export class Blocks {
     this.tells = new Uint8Array(operationCount);
   }
 
-  /** Creates an empty block and returns its number. */
+  /** Creates an empty block (a group of adjacent operations) and returns its index. */
   open(): number {
     return this.count++;
   }
 
-  /** Assigns an operation to a block. Each operation may be assigned only once. */
+  /**
+   * Adds an operation to a block (a group of adjacent operations), in which lower ranks take effect
+   * first. Each operation may be added only once.
+   */
   place(operation: number, block: number, rank: number, tells: number = EXACTLY): void {
     this.of[operation] = block;
     this.ranks[operation] = rank;
     this.tells[operation] = tells;
   }
 
-  /** Marks an operation as legal in any state and without effect, so that it needs no block. */
+  /** Records that an operation has no effect and is legal in any state, so it can go anywhere. */
   release(operation: number): void {
     this.free.push(operation);
   }
 
-  /** Returns true if the operation is in a block. */
+  /** Returns true if `place` has been called for the operation. */
   has(operation: number): boolean {
     return this.of[operation] !== NONE;
   }
 }
 
-/** Returns the operations of all blocks, sorted by block and then by rank. */
+/**
+ * Returns all grouped operations, sorted by their group (block) and then by their position in that
+ * group (rank).
+ */
 export function inOrder({ count, of, ranks }: Blocks): Int32Array {
   const ranksOf = new Int32Array(count);
   let size = 0;
@@ -82,7 +91,7 @@ export function inOrder({ count, of, ranks }: Blocks): Int32Array {
     size++;
     ranksOf[block] = Math.max(ranksOf[block]!, ranks[operation]! + 1);
   }
-  // Counting sort, with one slot per rank of each block.
+  // This is a counting sort whose key is the pair of group and position in the group.
   const firstRank = new Int32Array(count);
   let total = 0;
   for (let block = 0; block < count; block++) {

@@ -8,20 +8,23 @@ import { NONE } from './blocks.ts';
 import type { Conflict } from './place-blocks.ts';
 import type { Zones } from './zones.ts';
 
-/** The phrases that an object type provides for explaining a conflict between blocks. */
+/**
+ * The phrases that each type of object, such as a register, provides to explain why its blocks
+ * (groups of operations that must be adjacent) cannot be ordered.
+ */
 export interface BlockPhrases {
   readonly wording: OperationPhrases;
   /**
-   * Describes the state that the block's operations require, for example `the register must have
-   * held "a"`.
+   * Describes the state that a group of adjacent operations (`block`) requires, for example `the
+   * register must have held "a"`.
    */
   describeState(block: number): string;
   /**
-   * Explains why the object cannot return to the block's state later, for example `"a" was written
-   * only once`.
+   * Explains why the object cannot return to the state that a group of operations (`block`)
+   * requires, once it has left that state, for example `"a" was written only once`.
    */
   describeInvariant(block: number): string;
-  /** Returns a read whose result shows the order of all the block's writes, if there is one. */
+  /** Returns a read whose result shows the order of all writes in a group, or NONE if none does. */
   witness?(block: number): number;
   isAppend?(operation: number): boolean;
 }
@@ -125,8 +128,9 @@ function explainInside(
 }
 
 /**
- * Describes the interval during which a block's state must have lasted, for example `the register
- * must have held "a" from 10 to 50 (client 1 wrote "a", and later client 2 read "a")`.
+ * Describes the interval during which the state that a group of operations (`block`) requires must
+ * have lasted, for example `the register must have held "a" from 10 to 50 (client 1 wrote "a", and
+ * later client 2 read "a")`.
  */
 function describeInterval(block: number, zones: Zones, phrases: BlockPhrases): string {
   const { wording } = phrases;

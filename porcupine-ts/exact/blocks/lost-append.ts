@@ -17,7 +17,8 @@ export function explainLostAppend(
   if (conflict.kind !== 'inside') return undefined;
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
-  // An append counts as lost only if no operation observed it, so that it is alone in its block.
+  // An append counts as lost only if no operation observed it. In that case it is the only
+  // operation in its group, so it is both the first to return and the last to be called.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
   const { wording } = phrases;

@@ -1,16 +1,17 @@
 // Orders blocks of operations in time. A block is a set of operations that must be contiguous in
-// any linearization, such as a write and the reads of its value. Within a block, operations take
-// effect in the order of their rank. Times are numbered gaps between consecutive calls and returns.
+// any linearization, such as a write and the reads of its value. Each operation has a rank, which
+// is its position within its block. A time is a gap between two consecutive events (calls or
+// returns), and gaps are numbered in order.
 
 import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, inOrder, NONE, NOT_LEFT, REACHED } from './blocks.ts';
 import { Zones } from './zones.ts';
 
-/** The reason why blocks cannot be ordered. */
+/** The reason why the blocks (groups of operations that must be adjacent) cannot be ordered. */
 export type Conflict =
   /**
-   * The results require `earlier` to take effect before `later` in the same block, but `later`
-   * returned before `earlier` was called.
+   * The results require `earlier` to take effect before `later`, but `later` returned before
+   * `earlier` was called.
    */
   | {
       readonly kind: 'order';
@@ -18,22 +19,24 @@ export type Conflict =
       readonly earlier: number;
       readonly later: number;
     }
-  /** Two blocks each require the object to hold their state, during intervals that overlap. */
+  /** Two groups of operations require the object to be in different states at the same time. */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
   /**
-   * The operations of block `other` must take effect during an interval in which the object must
-   * keep the state that block `held` gave it.
+   * The group of operations `held` requires the object to keep its state throughout an interval,
+   * but the group `other` must change the state within that interval.
    */
   | { readonly kind: 'inside'; readonly held: number; readonly other: number };
 
-/** The result of placing blocks: a linearization or a conflict. */
+/** Either a linearization, or the conflict that proves that there is none. */
 export type Placement =
   { readonly order: Int32Array } | { readonly conflict: Conflict; readonly zones: Zones };
 
 /**
- * Finds an order of all operations in which each block is contiguous and sorted by rank, and the
- * initial block comes first. This generalises the algorithm of Gibbons & Korach ("Testing shared
- * memories", 1997, §4.2) for registers with unique values.
+ * Finds a linearization, given operations that are grouped into blocks, such as a write and the
+ * reads of its value. Each block must be contiguous and sorted by rank (the position assigned to an
+ * operation within its block), and the block of the initial state must come first. This generalises
+ * the algorithm of Gibbons & Korach ("Testing shared memories", 1997, §4.2) for registers with
+ * unique values.
  *
  * **Condition 1.** Within a block, an operation takes effect after those of lower rank, so it must
  * not return before any of them is called. This is sufficient within a block: each operation can
@@ -54,7 +57,7 @@ export type Placement =
  * take effect together, at an instant of its zone that is outside all forward zones: either its
  * start, or the end of the forward zone that covers its start. No two blocks then interleave.
  *
- * It takes O(n log n) for sorting, and is otherwise linear.
+ * For n operations, sorting takes O(n log n) time, and the rest takes O(n).
  */
 export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
   const chains = inOrder(blocks);
@@ -69,8 +72,8 @@ export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
 
 /**
  * Stores in `gaps` the earliest time at which each operation can take effect, given the operations
- * that must precede it in its block. Returns a conflict if it returned before one of those was
- * called.
+ * that the results require to precede it. Returns a conflict if an operation returned before one of
+ * those predecessors was called.
  */
 function actInRankOrder(
   { callAt, returnAt }: Timeline,
@@ -82,8 +85,8 @@ function actInRankOrder(
   let block = NONE;
   let rank = NONE;
   /**
-   * `below` is the latest-called operation that must precede the current one in its block. `latest`
-   * also considers the operations of equal rank, which may take effect in any order.
+   * `below` is the latest-called operation among those that must precede the current one. `latest`
+   * also includes the operations that share the current position (rank), which may be in any order.
    */
   let below = NONE;
   let latest = NONE;
@@ -99,8 +102,7 @@ function actInRankOrder(
     const call = callAt[operation]!;
     const binding = below === NONE || tells[operation] === NOT_LEFT ? NONE : callAt[below]!;
     gaps[operation] = Math.max(call, binding);
-    // If there are several conflicts, report the one whose operation returns first, because it is
-    // the earliest point at which the history is illegal.
+    // If there are several conflicts, report the one whose `earlier` operation was called first.
     if (returnAt[operation]! < binding) {
       if (conflict === undefined || binding < callAt[conflict.earlier]!) {
         conflict = { kind: 'order', block, earlier: below, later: operation };
@@ -114,8 +116,8 @@ function actInRankOrder(
 }
 
 /**
- * The non-empty blocks in linearization order, and the time (gap) chosen for each block whose
- * operations can all take effect at one instant.
+ * The order of the blocks (groups of adjacent operations). If all operations of a block can take
+ * effect at one instant, `gaps` holds the instant that was chosen for that block.
  */
 interface Turns {
   readonly blocks: Int32Array;
@@ -138,8 +140,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // The sort key is twice the time. Adding 1 puts a block that takes effect at one instant
-      // after a longer block that ends at the same instant.
+      // The sort key is twice the time. Adding 1 breaks a tie: a group of operations that all take
+      // effect at time t comes after a longer group that ends at t.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -149,8 +151,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
 }
 
 /**
- * Returns, for each point in time, the block whose state the object must have at that point.
- * Returns a conflict if two blocks require different states at the same time.
+ * Returns, for each point in time, the block (group of adjacent operations) that must be in
+ * progress then, or NONE. Returns a conflict if two blocks must be in progress at the same time.
  */
 function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   const starts = new Int32Array(gapCount + 1).fill(NONE);

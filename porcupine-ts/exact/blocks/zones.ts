@@ -2,15 +2,18 @@ import type { Timeline } from '../../history/timeline.ts';
 import { type Blocks, INITIAL_BLOCK, NONE } from './blocks.ts';
 
 /**
- * The earliest return and the latest call among the operations of each block (see `Blocks`). The
- * interval between the two is called the block's zone. `placeBlocks` uses it to decide when the
- * block can take effect.
+ * The earliest return and the latest call among the operations of each block, which is a group of
+ * operations that must be adjacent in a linearization. The interval between the two is called the
+ * block's zone. `placeBlocks` uses it to decide when the block can take effect.
  */
 export class Zones {
   readonly count: number;
-  /** For each block, the operation that returned first. {@link NONE} for the initial block. */
+  /**
+   * For each group of operations, the one that returned first. {@link NONE} for the group of the
+   * initial state, which starts before any operation.
+   */
   readonly returnsFirst: Int32Array;
-  /** For each block, the operation that was called last. {@link NONE} if the block is empty. */
+  /** For each group of operations, the one that was called last. {@link NONE} if there is none. */
   readonly calledLast: Int32Array;
   private readonly timeline: Timeline;
 
@@ -33,26 +36,29 @@ export class Zones {
     }
   }
 
-  /** Returns true if the block has no operations. */
+  /** Returns true if the group with index `block` has no operations. */
   isEmpty(block: number): boolean {
     return this.calledLast[block] === NONE;
   }
 
-  /** Returns the position of the block's first return, or -1 for the initial block. */
+  /**
+   * Returns the time of the first return in a group of operations, or -1 for the group of the
+   * initial state.
+   */
   firstReturn(block: number): number {
     const first = this.returnsFirst[block]!;
     return first === NONE ? -1 : this.timeline.returnAt[first]!;
   }
 
-  /** Returns the position of the block's last call, or -1 if the block is empty. */
+  /** Returns the time of the last call in a group of operations, or -1 if the group is empty. */
   lastCall(block: number): number {
     const last = this.calledLast[block]!;
     return last === NONE ? -1 : this.timeline.callAt[last]!;
   }
 
   /**
-   * Returns true if one of the block's operations returned before another was called. The block
-   * then lasts at least from its first return to its last call.
+   * Returns true if one operation of a group returned before another was called. The group then
+   * cannot take effect at one instant, and lasts at least from its first return to its last call.
    */
   isForward(block: number): boolean {
     return this.firstReturn(block) < this.lastCall(block);

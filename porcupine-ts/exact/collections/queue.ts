@@ -1,9 +1,10 @@
 /**
- * Decides a FIFO queue history with unique elements in O(n log n).
+ * Decides a history of n operations on a FIFO queue with unique elements in O(n log n) time.
  *
- * Such a history is linearizable unless an element is dequeued without being enqueued, is dequeued
- * twice or overtakes another, or a dequeue finds the queue empty although it never was (Henzinger,
- * Sezgin and Vafeiadis 2013). This module looks for those violations while it builds an order.
+ * Such a history has only four kinds of violation (Henzinger, Sezgin and Vafeiadis 2013): an
+ * element is dequeued without being enqueued, is dequeued twice, or overtakes another, or a dequeue
+ * reports an empty queue although the queue was never empty during that call. This module looks for
+ * those violations while it builds an order.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
@@ -35,8 +36,9 @@ interface Item {
 }
 
 /**
- * Returns undefined if a completed dequeue has an unknown result. If elements repeat, this assumes
- * that equal elements leave in the order of their calls, and returns undefined if that fails.
+ * Decides a queue history. Returns undefined if a completed dequeue has an unknown result. If an
+ * element is enqueued twice, the first enqueue is matched with the first dequeue of that element. A
+ * violation that may be due to this guess also gives undefined.
  */
 export function decideQueue<I, O>(
   part: Part<I, O>,
@@ -71,7 +73,10 @@ class QueueHistory {
     this.byCall = part.timeline.entries.filter((entry) => entry < effects.length);
   }
 
-  /** Creates an item for each element. Returns evidence if a dequeue has no matching enqueue. */
+  /**
+   * Pairs each enqueue with the dequeue of its element. Returns evidence of a violation if a
+   * dequeue has no matching enqueue.
+   */
   matchDequeues(): Evidence | undefined {
     const { effects, byCall, items } = this;
     const { callAt, returnAt } = this.part.timeline;
@@ -155,8 +160,8 @@ class QueueHistory {
   }
 
   /**
-   * Returns the items in the order in which they pass through the queue, or evidence that there is
-   * no such order. An item can be next if no remaining item must enter or leave before it.
+   * Returns the elements in the order in which they pass through the queue, or evidence that there
+   * is no such order. An element can be next if no remaining element must enter or leave before it.
    */
   sortItems(): Item[] | Evidence {
     const sortedBy = (key: (item: Item) => number): Item[] =>
@@ -259,7 +264,10 @@ class QueueHistory {
   }
 }
 
-/** Gives each operation the earliest time that the order of the items allows, and sorts by it. */
+/**
+ * Builds a linearization from the order in which the elements pass through the queue. Each
+ * operation takes effect at the earliest time that this order allows.
+ */
 function linearize(items: readonly Item[]): number[] {
   const steps: { operation: number; gap: number }[] = [];
   let [entered, left] = [0, 0];

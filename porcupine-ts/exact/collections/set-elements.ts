@@ -19,7 +19,10 @@ export interface Lifetime {
   add: number;
   /** The operation that makes the element absent again, or {@link NONE}. */
   remove: number;
-  /** The operations, except reads of the whole set, that found the element present or absent. */
+  /**
+   * The operations that found the element present, and those that found it absent. Reads of the
+   * whole set are not listed.
+   */
   readonly present: number[];
   readonly absent: number[];
   /**
@@ -37,7 +40,7 @@ interface Changes {
   /** The adds and removes that may have changed the set, in call order. */
   readonly adds: number[];
   readonly removes: number[];
-  /** The position of the last call among the operations that found the element, or -1. */
+  /** The time of the last call among the operations that found the element, or -1 if none did. */
   lastFoundAt: number;
 }
 

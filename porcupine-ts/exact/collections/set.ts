@@ -2,8 +2,9 @@
  * Decides a set history in which each element is added and removed at most once.
  *
  * An operation that found an element must come between that element's add and its remove, and one
- * that did not find it must come outside them. Together with real time, these constraints form an
- * `OrderProblem` that needs almost no search. The time is about linear in the size of the history.
+ * that did not find the element must come before the add or after the remove. Together with real
+ * time, these constraints form an `OrderProblem` that needs almost no search. The time is about
+ * linear in the size of the history.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Part } from '../../history/partition.ts';
@@ -17,13 +18,14 @@ import { findSerialOrder } from '../../order/serial-order.ts';
 import { formatValue, OperationPhrases, type OperationText } from '../operation-phrases.ts';
 import { type Lifetime, lifetimesOf, type SetEffect } from './set-elements.ts';
 
-/** The search for an order gives up after this many steps per operation, plus a constant. */
+/** For n operations, the search gives up after `MIN_STEPS + n * STEPS_PER_OPERATION` steps. */
 const STEPS_PER_OPERATION = 100;
 const MIN_STEPS = 10_000;
 
 /**
- * Returns undefined if the general search is needed. That can happen if an element is added or
- * removed more than once, or if it is unknown whether a remove came after the add.
+ * Decides a set history, or returns undefined if the general search is needed. That can happen if
+ * an element is added or removed more than once, or if it is unknown whether a remove came after
+ * the add.
  */
 export function decideSet<I, O>(
   part: Part<I, O>,
@@ -50,11 +52,11 @@ class SetConstraints {
   private readonly graph: DependencyGraph;
   private readonly versions = new Versions();
   /**
-   * For each element whose add and remove are modelled as a write and a read in `versions`, the key
-   * that stands for it.
+   * The key that represents each element in `versions`, where the add of the element is a write of
+   * that key and the remove is a read. Keys are created on demand.
    */
   private readonly keyOf = new Map<Lifetime, number>();
-  /** The first violation that follows from the timing of the operations on one element alone. */
+  /** The first violation found that involves only one element, such as a read before its add. */
   private evidence: Evidence | undefined;
 
   constructor(

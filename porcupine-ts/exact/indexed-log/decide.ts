@@ -11,7 +11,7 @@ import { IndexedLog, type LogEffect } from './indexed-log.ts';
  *
  * Returns undefined if a completed append has an unknown index.
  *
- * It takes O(n log n) and is linear in the number of entries read.
+ * For n operations whose reads return m entries in total, this function takes O(n log n + m) time.
  *
  * @param effectOf - returns effects with one-based indices
  * @param firstIndex - the number of the first index, as used in messages

@@ -1,6 +1,6 @@
 import { NONE } from '../blocks/blocks.ts';
 
-/** A log index that must hold an entry, but that no completed append has claimed. */
+/** A log index that must hold an entry, but that no completed append wrote. */
 export interface Hole {
   readonly index: number;
   /** The value that was read at this index. Undefined if it was never read. */
@@ -20,11 +20,11 @@ export interface Filler {
  * Assigns a pending append (a filler) to each log index that no completed append wrote (a hole).
  * Returns the append for each hole, or a hole that cannot be filled.
  *
- * A filler fits a hole if it was called before the deadline and has the value that was read there.
- * Holes that were read choose first, lowest index first, and each takes the fitting filler that was
- * called *last*. This is safe because deadlines grow with the index, so any solution that uses an
- * earlier filler can swap the two. That leaves the earliest fillers for the unread holes, which
- * take them in order.
+ * A filler fits a hole if it was called before the hole's deadline and has the value that was read
+ * there, if any. The holes that were read are filled first, lowest index first, each with the
+ * fitting filler that was called *last*. This choice is safe: later holes have later deadlines, so
+ * they can use any earlier filler instead. The remaining fillers go to the unread holes in call
+ * order.
  *
  * @param holes - sorted by index, with non-decreasing deadlines
  */
@@ -42,8 +42,8 @@ export function fillHoles(
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
   /**
-   * For each value, the pending appends of that value that were called before the deadline: how
-   * many there are, and which are still unused.
+   * For each value, the pending appends of that value that were called early enough for the current
+   * log index. `count` is their number, and `left` lists the unused ones.
    */
   const inTime = new Map<unknown, { count: number; readonly left: Filler[] }>();
   for (const [nth, { found, deadline }] of holes.entries()) {

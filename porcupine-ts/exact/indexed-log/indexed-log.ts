@@ -127,8 +127,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
     const { values, revealedBy } = this;
     for (let index = 1; index <= read.length; index++) {
       const value = read[index - 1];
-      // Return early if the entry is already known. This runs for every entry of every read, which
-      // can be far more often than there are operations.
+      // Skip an entry that is already known, for speed. This loop runs for every entry of every
+      // read, which can be far more often than there are operations.
       if (values[index] === value && revealedBy[index] !== NONE) continue;
       const problem = this.recordValue(operation, index, value);
       if (problem !== undefined) return problem;
@@ -171,7 +171,7 @@ export class IndexedLog extends BlockObject<LogEffect> {
     };
   }
 
-  /** Assigns pending appends to the entries that no completed append claims. */
+  /** Assigns a pending append to each entry that must exist but that no completed append wrote. */
   private claimHoles(): Evidence | undefined {
     const { claimed, effects, revealedBy } = this;
     if (!claimed.subarray(1).includes(NONE)) return undefined;
@@ -196,8 +196,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 
   /**
-   * For each index, returns the earliest-returning operation that proves the log is at least that
-   * long.
+   * For each index i, returns the first operation to return among those whose result proves that
+   * the log had at least i entries.
    */
   private firstBeyond(): Int32Array {
     const { returnAt } = this.part.timeline;

@@ -10,9 +10,9 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 const MAX_EVIDENCE = 6;
 
 /**
- * The fallback explanation, used when no pair of operations conflicts and the cause is a
- * combination of rejected puts. It lists the last version that can have been created, when that can
- * have happened, and the operations that constrain the next version.
+ * Explains a violation that is caused by a combination of rejected puts, and not by one pair of
+ * operations. The explanation names the last version that can have been created, its possible
+ * creation times, and the operations that leave no time for the next version.
  */
 export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sweep): Evidence {
   const { version } = sweep;
@@ -73,9 +73,9 @@ function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefine
 }
 
 /**
- * Returns the rejected puts that force the next version to be created early. A put at the current
- * version can only be rejected after that version has been replaced. So for each possible creation
- * time, the limit comes from the first to return among the rejected puts that were called later.
+ * Returns the rejected puts that force the next version to be created early. A put that specified
+ * `version` and was called after that version was created can be rejected only once the next
+ * version exists. For each possible creation time, the first such put to return sets the limit.
  */
 function bindingRefusals(
   { part, claims, firstPut, puts }: VersionTable,

@@ -27,14 +27,14 @@ export interface Bounds {
    */
   readonly latest: Int32Array;
   /**
-   * For each version, the operation whose return determines `latest`. It observed or wrote this
-   * version or a higher one, or it is the last to return among the puts that may have written such
-   * a version.
+   * For each version, the operation whose return determines `latest`. That operation observed or
+   * wrote this version or a higher one. If several puts may have written a version, the last of
+   * them to return counts.
    */
   readonly latestBy: Int32Array;
 }
 
-/** Computes the bounds of all versions. */
+/** Computes the earliest and the latest possible creation time of each version of a key. */
 export function boundVersions(table: VersionTable): Bounds {
   const rows = table.writer.length;
   const bounds: Bounds = {
@@ -77,7 +77,10 @@ function boundByClaims({ part, claims }: VersionTable, bounds: Bounds): void {
   }
 }
 
-/** A version was created between the first call and the last return of its possible creators. */
+/**
+ * Narrows each version's creation time to the range from the first call to the last return of the
+ * puts that may have created it.
+ */
 function boundByWriters(table: VersionTable, bounds: Bounds): void {
   const { callAt, returnAt } = table.part.timeline;
   const { earliest, earliestBy, latest, latestBy } = bounds;

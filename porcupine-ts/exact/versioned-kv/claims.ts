@@ -45,15 +45,18 @@ export const UNREACHABLE: number = -1;
 /** Marks a value that may belong to more than one version. */
 const AMBIGUOUS = -2;
 
-/** The version and value of a key that each of its operations implies, as parallel arrays. */
+/**
+ * What each operation implies about its key's version and value. The arrays are indexed by
+ * operation.
+ */
 export interface Claims {
   readonly flavour: Flavour;
   readonly claim: Uint8Array;
   /** The version that a get observed or a put specified, or {@link UNREACHABLE}. */
   readonly version: Int32Array;
   /**
-   * The value that each get read or each put would write. It is copied out of the operations,
-   * because one flat array is faster to scan.
+   * The value that each get read or each put would write. The values are copied out of the
+   * operations, because one flat array is faster to scan.
    */
   readonly value: readonly string[];
 }
@@ -110,7 +113,10 @@ export function claimOfPut(
   return flavour === 'lab' || version === 0 ? IMPOSSIBLE : FOUND_NO_KEY;
 }
 
-/** Returns `SAW` if a get's value, version and error code fit together, or else `IMPOSSIBLE`. */
+/**
+ * Returns `IMPOSSIBLE` if a get's result contradicts itself, such as ErrNoKey with version 3.
+ * Otherwise returns `SAW`, which means that the get observed its version.
+ */
 export function claimOfGet({ value, version, err }: VersionedGetOutput): Claim {
   const possible = version === 0 ? err === 'ErrNoKey' && value === '' : err === 'OK';
   return possible ? SAW : IMPOSSIBLE;

@@ -10,8 +10,8 @@ import { linearize } from './witness.ts';
  * this takes linear time, regardless of the number of clients.
  *
  * Every write increments the version, so a linearization is determined by when each version was
- * created. Each operation bounds one version's creation time relative to the previous version's, so
- * the feasible times can be computed version by version. See `Frontier`.
+ * created. Each operation constrains only the creation times of one version and the next, so the
+ * possible times can be computed version by version. See `Frontier`.
  *
  * @returns undefined if the model is `versioned-kv-lab` and the versions cannot be inferred from
  * the values

@@ -33,11 +33,11 @@ export function explainContradiction(
 }
 
 /**
- * Explains why the versions cannot be placed in time. It looks for a pair of operations in the
- * wrong order, then for a put that was rejected although its version matched, and otherwise lists
- * all constraints on the first version that could not be created.
+ * Explains why there are no valid creation times for a key's versions. Looks first for a pair of
+ * operations in the wrong order, then for a put that was rejected although its version matched, and
+ * otherwise lists all constraints on the first version that could not be created.
  *
- * @param sweep - a sweep that did not complete
+ * @param sweep - a result of `sweepVersions` whose `complete` is false
  */
 export function explainSweep(table: VersionTable, sweep: Sweep): Evidence {
   const bounds = boundVersions(table);

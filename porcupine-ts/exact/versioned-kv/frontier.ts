@@ -12,34 +12,35 @@ export const START: number = -1;
  */
 export interface VersionSummary {
   /**
-   * The time by which v must have been created: just before the first return of a get that observed
-   * v. `NEVER` if there is no such get.
+   * The time by which this version must have been created, which is just before the first return of
+   * a get that observed it. `NEVER` if no get observed it.
    */
   readonly seenBy: number;
   /**
-   * The time until which v must have lasted: the latest call of a get that observed v or, for
-   * version 0, of a put that returned ErrNoKey. `START` if there is none.
+   * The time until which this version must have lasted, which is the latest call of a get that
+   * observed it. For version 0, a put that returned ErrNoKey counts too. `START` if there is none.
    */
   readonly keptUntil: number;
   /**
-   * The time by which v must have been replaced, whenever it was created. It is just before the
-   * first return of an operation that proves that v was over, or `NEVER` if there is none. Apart
-   * from the puts in {@link refusals}, two kinds of operation prove that:
+   * The time by which this version must have been replaced, or `NEVER` if there is no such limit.
+   * The puts in {@link refusals} are not considered here. The limit is just before the first return
+   * of one of these operations:
    *
    * - For version 0, any put that returned ErrVersion, if that implies that the key exists.
-   * - For version 1, such a put that specified version 1, because no earlier version exists.
+   * - For version 1, such a put that specified version 1, because the key was then past version 1.
    */
   readonly leftBy: number;
   /**
-   * The puts that may have created v + 1, in call order. This is the put that returned OK if there
-   * is one. Otherwise it is the puts with unknown effect whose value matches any read of v + 1.
+   * The puts that may have created the next version, in call order. If a put returned OK, it is the
+   * only one. Otherwise these are the puts with an unknown effect, except those whose value differs
+   * from the value that a get read at the next version.
    */
   readonly writers: Spans;
   /**
-   * The completed puts that specified version v and may have been rejected, in call order. Each of
-   * them either created v + 1, was called before v was created, or returned after v was replaced. A
-   * put from {@link writers} can be listed here too, because creating v + 1 replaces v. Pending
-   * puts are never listed.
+   * The completed puts that specified this version and may have been rejected, in call order. A put
+   * can be rejected only if it was called before this version was created, or returned after this
+   * version was replaced. A put may also be in {@link writers}: if it succeeded, then it replaced
+   * this version before it returned, and so meets the same condition.
    */
   readonly refusals: Spans;
 }
@@ -49,15 +50,15 @@ export interface VersionSummary {
  * constraints on it and on all earlier versions. A time is a gap between two consecutive calls or
  * returns.
  *
- * A gap is in the frontier exactly if the history up to version v - 1 has a linearization that
- * creates v there. Versions are processed in order, each as soon as all its operations are known,
- * so this works both online and on a finished history. A step takes time proportional to the
+ * The set contains a time if and only if the history up to version v - 1 has a linearization that
+ * creates v at that time. Versions are processed in order, each as soon as all its operations are
+ * known, so this works both online and on a finished history. A step takes time proportional to the
  * operations on this version and the previous one, regardless of the number of clients.
  *
  * Gaps are integers from 0 up to, but not including, `NEVER`.
  */
 export class Frontier {
-  /** The current version, v. */
+  /** The version of the key that the check has reached. */
   version: number = 0;
   /** The times (gaps) at which the current version can have been created. Never empty. */
   gaps: Intervals = new Intervals();
@@ -91,8 +92,9 @@ export class Frontier {
   }
 
   /**
-   * Advances to version v + 1. Returns false, and stays at v, if v + 1 cannot have been created at
-   * any time. The history is then only linearizable if v is the final version.
+   * Advances to the next version. Returns false, and changes nothing, if the next version cannot
+   * have been created at any time. The history is then linearizable only if the current version is
+   * the last.
    */
   advance(summary: VersionSummary): boolean {
     this.allowByRefusals(summary);
@@ -109,10 +111,10 @@ export class Frontier {
   }
 
   /**
-   * Computes when the rejected puts allow the next version to be created. If the current version
-   * was created at time t, the next one must be created between t and the earliest return of a
-   * rejected put that was called after t. That bound only changes at those calls, so there is at
-   * most one more interval than there are rejected puts.
+   * Computes the times at which the next version can have been created, considering only the
+   * rejected puts. Suppose that the current version was created at time t. A put that specified it
+   * and was called after t can be rejected only once the next version exists. The next version must
+   * therefore be created between t and the earliest return of such a put.
    */
   private allowByRefusals({ seenBy, leftBy, refusals }: VersionSummary): void {
     const { firstLastFrom, allowed, gaps } = this;

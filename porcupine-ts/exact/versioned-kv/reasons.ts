@@ -82,8 +82,8 @@ export function contradictionReason(earlier: ClaimedOperation, later: ClaimedOpe
 }
 
 /**
- * Explains an operation that observed a version after another had already observed or created a
- * later one.
+ * Explains a stale read: `late` observed a version after `early` had already observed or created a
+ * higher version.
  *
  * @param dependent - an operation that proves that the later version existed. It is needed if
  * `early` is a put with an unknown effect.
@@ -180,7 +180,7 @@ export function missingReason(
  * for the put's whole duration.
  *
  * @param since - an operation that observed or created that version before the put was called, or
- * undefined if none is needed
+ * undefined if the key cannot have had a lower version
  * @param until - an operation that was called after the put returned, and that either still
  * observed that version or is the first possible writer of the next. Undefined if there is no next
  * version.

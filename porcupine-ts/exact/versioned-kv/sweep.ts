@@ -6,7 +6,7 @@ import { addRefusals, addWriters, type VersionTable } from './version-table.ts';
 
 /** The result of checking a key's versions one by one, in ascending order. */
 export interface Sweep {
-  /** True if all required versions could be placed, so that the history is linearizable. */
+  /** True if every version that must exist has a creation time, so the history is linearizable. */
   readonly complete: boolean;
   /** The last version that could be created. */
   readonly version: number;
@@ -21,7 +21,7 @@ export interface Sweep {
 
 /**
  * The times at which each version can have been created, stored as intervals in flat arrays. A time
- * is a gap of the `Timeline`.
+ * is a gap between two consecutive calls or returns.
  */
 export interface Frontiers {
   /**
@@ -33,9 +33,7 @@ export interface Frontiers {
   readonly highs: number[];
 }
 
-/**
- * A {@link VersionSummary} that is refilled from the table for each version, to avoid allocations.
- */
+/** A {@link VersionSummary} that is reused for every version of a key, to avoid allocations. */
 export class Summary implements VersionSummary {
   seenBy: number = NEVER;
   keptUntil: number = START;

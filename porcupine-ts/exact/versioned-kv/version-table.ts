@@ -27,7 +27,7 @@ export interface VersionTable {
   readonly claims: Claims;
   /** The highest version that must have existed. */
   readonly required: number;
-  /** For each version v, the put at v that returned OK, or {@link NONE}. */
+  /** For each version, the put that specified it and returned OK, or {@link NONE}. */
   readonly writer: Int32Array;
   /** For each version, the earliest-called get that observed it, or {@link NONE}. */
   readonly reader: Int32Array;
@@ -36,16 +36,16 @@ export interface VersionTable {
   readonly keptUntil: Int32Array;
   readonly leftBy: Int32Array;
   /**
-   * The index in `puts` at which each version's entries start. `puts` holds the puts that did not
-   * return OK, sorted by version and then by call time.
+   * `puts` holds the puts that did not return OK, sorted by version and then by call time. Those
+   * that specified version v start at `puts[firstPut[v]]`.
    */
   readonly firstPut: Int32Array;
   readonly puts: Int32Array;
 }
 
 /**
- * Two operations that contradict each other in any order. Both fields are the same operation if it
- * is impossible on its own, such as a read of an unreachable version.
+ * Two operations that contradict each other in any order. If one operation is impossible on its
+ * own, such as a read of a version that cannot exist, both fields hold that operation.
  */
 export interface Contradiction {
   readonly earlier: number;
@@ -54,7 +54,10 @@ export interface Contradiction {
 
 type Draft = { -readonly [K in keyof VersionTable]: VersionTable[K] };
 
-/** Builds the table, or returns the first contradiction in call order. */
+/**
+ * Indexes a key's operations by version. If two operations contradict each other regardless of
+ * timing, returns the first such pair instead.
+ */
 export function buildVersionTable(
   part: VersionedKvPart,
   claims: Claims,

@@ -26,8 +26,9 @@ interface Places {
 /**
  * Builds a linearization, once `sweepVersions` has found that every version can be created.
  *
- * Each operation is assigned a version and a time within that version's lifetime. Sorting by
- * version (creator first) and then by time therefore respects real-time order.
+ * Each operation is assigned a version and a time within that version's lifetime. The operations
+ * are sorted by version and then by time, with the put that created a version first. That order
+ * respects real time.
  */
 export function linearize(table: VersionTable, sweep: Sweep): Int32Array {
   const { entries } = table.part.timeline;
@@ -62,7 +63,10 @@ function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
   return { gap, put };
 }
 
-/** Returns the latest call among the rejected puts at `version` that returned by time `at`. */
+/**
+ * Returns the latest call time among the puts that specified `version`, may have been rejected, and
+ * returned by time `at`.
+ */
 function lastCallBefore(table: VersionTable, version: number, at: number): number {
   const { part, claims, firstPut, puts } = table;
   const { callAt, returnAt } = part.timeline;

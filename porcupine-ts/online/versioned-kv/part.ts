@@ -27,7 +27,7 @@ import {
   VersionRecord,
 } from './version-record.ts';
 
-/** Obsolete puts are not searched for and discarded while fewer operations than this are stored. */
+/** The checker looks for obsolete puts to discard only if it stores more operations than this. */
 const PRUNE_MIN = 8;
 
 /** An operation whose result proves that a version had been created by the time it returned. */
@@ -37,8 +37,9 @@ interface Proof {
 }
 
 /**
- * A move to the next version that was made before that version's value was known. It is repeated
- * once a get reveals the value, which may rule out some of the puts.
+ * The inputs of an advance to the next version, saved because that version's value was not known
+ * yet. Once a get reveals the value, the advance is repeated with only the puts that wrote that
+ * value.
  */
 interface Tentative {
   readonly gapsBefore: Intervals;
@@ -50,15 +51,15 @@ interface Tentative {
  * current version can have been created (a {@link Frontier}), and moves to the next version as soon
  * as the current one is **closed**.
  *
- * Version v is closed when a completed operation proves that v + 1 existed, and everything called
- * before that return has settled. Any later operation was called after v + 1 existed, so a get of v
- * or an OK put at v is immediately wrong, and any other put at v is consistent. Everything about v
- * is then known, so the frontier advances and v is discarded.
+ * Version v is closed when a completed operation proves that v + 1 existed, and all operations that
+ * were in progress at its return have finished or been abandoned. Any later operation was called
+ * after v + 1 existed, so a get of v or an OK put at v is immediately wrong, and any other put at v
+ * is consistent. Everything about v is then known, so the frontier advances and v is discarded.
  *
- * This finds every violation. Once all operations have settled, the frontier is at the highest
- * proven version, `top`. No higher version has a get or an OK put, rejected puts above `top` are
- * consistent with it being the last, and a put at `top` that is not consistent with that proves
- * `top + 1`.
+ * This finds every violation. Once all operations have finished, the checker has reached the
+ * highest version that is proven to exist, called `top`. Nothing can contradict `top` being the
+ * last version: a get of a higher version, an OK put at `top` or above, or a put at `top` that was
+ * rejected after `top` was created would each have proved a higher version.
  */
 export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, VersionedKvOutput> {
   outcome: OnlineOutcome<VersionedKvInput, VersionedKvOutput> = 'open';
@@ -82,26 +83,24 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
    */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
-  /** The operation that proved that the highest known version (`top`) existed. */
+  /** The operation that proved that the version which the checker has reached (`top`) existed. */
   private passedBy: KvOperation | undefined;
-  /**
-   * Of the operations that observed a version below the highest known one (`top`), the one that was
-   * called last.
-   */
+  /** The latest-called operation that observed a version older than the current one (`top`). */
   private keptBy: KvOperation | undefined;
-  /** The latest time at which the highest known version (`top`) can have been created. */
+  /** The latest time at which the current version (`top`) can have been created. */
   private lastCreation = START;
   /**
-   * The earliest-returning put that specified the highest known version (`top`), and whose
-   * rejection proves that the next version existed.
+   * A put that specified the current version (`top`) and was rejected after that version was
+   * created, which proves that the next version existed. If there are several, this is the first to
+   * return.
    */
   private forced: KvOperation | undefined;
-  /** Set while the value of the highest known version (`top`) is still ambiguous. */
+  /** Set while puts with different values may have created the current version (`top`). */
   private tentative: Tentative | undefined;
   private readonly spans: SummarySpans = { writers: new Spans(), refusals: new Spans() };
 
   get held(): number {
-    // `passedBy` and `keptBy` are stored only to explain a violation, but they count as held.
+    // `passedBy` and `keptBy` only serve to explain a violation, but they use memory too.
     const kept = (this.passedBy === undefined ? 0 : 1) + (this.keptBy === undefined ? 0 : 1);
     return this.calls.size + this.stored + kept + (this.tentative?.step.record.size ?? 0);
   }
@@ -247,7 +246,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     }
   }
 
-  /** Returns the earliest-returning operation that proves that `top + 1` existed. */
+  /** Returns the earliest-returning operation that proves that the next version existed. */
   private earliestProof(): KvOperation | undefined {
     const { proofs, forced, top } = this;
     let first = proofs.first();
@@ -307,7 +306,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.arrive(step);
   }
 
-  /** Repeats the advance to version `top`, now that its value is known. */
+  /** Recomputes when the current version can have been created, now that its value is known. */
   private takeAgain({ gapsBefore, step }: Tentative): boolean {
     const { frontier } = this;
     const { value, valueFrom } = this.records.get(this.top)!;
@@ -318,7 +317,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.take({ ...step, writers, proof: writers.length === 0 ? valueFrom! : step.proof });
   }
 
-  /** Checks the operations already recorded for the version that has just become current. */
+  /**
+   * Checks the gets and puts that were recorded for a version before the checker reached it.
+   * Returns false if a get observed that version before it can have been created.
+   */
   private arrive(step: Step): boolean {
     const { gaps } = this.frontier;
     const record = this.records.get(this.top);
@@ -339,7 +341,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Discards the puts at versions above the highest known one (`top`) that can no longer affect the
+   * Discards the puts at versions above the current one (`top`) that can no longer affect the
    * verdict. These are rejected puts that were called before the next version can have existed, and
    * puts with an unknown effect that returned too early to create a version.
    */

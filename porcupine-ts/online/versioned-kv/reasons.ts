@@ -43,7 +43,7 @@ const MAX_NAMED = 6;
 
 /** The facts that the checker has when it advances from one version of a key to the next. */
 export interface Step {
-  /** The version before the step. `record` holds what is known about it. */
+  /** The version that the checker advances from. `record` holds what is known about it. */
   readonly version: number;
   readonly record: VersionRecord;
   /** The earliest event at which this version can have been created. */
@@ -87,7 +87,7 @@ export function explainStale(operation: KvOperation, passedBy: KvOperation): KvE
 export function explainContradiction(first: KvOperation, second: KvOperation): KvEvidence {
   const [earlier, later] = [withClaim(first), withClaim(second)];
   if (earlier.claim === UNSURE || earlier.claim === MAY_WRITE) {
-    // The value that was read can only have come from the earlier put, which wrote another value.
+    // Only the earlier put can have created the version that was read, but it wrote another value.
     return evidence(missingReason(later, later.version, [earlier]), second, first);
   }
   // If a get and a put disagree about a version's value, report the get as the culprit.
@@ -101,7 +101,7 @@ export function explainPremature(get: KvOperation, step: Step): KvEvidence {
   return wrongOrder(get, step) ?? explainConstraints(step, get);
 }
 
-/** Explains a next version that must exist but cannot have been created at any time. */
+/** Explains why the key's next version, which must exist, cannot have been created at any time. */
 export function explainBlockedStep(step: Step): KvEvidence {
   const { version, record, writers, proof, keptBy } = step;
   if (writers.length === 0) {
@@ -141,7 +141,9 @@ function wrongOrder(early: KvOperation, { keptBy, writers }: Step): KvEvidence |
   return evidence(prematureReason(withClaim(early), withClaim(first)), early, first);
 }
 
-/** Explains a put that was rejected although the key had its version throughout. */
+/**
+ * Explains a put that was rejected although its version matched the key's during the whole call.
+ */
 function wrongRefusal(step: Step): KvEvidence | undefined {
   const { version, record, writers, passedBy } = step;
   const { lastSeen } = record;

@@ -11,14 +11,14 @@ import type { OnlineOperation } from '../../model/online-operation.ts';
 /** An operation on a key. */
 export type KvOperation = OnlineOperation<VersionedKvInput, VersionedKvOutput>;
 
-/** The state that the online checker keeps for one version v of a key. */
+/** The state that the online checker keeps for one version of a key. */
 export class VersionRecord {
   /**
    * The value that this version holds, or undefined while several are possible. It is unused for
    * version 0, in which the key does not exist.
    */
   value: string | undefined;
-  /** The operation that revealed the value. */
+  /** The get or put from which this version's value is known. */
   valueFrom: KvOperation | undefined;
   /** Of the gets that observed this version, the one that returned first. */
   firstSeen: KvOperation | undefined;
@@ -81,8 +81,8 @@ export class VersionRecord {
   }
 
   /**
-   * Returns the constraints on when this version was created and replaced. The result reuses the
-   * lists in `spans`.
+   * Returns the constraints on when this version was created and replaced. The lists in `spans` are
+   * overwritten and become part of the result.
    */
   summarize(writers: readonly KvOperation[], spans: SummarySpans): VersionSummary {
     if (this.refused.length > 1) this.refused.sort(byCall);
@@ -97,7 +97,7 @@ export class VersionRecord {
   }
 }
 
-/** Reusable storage for the lists in a summary. */
+/** The two lists of a `VersionSummary`, which are reused for every version to avoid allocations. */
 export type SummarySpans = Pick<VersionSummary, 'writers' | 'refusals'>;
 
 /** Returns the latest time at which an operation can have taken effect: just before its return. */
