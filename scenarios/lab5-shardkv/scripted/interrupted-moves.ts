@@ -5,7 +5,14 @@
  * two groups is disturbed. No step depends on the names of messages or on who sends the shard.
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
-import { type Gid, shardOf, type ShardConfig } from '../../../shardkv/index.ts';
+import {
+  type Gid,
+  joined,
+  left,
+  ownerOf,
+  shardOf,
+  type ShardConfig,
+} from '../../../shardkv/index.ts';
 import type { Random } from '../../../sim/index.ts';
 import { FIRST_GID, type GroupReplicas } from '../cluster.ts';
 import {
@@ -50,7 +57,7 @@ class MoveInterrupter {
   private readonly faults: FaultSwitch;
   private readonly ctrler: ScriptedCtrler;
   private readonly gids: readonly [Gid, Gid];
-  private readonly key = keys[0]!;
+  private key = keys[0]!;
   private readonly idle: ScriptedClient[];
   private readonly pending: Promise<void>[] = [];
   /** Each function delivers the requests of a client that are being held back. */
@@ -71,7 +78,8 @@ class MoveInterrupter {
   async moveBackAndForth(): Promise<void> {
     const { ctrler, faults, gids } = this;
     await ctrler.initConfig(this.run.cluster.firstConfig());
-    await ctrler.join(gids[1]);
+    const config = await ctrler.join(gids[1]);
+    this.key = keys.find((key) => ownerOf(config, key) === gids[1]) ?? this.key;
     const movers = [ctrler.id, ...gids.flatMap((gid) => this.group(gid).ids)];
     faults.begin({ kind: 'delay', from: movers, to: movers, extraMs: HOP_MS });
     for (let move = 0; move < MOVES; move++) await this.move();
@@ -80,23 +88,33 @@ class MoveInterrupter {
     await this.finish(Promise.all(this.pending).then(() => this.idle[0]!.get(this.key)));
   }
 
-  /** Moves the key's shard to the other group. */
   private async move(): Promise<void> {
     const { ctrler, random } = this;
     const { t, cluster } = this.run;
     const before = await this.finish(ctrler.query());
-    const shard = shardOf(this.key, cluster.shards);
-    const to = this.gids.find((gid) => gid !== before.shards[shard])!;
-    const after = { ...before, num: before.num + 1, shards: before.shards.with(shard, to) };
     const state = { isDone: false };
-    const change = ctrler.tryTo(() => after).then(() => void (state.isDone = true));
-    // Some services move the shard after the change has returned, so there are always two stops.
-    for (let stop = 0; stop < MAX_STOPS_PER_MOVE && (stop < 2 || !state.isDone); stop++) {
+    const change = ctrler.tryTo(() => this.next(before)).then(() => void (state.isDone = true));
+    // A service that chooses the owners itself moves the shards after the change has returned.
+    const minStops = cluster.choosesOwners ? MAX_STOPS_PER_MOVE : 2;
+    for (let stop = 0; stop < MAX_STOPS_PER_MOVE && (stop < minStops || !state.isDone); stop++) {
       await t.sleep(random.between(1, MAX_ADVANCE_MS));
       await this.stop(before);
     }
     await this.finish(change);
     t.count('changes');
+  }
+
+  /** Returns a configuration in which the other group owns the key's shard. */
+  private next(config: ShardConfig): ShardConfig {
+    const { cluster } = this.run;
+    const [, second] = this.gids;
+    if (cluster.choosesOwners) {
+      const isMember = second in config.groups;
+      return isMember ? left(config, [second]) : joined(config, cluster.serversOf(second));
+    }
+    const to = this.gids.find((gid) => gid !== ownerOf(config, this.key))!;
+    const shards = config.shards.with(shardOf(this.key, config.shards.length), to);
+    return { ...config, num: config.num + 1, shards };
   }
 
   private async stop(config: ShardConfig): Promise<void> {
@@ -145,12 +163,11 @@ class MoveInterrupter {
   }
 
   /** Writes to a shard that stays in the group until it takes a snapshot, and restarts it. */
-  private async restartFromSnapshot(gid: Gid, { shards }: ShardConfig): Promise<void> {
+  private async restartFromSnapshot(gid: Gid, config: ShardConfig): Promise<void> {
     const filler = new ScriptedClient(this.run, `filler${this.restarts++}`);
-    const shardOfKey = (key: string): number => shardOf(key, shards.length);
-    const key = keys.find(
-      (each) => shardOfKey(each) !== shardOfKey(this.key) && shards[shardOfKey(each)] === gid,
-    )!;
+    const shardOfKey = (key: string): number => shardOf(key, config.shards.length);
+    const others = keys.filter((key) => shardOfKey(key) !== shardOfKey(this.key));
+    const key = others.find((other) => ownerOf(config, other) === gid) ?? others[0]!;
     const fill = async (): Promise<void> => {
       const { version } = await filler.get(key);
       for (let i = 0; i < PUTS_PER_SNAPSHOT; i++) await filler.put(key, PADDING, version + i);
