@@ -24,8 +24,8 @@ export const deafLeader: ScriptedTest = {
     t.expectInTime('a deposed leader steps down', state?.isLeader !== true, () => ({
       kind: `s${old} still leads term ${state?.term}, though it was told of a newer one`,
       message:
-        `s${old} still claims to be the leader of term ${state?.term}, although it received ` +
-        'replies with a newer term',
+        `s${old} still claims to be the leader of term ${state?.term}, although its requests ` +
+        'have been reaching servers in a newer term for 1 s. Their replies must make it step down',
     }));
     t.world.lift('deaf');
     await official.agree();

@@ -65,8 +65,10 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		ElectionTick:    electionTicks,
 		MaxSizePerMsg:   maxMessageBytes,
 		MaxInflightMsgs: 16,
-		PreVote:         os.Getenv("ETCD_PRE_VOTE") == "1",
-		CheckQuorum:     os.Getenv("ETCD_CHECK_QUORUM") == "1",
+		// The library's defaults are false. Without these options it departs from the paper's
+		// liveness rules, and two scenarios fail.
+		PreVote:     os.Getenv("ETCD_PRE_VOTE") != "0",
+		CheckQuorum: os.Getenv("ETCD_CHECK_QUORUM") != "0",
 		// The library's log appears in Faultlab's trace.
 		Logger: &etcd.DefaultLogger{Logger: log.New(os.Stderr, "", 0)},
 	})
