@@ -35,7 +35,10 @@ export function figuresPage(figures: readonly MeasuredFigure[]): string {
   return layout({ title: 'Figures · Faultlab', body, up: '' });
 }
 
-/** Renders a chart with its source, its kind, its deviations and its values. */
+/**
+ * Renders a chart and its caption. The caption cites the paper, says whether the model was fitted
+ * to the paper's results, and compares the measured values with the reference values.
+ */
 export function figureCard({ pack, figure, curves }: MeasuredFigure, up: string): Markup {
   return html`<figure class="card">
     ${figureChart(figure, curves)}

@@ -15,7 +15,7 @@ export function frontPage(packs: readonly Pack[]): string {
     ${playgroundFrame(`system=${FIRST_SYSTEM}`, 'A running Raft cluster', '')}
     <h2 id="systems">The labs of MIT 6.5840</h2>
     <div class="cards">${labs.map(systemCard)}</div>
-    <h2>The papers of its reading list</h2>
+    <h2>The papers on the 6.5840 reading list</h2>
     <div class="cards">${papers.map(systemCard)}</div>
     <div class="prose">
       <h2>Test your own code</h2>

@@ -75,17 +75,19 @@ export const zonePlusOne: Lesson = {
       shows: [{ node: 'w0', fields: { vdl: 104 }, byMs: 310 }],
     },
     {
-      act: 'Fail one more node',
+      act: 'Repeat the write with one more node down',
       change: { moves: [...crash(290, 's3', 's4', 's5'), deposit(300)] },
       ask: {
-        question: 'Now s3 is down too. Can the writer still commit?',
+        question:
+          'The run starts over, and this time s3 is also down before the write. Can the writer ' +
+          'commit?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [299, 330],
       say:
-        'Three nodes store the new records, which is one too few. ' +
-        'The VDL stays at 102, and the client waits.',
+        'This time only three nodes store LSN 103 and 104, which is one too few. The records ' +
+        'never become durable, so the VDL stays at 102 and the client waits.',
       highlight: [
         { node: 'w0', note: 'needs a fourth ack' },
         { panel: PANEL, ids: ['volume'] },
@@ -105,7 +107,7 @@ export const zonePlusOne: Lesson = {
       },
       ask: {
         question:
-          'After the commit on s0 to s3, the writer, zone A and s2 fail, and ' +
+          'Back to step 1. After the commit on s0 to s3, the writer, zone A and s2 fail, and ' +
           'zone C returns. Does the new writer find the commit?',
         options: ['Yes', 'No, because only one node has it'],
         answer: 'Yes',

@@ -50,13 +50,15 @@ export const longestChain: Lesson = {
         options: ['Yes, after three honest blocks', 'No, it sees the conflict'],
         answer: 'Yes, after three honest blocks',
       },
-      windowMs: [0, 1000],
+      windowMs: [0, 945],
       say:
-        'No honest node has seen the secret branch. For them, the payment is in the best chain ' +
-        'and has three confirmations.',
+        'The client c0 plays both the payer and the merchant. No honest node has seen the ' +
+        "secret branch, so m0 reports three confirmations: the payment's block and two more. " +
+        'The merchant accepts.',
       reason: 'not in the best chain',
       highlight: [
-        { message: 'submit' },
+        { message: 'isConfirmed.reply', note: '3 confirmations' },
+        { node: 'c0', note: 'merchant accepts' },
         { node: 'x0', note: 'hides the red branch' },
         { panel: 'Block tree', note: 'the honest miners know only the green branch' },
       ],
@@ -68,7 +70,7 @@ export const longestChain: Lesson = {
         options: ['They keep the chain that they saw first', 'They switch to it'],
         answer: 'They switch to it',
       },
-      windowMs: [1000, 2160],
+      windowMs: [945, 2160],
       say:
         'They cannot tell an attack from a healed partition. The payment now conflicts with the ' +
         'best chain and is lost. Bitcoin assumes that honest miners have most of the power.',

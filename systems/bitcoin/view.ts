@@ -53,7 +53,9 @@ const cluster: ClusterView = clusterView<ShownNode>({
     {
       kind: 'tree',
       title: 'Block tree',
-      caption: 'box = a block and its miner; green = the best chain of m0, red = attack',
+      caption:
+        'box = a block and its miner; green = the best chain of m0, red = blocks of x0 ' +
+        'outside that chain',
       read(state) {
         const blocks = state.node('').revealed<ShownBlock>('blocks');
         const best = new Set<string>();

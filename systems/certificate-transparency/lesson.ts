@@ -111,9 +111,9 @@ export const splitView: Lesson = {
       },
       windowMs: [1299, 2200],
       say:
-        'No consistency proof connects the two heads, and ' +
-        'both are signed. They are evidence that ' +
-        'any auditor can check for itself.',
+        'The log signed a head with 4 entries for b0, and later a head with only 3 for the ' +
+        'others. Together, the two heads say that the tree shrank, which an append-only log ' +
+        'cannot do. Any auditor can check both signatures.',
       highlight: [
         { node: 'b0' },
         { node: 'monitor' },
@@ -121,7 +121,7 @@ export const splitView: Lesson = {
         {
           panel: 'Accepted heads',
           ids: ['b0', 'monitor'],
-          note: 'two signed heads, and neither extends the other',
+          note: 'the head of size 3 was signed after the head of size 4',
         },
       ],
     },

@@ -80,7 +80,7 @@ export const cutOffTail: Lesson = {
     },
     {
       act: 'Cut the tail off from the other servers',
-      change: { moves: [cutOffS2, append(210)] },
+      change: { moves: [append(100), cutOffS2, append(400)] },
       ask: {
         question: 'The master no longer hears from s2. When does it make s1 the tail?',
         options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
@@ -89,12 +89,13 @@ export const cutOffTail: Lesson = {
       windowMs: [199, 640],
       say:
         's2 may still be replying to queries, so the master waits until its 300 ms lease has ' +
-        'expired. Then s1 becomes the tail and replies to the update that was waiting.',
+        'expired. Meanwhile c2 sends update 2, which cannot reach s2. Then s1 becomes the ' +
+        'tail and replies to c2.',
       highlight: [
         { node: 's1', note: 'new tail' },
         { node: 's2', note: 'lease expired' },
-        { message: 'reply', from: 's1', note: 'done' },
-        { panel: 'Histories', ids: ['s2'], note: 's2 never got the update' },
+        { message: 'reply', from: 's1', note: 'update 2 done' },
+        { panel: 'Histories', ids: ['s2'], note: 's2 never got update 2' },
       ],
       shows: [{ node: 's1', fields: { role: 'tail', epoch: 2 }, byMs: 640 }],
     },

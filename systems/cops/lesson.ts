@@ -92,12 +92,13 @@ export const photoAndAlbum: Lesson = {
       },
       windowMs: [90, 2120],
       say:
-        'c1 read the list (acl) while it was "public". c0 then changed it to "friends" and ' +
-        'made the album "private", which the slow second get of c1 returned. Each get was ' +
-        'correct, but that pair never existed.',
+        'c1 read the list (acl) as "public". c0 then wrote "friends" and the "private" album, ' +
+        'which the slow second get returned. c1 uses the two gets as one snapshot, but that ' +
+        'pair never existed, so the checker rejects it.',
       highlight: [
         { message: 'get_by_version.reply', from: 'us0', to: 'c1', note: 'acl: public' },
         { message: 'get_by_version.reply', from: 'us1', to: 'c1', note: 'album: private' },
+        { panel: 'Visible values', note: 'c0 has since cleaned the album and reopened the list' },
         {
           panel: 'Operations',
           ids: ['c1 #1', 'c0 #2', 'c0 #4'],
@@ -119,7 +120,7 @@ export const photoAndAlbum: Lesson = {
         'The second round asks for the exact version that the album depends on. The newest list ' +
         'depends on a cleaned album, so it would expose the private one again.',
       highlight: [
-        { message: 'get_by_version', from: 'c1', to: 'us0', note: 'get that version of acl' },
+        { message: 'get_by_version', from: 'c1', to: 'us0', note: 'get acl "friends"' },
         { message: 'get_by_version.reply', from: 'us0', to: 'c1' },
         { panel: 'Operations', ids: ['c1 #1'], note: 'a consistent pair' },
       ],

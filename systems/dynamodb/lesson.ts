@@ -77,15 +77,15 @@ export const oldRequest: Lesson = {
         options: ['99', '98'],
         answer: '98',
       },
-      windowMs: [998, 1004],
+      windowMs: [998, 1511],
       say:
-        'p1 takes the copy for a new transfer, and withdraws the money a second time. The next ' +
-        'audit finds that the total has changed.',
+        'p1 takes the copies for a new transfer, and withdraws the money from k1 a second ' +
+        'time. The next audit reads 100, 98 and 101, so the total has fallen from 300 to 299.',
       highlight: [
         { panel: 'Items', ids: ['k1'], note: 'withdrawn twice' },
-        { node: 'p1', note: 'got the old prepare' },
-        { message: 'prepare.reply', from: 'p1' },
+        { node: 'p1' },
         { message: 'commit.reply', from: 'p1', note: 'committed again' },
+        { message: 'read items.reply', note: 'audit: total 299' },
       ],
       reason: 'audit',
     },

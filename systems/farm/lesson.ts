@@ -117,14 +117,14 @@ export const oneSided: Lesson = {
       },
       windowMs: [399, 510],
       say:
-        'The memory of s2 is consistent but stale, including its versions and locks. So c2 ' +
-        'gets a balance from before a transfer that has already finished. Only the lease ' +
-        'prevents that.',
+        'The transfer lowered k0 from 100 to 99 at s3. The memory of s2 is consistent but ' +
+        'stale, including its versions and locks, so c2 still reads 100 after the transfer ' +
+        'has finished. Only the lease prevents that.',
       highlight: [
         { node: 's2', note: 'stale memory' },
         { node: 's3', note: 'k0 = 99' },
         { message: 'transact.reply', to: 'c1', note: 'transfer done' },
-        { message: 'transact.reply', to: 'c2', note: 'k0 = 100' },
+        { message: 'transact.reply', to: 'c2', note: '100, not 99' },
       ],
       reason: 'stale read',
     },

@@ -109,7 +109,7 @@ export const tableOne: Lesson = {
     },
     {
       act: 'Write to overlapping regions at once',
-      change: { moves: [write(5, 5, 100), write(6, 2, 101)] },
+      change: { moves: [write(5, 8, 100), write(6, 2, 101)] },
       ask: {
         question:
           'c1 and c2 write overlapping regions of another file, and ' +
@@ -119,14 +119,16 @@ export const tableOne: Lesson = {
       },
       windowMs: [99, 135],
       say:
-        'All replicas apply the mutations in the order of the ' +
-        'primary, so the region is consistent. ' +
-        'It is not defined, because it contains only fragments of the write of c1.',
+        'c1 writes offsets 5 to 12, and c2 writes 6 and 7. All replicas apply the mutations ' +
+        'in the order of the primary, so the region is consistent. It is not defined, because ' +
+        'only fragments of the write of c1 remain.',
       highlight: [
-        { message: 'mutate', from: 'c1', note: 'write 5 to 7' },
-        { message: 'mutate', from: 'c2', note: 'write 6, 7' },
-        { message: 'mutate', from: 'c1', note: 'write 8, 9' },
-        { panel: PANEL, indexes: [5, 6, 7, 8, 9], note: 'consistent, but not defined' },
+        { node: 'c1', note: 'wrote 5 to 12' },
+        { node: 'c2', note: 'wrote 6 and 7' },
+        { node: 's0', note: 'chooses the order' },
+        { message: 'mutate.reply', to: 'c1', note: 'ok' },
+        { message: 'mutate.reply', to: 'c2', note: 'ok' },
+        { panel: PANEL, indexes: [5, 6, 7, 8, 9, 10, 11, 12], note: 'consistent, but not defined' },
       ],
     },
   ],

@@ -68,9 +68,9 @@ export const coldStart: Lesson = {
     },
     {
       act: 'Pause a cache server, and start the image on w1',
-      change: { moves: [{ do: 'pause', node: 'z0', atMs: 150 }] },
+      change: { moves: [{ do: 'pause', node: 'z1', atMs: 150 }] },
       ask: {
-        question: 'z0 has a stripe of every chunk, but does not reply. What does w1 do?',
+        question: 'z1 has a stripe of every chunk, but does not reply. What does w1 do?',
         options: ['It waits for a timeout', 'It asks the origin', 'It uses the other four stripes'],
         answer: 'It uses the other four stripes',
       },
@@ -78,10 +78,10 @@ export const coldStart: Lesson = {
       say:
         'w1 asks all five servers at once and uses the first ' +
         'four replies. It never has to decide ' +
-        'whether z0 is slow or dead, and no read is delayed.',
+        'whether z1 is slow or dead, and no read is delayed.',
       highlight: [
         { message: 'getStripe.reply' },
-        { node: 'z0', note: 'not needed' },
+        { node: 'z1', note: 'no reply' },
         { panel: PANEL, ids: ['w1'], note: 'w1 got all five chunks from the zone' },
       ],
     },

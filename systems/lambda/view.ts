@@ -63,7 +63,9 @@ const cluster = clusterView<ShownNode>({
     {
       kind: 'table',
       title: 'Roots',
-      caption: 'active, then retired, then expired, then deleted unless it was read',
+      caption:
+        'a root is a generation of stored chunks: active, then retired, then expired, then ' +
+        'deleted unless it was read',
       read: (state) => ({
         columns: ['root', 'status', 'images'],
         rows: (state.node('origin').fields.roots ?? []).map(({ id, status, images }) => ({

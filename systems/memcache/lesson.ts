@@ -116,7 +116,7 @@ export const staleForever: Lesson = {
         {
           panel: 'Copies',
           ids: ['eu-db', 'eu-a0'],
-          note: 'the replica now has "Ann", but the cache stays empty',
+          note: 'the replica now has "Ann", but the empty value stays cached',
         },
       ],
       reason: 'name',

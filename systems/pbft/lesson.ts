@@ -51,11 +51,12 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [0, 2.6],
       say:
-        'The request passed the pre-prepare, prepare and commit phases, and every replica has ' +
-        'replied. Two equal replies suffice, because one of them comes from a correct replica.',
+        'The replicas need three votes to agree on the request. The client needs only two ' +
+        'equal replies, because at least one of the two comes from a correct replica. Here, ' +
+        'all four have replied.',
       highlight: [
         { message: 'reply', note: 'reply' },
-        { panel: 'Votes', note: 'all four replicas agree' },
+        { panel: 'Replies', note: 'two of these four would be enough' },
       ],
       shows: [{ node: 'r3', fields: { executed: 1 }, byMs: 2 }],
     },
@@ -82,19 +83,31 @@ export const twoFacedPrimary: Lesson = {
       ],
     },
     {
-      act: 'Run for longer, with four clients',
-      change: { params: {} },
+      act: 'Let the backups time out',
       ask: {
-        question: 'The lies of r0 leave a request unexecuted. What do the backups do?',
+        question:
+          'The lies of r0 put request #0 at the numbers 1 to 3, and leave #1 and #2 unexecuted. ' +
+          'What do the backups do?',
         options: ['They skip the request', 'They replace the primary'],
         answer: 'They replace the primary',
       },
-      windowMs: [390, 398],
+      windowMs: [150, 153.6],
       say:
         'A backup that waits too long for a request asks for the next view. With three such ' +
-        'view changes, r1 starts view 1, and proposes again everything that may have committed.',
-      highlight: [{ node: 'r1', note: 'new primary' }, { message: 'new-view' }],
-      shows: [{ node: 'r1', fields: { view: 1, phase: 'primary' }, byMs: 398 }],
+        'view changes, r1 starts view 1. It proposes the numbers 1 to 3 again, because they ' +
+        'may have committed, and then proposes #1 and #2.',
+      highlight: [
+        { node: 'r1', note: 'new primary' },
+        { message: 'view-change', to: 'r1' },
+        {
+          panel: 'Sequence numbers',
+          ids: ['r1', 'r2', 'r3'],
+          indexes: [4, 5],
+          note: 'the waiting requests, proposed by r1',
+        },
+        { panel: 'Votes', ids: ['View change to 1'] },
+      ],
+      shows: [{ node: 'r1', fields: { view: 1, phase: 'primary' }, byMs: 153.6 }],
     },
     {
       act: 'Let a backup accept both requests',
@@ -129,14 +142,16 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [0, 2],
       say:
-        'The liars r0 and r2 form a quorum with r3 alone, which prepares #0. They can do the ' +
-        'same with r1 for #1. Tolerating two liars takes seven replicas.',
+        'The liars r0 and r2 form a quorum with r3 alone, so #0 prepares. One more lie from ' +
+        'r2 would also prepare #1 at r1. The checker stops before that, as soon as a quorum ' +
+        'has only one correct replica. Tolerating two liars takes seven replicas.',
       highlight: [
         { message: 'pre-prepare', from: 'r0', to: 'r3', note: 'number 2 is #0' },
         { message: 'pre-prepare', from: 'r0', to: 'r1', note: 'number 2 is #1' },
         { message: 'prepare', from: 'r2', to: 'r3', note: 'vote for #0' },
+        { node: 'r2', note: 'can also vote for #1' },
         { panel: 'Sequence numbers', indexes: [2] },
-        { panel: 'Votes', note: 'r3 is the only correct replica in this quorum' },
+        { panel: 'Votes', note: '#1 lacks only the vote of the liar r2' },
       ],
       reason: 'fewer than f + 1 honest replicas agree',
     },

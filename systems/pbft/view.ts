@@ -59,13 +59,55 @@ function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefi
   return recent.toSorted((a, b) => a.view - b.view || a.n - b.n).at(-1);
 }
 
-/** The number of recent messages that are searched for the votes of liars. */
+/** The number of recent messages that are searched for votes and replies. */
 const RECENT_MESSAGES = 120;
 
-/** Returns one counter for each request that has votes for the latest sequence number. */
+/** Returns a counter of the replicas that have recently asked for a new view, if there are any. */
+function readViewChanges(state: ClusterState<ShownReplica>): QuorumCounters['counters'] {
+  const requests = state.messages
+    .slice(-RECENT_MESSAGES)
+    .filter(({ type }) => type === 'view-change')
+    .map(({ content }) => content as Signed<messages.ViewChange>);
+  const view = requests.at(-1)?.content.view;
+  if (view === undefined) return [];
+  const counter = {
+    label: `View change to ${view}`,
+    members: state.servers.map(({ id }) => id),
+    yes: requests.filter(({ content }) => content.view === view).map(({ by }) => by),
+    needed: 2 * Number(state.params['f']) + 1,
+  };
+  return [counter];
+}
+
+/** Returns a counter of the replies that equal the latest reply to a client. */
+function readReplies(state: ClusterState<ShownReplica>): QuorumCounters {
+  const end = state.messages.findLastIndex(({ type }) => type === 'reply') + 1;
+  const replies = state.messages
+    .slice(Math.max(0, end - RECENT_MESSAGES), end)
+    .filter(({ type }) => type === 'reply')
+    .map(({ to, content }) => ({ to, reply: content as Signed<messages.Reply> }))
+    .map(({ to, reply: { by, content } }) => ({ to, by, t: content.t, result: content.result }));
+  const last = replies.at(-1);
+  if (last === undefined) return { counters: [] };
+  const counter = {
+    label: `Equal replies to ${last.to}`,
+    members: state.servers.map(({ id }) => id),
+    yes: replies
+      .filter(({ to, t, result }) => to === last.to && t === last.t && result === last.result)
+      .map(({ by }) => by),
+    needed: Number(state.params['f']) + 1,
+  };
+  return { counters: [counter] };
+}
+
+/**
+ * Returns one counter for each request that has votes for the latest sequence number, and one for a
+ * recent view change.
+ */
 function readVotes(state: ClusterState<ShownReplica>): QuorumCounters {
   const latest = latestVote(state);
-  if (latest === undefined) return { counters: [] };
+  const viewChanges = readViewChanges(state);
+  if (latest === undefined) return { counters: viewChanges };
   // A liar reveals nothing about itself, so its votes are known only from its messages.
   const sent = state.messages
     .slice(-RECENT_MESSAGES)
@@ -86,7 +128,7 @@ function readVotes(state: ClusterState<ShownReplica>): QuorumCounters {
     yes: votes.filter((vote) => vote.digest === digest).map(({ by }) => by),
     needed: 2 * Number(state.params['f']) + 1,
   }));
-  return { counters };
+  return { counters: [...viewChanges, ...counters] };
 }
 
 const replicas: ClusterView = clusterView<ShownReplica>({
@@ -117,7 +159,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'log',
       title: 'Sequence numbers',
-      caption: "#0, #1, ... are requests; solid = committed; a liar's row is empty",
+      caption: "#n = a request; solid = committed; a liar's row is empty",
       read: ({ servers }) => ({
         rows: servers.map((replica) => ({ id: replica.id, cells: cellsOf(replica) })),
       }),
@@ -125,9 +167,10 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'quorum',
       title: 'Votes',
-      caption: 'the primary votes with its pre-prepare, and a backup with its prepare',
+      caption: 'a vote is a pre-prepare, a prepare or a view change',
       read: readVotes,
     },
+    { kind: 'quorum', title: 'Replies', read: readReplies },
   ],
 });
 

@@ -38,12 +38,14 @@ const lostWrite: Lesson = {
       },
       windowMs: [380, 1590],
       say:
-        'The voters are now s1, s2 and s3, so s1 and s2 alone ' +
-        'commit the change and a write. This ' +
-        'buggy leader did not wait for an entry of its own term to reach three of the old four.',
+        'The network drops all entries for s3. But the voters are now s1, s2 and s3, so s1 ' +
+        'and s2 alone commit the change and a write. This buggy leader did not wait for an ' +
+        'entry of its own term to reach three of the old four.',
       highlight: [
         { panel: 'Logs', ids: ['s1', 's2'], indexes: [3, 4], note: 'committed by two of three' },
         { panel: 'Configurations', ids: ['s1', 's2'] },
+        { node: 's3' },
+        { message: 'AppendEntries', from: 's1', to: 's3', note: 'entries dropped' },
         { message: 'append.reply', from: 's1', note: 'write committed' },
       ],
       reason: 'without the committed entry',
@@ -77,17 +79,19 @@ const lostWrite: Lesson = {
       act: 'Commit an entry of the new term first',
       change: { specimen: undefined },
       ask: {
-        question: 'The correct s1 first needs its empty entry on three servers. What does it do?',
+        question: 'The correct s1 first needs its no-op on three servers. What does it do?',
         options: ['It removes s0 anyway', 'It neither removes s0 nor commits the write'],
         answer: 'It neither removes s0 nor commits the write',
       },
       windowMs: [380, 1590],
       say:
-        'Only s2 receives entries, so s1 waits. Once three ' +
-        'of the old four had an entry of term 2, ' +
-        'the uncommitted configuration of term 1 could no longer win an election.',
+        'The network still drops all entries for s3, so s1 waits, and each retry of c0 adds ' +
+        'an uncommitted write. Waiting is safe: if three of the old four stored the no-op of ' +
+        'term 2, s0 could no longer win an election.',
       highlight: [
-        { node: 's1', note: 'waits for a third copy' },
+        { node: 's1', note: 'needs a third copy' },
+        { node: 's3' },
+        { message: 'AppendEntries', from: 's1', to: 's3', note: 'entries dropped' },
         {
           panel: 'Logs',
           ids: ['s1', 's2'],
@@ -202,7 +206,7 @@ const slowClock: Lesson = {
           panel: 'Logs',
           ids: ['s1', 's2'],
           indexes: [3],
-          note: 's0 lacks this write, but returns nothing',
+          note: 's0 lacks this write, but does not reply',
         },
       ],
     },

@@ -72,7 +72,7 @@ function replicaOf(node: NodeState): ShownReplica | undefined {
 
 /** Labels an entry with its kind. A configuration is labelled with the numbers of its voters. */
 function labelOf(entry: Entry): string {
-  if (entry.kind !== 'configuration') return entry.kind === 'empty' ? 'empty' : 'write';
+  if (entry.kind !== 'configuration') return entry.kind === 'empty' ? 'no-op' : 'write';
   return entry.configuration.voters
     .map((id) => id.slice(1))
     .toSorted()

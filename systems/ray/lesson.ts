@@ -39,21 +39,20 @@ export const ownership: Lesson = {
   run,
   steps: [
     {
-      act: 'Return a future from a task',
+      act: 'Call a task from another task',
       ask: {
         question:
           'The task produce, on w0, calls the task block, which runs on w1. Who owns block?',
         options: ['The driver', 'w0, the caller', 'w1, which stores the value'],
         answer: 'w0, the caller',
       },
-      windowMs: [0, 75],
+      windowMs: [0, 32.2],
       say:
-        'The value stays in the store of w1, but w0 records its place, its references and its ' +
-        'lineage. The driver was not involved in the call. ' +
-        'The task consume now borrows the future.',
+        'The value of block stays in the store of w1. But w0 made the call, so w0 records its ' +
+        'location, its references and its lineage. The driver is not involved in the call.',
       highlight: [
         { message: 'request', from: 'driver', to: 'w0' },
-        { message: 'reply', from: 'w0', to: 'driver', note: 'future of block' },
+        { message: 'request', from: 'w0', to: 'w1' },
         { node: 'w0', note: 'owns block' },
         { node: 'w1', note: 'stores block' },
         { panel: 'Object stores', ids: ['block'], note: 'stored on w1, but owned by w0' },
@@ -82,18 +81,27 @@ export const ownership: Lesson = {
       act: 'Crash the owner instead',
       change: { moves: [{ do: 'crash', node: 'w0', atMs: 80 }] },
       ask: {
-        question: 'w0 owns block, whose value is safe on w1. Can consume still use it?',
+        question:
+          'Back to step 1. The task consume has borrowed the future of block, whose value is ' +
+          'safe on w1. Its owner w0 crashes. Can consume still use it?',
         options: ['Yes, the value exists', 'No, it fails and runs again'],
         answer: 'No, it fails and runs again',
       },
-      windowMs: [79, 665],
+      windowMs: [79, 671.6],
       say:
-        'Only w0 knew about the future, so the value and its borrower share its fate. The ' +
-        'driver, which is the nearest live caller, runs produce again and gets a new future.',
+        'Only w0 knew about the future, so consume fails on w1. The driver, which is the ' +
+        'nearest live caller, runs produce again and gets a new future. It then runs consume ' +
+        'on w2, which passes the new block to the task map.',
       highlight: [
-        { panel: 'Tasks', ids: ['c0.0/block', 'c0.0/produce'], note: 'ran again' },
+        {
+          panel: 'Tasks',
+          ids: ['c0.0/block', 'c0.0/produce', 'c0.0/consume'],
+          note: 'block and produce ran twice; consume failed once',
+        },
         { node: 'w0', note: 'owned block' },
-        { message: 'request', from: 'driver', to: 'w1' },
+        { node: 'w1', note: 'consume failed here' },
+        { message: 'request', from: 'driver', to: 'w1', note: 'run produce again' },
+        { message: 'request', from: 'driver', to: 'w2', note: 'run consume again' },
       ],
     },
   ],

@@ -23,7 +23,7 @@ const cluster = clusterView<ShownNode>({
     isClient
       ? {}
       : {
-          role: `owns ${owns} ${owns === 1 ? 'future' : 'futures'}`,
+          role: `owns ${owns} ${owns === 1 ? 'value' : 'values'}`,
           tone: id === 'driver' ? 'strong' : 'quiet',
         },
   narrate: ({ fields: { dead } }, before) =>
@@ -41,7 +41,12 @@ const cluster = clusterView<ShownNode>({
     { label: 'Borrow a future', intent: { op: 'borrow', seed: 1, thinkMs: 0 } },
   ],
   panels: [
-    taskGraphPanel('Tasks'),
+    {
+      ...taskGraphPanel('Tasks'),
+      caption:
+        'finished tasks of the latest job and where they ran; arrow = a result and the task ' +
+        'that uses it; orange = computed again',
+    },
     {
       kind: 'shards',
       title: 'Object stores',

@@ -137,7 +137,7 @@ const cluster: ClusterView = clusterView<Shown>({
     {
       kind: 'table',
       title: 'Accounts',
-      caption: 'those of the latest transfer',
+      caption: 'the accounts that the latest transfer uses',
       read: readAccounts,
     },
   ],

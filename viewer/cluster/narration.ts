@@ -1,6 +1,6 @@
 /** The sentences that appear under "What just happened". */
 import { groupBy } from '../../report/lists.ts';
-import { operationText } from '../model/operations.ts';
+import { operationPhrase, resultText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { faultText } from './fault-text.ts';
@@ -120,7 +120,7 @@ function operationSentences(
     const operation = data.kindAt(i) === 'invocation' ? operations.all[started++] : undefined;
     if (operation === undefined || !drawn.has(operation.client)) continue;
     const { client, line } = operation;
-    const [text, result] = [operationText(line.input), operationText(line.output)];
+    const [text, result] = [operationPhrase(line.input), resultText(line)];
     if (!clients.has(client)) continue;
     sentences.push([data.event[i]!, `${client} started ${text}.`, operation.id]);
     if (line.event === undefined) continue;

@@ -3,7 +3,7 @@ import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';
 import type { Flights } from './flights.ts';
-import { operationText, type Operations } from './operations.ts';
+import { operationText, resultText, type Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';
 
 /** A fault or a client operation that takes part in a failure. */
@@ -74,7 +74,7 @@ export function failureOf(violation: number, run: Run): Failure {
   const listed = conflicting.slice(-MAX_OPERATIONS).map(({ client, line, fromUs }): Cause => {
     const timeUs = line.completedUs ?? fromUs;
     const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
-    const [input, output] = [operationText(line.input), operationText(line.output)];
+    const [input, output] = [operationText(line.input), resultText(line)];
     return {
       kind: 'operation',
       timeUs,

@@ -133,6 +133,32 @@ export function operationText(value: unknown): string {
   return typeof op === 'string' ? `${op}(${short})` : short;
 }
 
+/** Formats an input as the object of a verb. An input without a name is called an operation. */
+export function operationPhrase(input: unknown): string {
+  const text = operationText(input);
+  const isNamed = (fieldOf(input, 'op') ?? fieldOf(input, 'program')) !== undefined;
+  return typeof input !== 'object' || isNamed ? text : `an operation (${text})`;
+}
+
+/**
+ * Formats the output of an operation. A transaction returns the values that it read, so if it also
+ * changes them, they are labelled as old values.
+ */
+export function resultText({ input, output }: { input?: unknown; output?: unknown }): string {
+  const text = operationText(output);
+  const steps = fieldOf(input, 'steps');
+  const isUpdate =
+    Array.isArray(steps) &&
+    steps.some((step) => (fieldOf(step, 'add') ?? fieldOf(step, 'set')) !== undefined);
+  const values = fieldOf(output, 'values');
+  if (!isUpdate || !Array.isArray(values) || text === '') return text;
+  return `old ${values.length === 1 ? 'value' : 'values'} ${text}`;
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+}
+
 /** Formats an item of a list without its field names. An amount to add has a sign. */
 function itemText(item: unknown): string {
   if (typeof item !== 'object' || item === null) return compact(item, 20);

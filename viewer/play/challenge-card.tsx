@@ -31,7 +31,10 @@ export function ChallengeCard({ session, activity: { lesson, outcome } }: CardPr
     <>
       <div class="pane-head">
         <p class="eyebrow">Challenge</p>
-        <p class="fine-print">{maxMoves !== undefined && `${length} of ${maxMoves} moves used`}</p>
+        <p class="fine-print">
+          {maxMoves !== undefined &&
+            `${length} of ${maxMoves} ${maxMoves === 1 ? 'move' : 'moves'} used`}
+        </p>
       </div>
       <h2>{title}</h2>
       <p>{text}</p>

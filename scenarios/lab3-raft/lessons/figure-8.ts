@@ -156,8 +156,9 @@ export const figure8: Lesson = {
       },
       windowMs: [1745, 2180],
       say:
-        'Three of five servers store entry 2, but it is from term 2 and S1 leads term 4. S1 does ' +
-        'not commit it. The next step shows why.',
+        'Three of five servers store entry 2, but it is from term 2 and S1 leads term 4, so ' +
+        'S1 does not commit it. S1 is then cut off, and its new entry 3, from term 4, reaches ' +
+        'no other server.',
       highlight: [
         {
           panel: 'Logs',
@@ -165,7 +166,9 @@ export const figure8: Lesson = {
           indexes: [2],
           note: 'on 3 of 5 servers, not committed',
         },
-        { message: 'AppendEntries', from: S1 },
+        { node: S3, note: 'got entry 2 before the cut' },
+        { message: 'AppendEntries', from: S1, to: S3, note: 'entry 2' },
+        { message: 'AppendEntries', from: S1, to: S3, note: 'entry 3' },
       ],
       shows: [
         { node: S3, fields: { term: 4, lastIndex: 2 }, byMs: 2180 },
