@@ -38,7 +38,14 @@ function parentError(tree: Tree, path: string): string | undefined {
   return parentError(tree, parent) ?? (parent in tree ? 'ENOTDIR' : 'ENOENT');
 }
 
+const ABSOLUTE_PATH = /^(\/[^/]+)+$/;
+
+/** Matches a path with a name that a file system may reject, or may treat as an ordinary name. */
+const UNUSUAL_NAME = /\/(\.\.?|__proto__)(\/|$)|\s|[^/]{256}/;
+
 function errorOf(tree: Tree, { op, path, to = path }: DirectoryCall): string | undefined {
+  const isRootListing = op === 'list' && path === '/';
+  if (!isRootListing && ![path, to].every((one) => ABSOLUTE_PATH.test(one))) return 'EINVAL';
   const error = parentError(tree, path) ?? parentError(tree, to);
   if (error !== undefined) return error;
   if (op === 'create' || op === 'mkdir') return path in tree ? 'EEXIST' : undefined;
@@ -61,6 +68,8 @@ export const directoryModel: Model<Tree, RecordedCall, DirectoryResult> = {
   init: () => ({ '/': null }),
   step(tree, call, result) {
     const { op, path, to, content, mayBeLost } = call;
+    const isUnusual = UNUSUAL_NAME.test(path) || UNUSUAL_NAME.test(to ?? '');
+    if (isUnusual && result?.error === 'EINVAL') return tree;
     const error = errorOf(tree, call);
     if (result !== undefined && result.error !== error) return ILLEGAL;
     if (error !== undefined) return tree;
