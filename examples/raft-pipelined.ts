@@ -23,7 +23,7 @@ const HEARTBEAT_MS = 100;
 const ELECTION_MS = [400, 800] as const;
 /** The maximum number of entries in one AppendEntries request. */
 const MAX_BATCH = 32;
-/** The leader sends new entries only while fewer than this many are unacknowledged. */
+/** Once this many entries are unacknowledged, only heartbeats carry further ones. */
 const WINDOW = 8 * MAX_BATCH;
 
 type Entry = readonly [term: number, command: Command];
@@ -364,8 +364,9 @@ class PipelinedRaft implements Raft {
   /** Stores the entries of a request. Returns false if the entry before them does not match. */
   private store({ prevLogIndex, prevLogTerm, entries, leaderCommit }: AppendRequest): boolean {
     if (!this.holds(prevLogIndex, prevLogTerm)) return false;
-    const known = entries.findIndex(([term], i) => !this.holds(prevLogIndex + i + 1, term));
-    if (known >= 0) this.journal.record({ tail: [prevLogIndex + known + 1, entries.slice(known)] });
+    const firstNew = entries.findIndex(([term], i) => !this.holds(prevLogIndex + i + 1, term));
+    if (firstNew >= 0)
+      this.journal.record({ tail: [prevLogIndex + firstNew + 1, entries.slice(firstNew)] });
     this.commit(Math.min(leaderCommit, prevLogIndex + entries.length));
     return true;
   }

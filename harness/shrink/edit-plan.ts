@@ -41,7 +41,7 @@ export function intentPlaces({ clients }: Plan): IntentPlace[] {
 }
 
 /**
- * Removes all other operations.
+ * Removes every operation that is not at one of `places`.
  * @param keepsPauses if true, the `thinkMs` of a removed operation is added to that of the client's
  * next one, so that the remaining operations start at about the same time as before
  */

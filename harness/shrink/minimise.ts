@@ -29,7 +29,7 @@ export async function minimise<T>(
   return left;
 }
 
-/** More chunks than this that cannot be removed mean that the failure depends on timing. */
+/** If more than this many chunks are needed, the failure probably depends on timing. */
 const MAX_NEEDED_CHUNKS = 8;
 
 /** Starts like {@link minimise}, but stops as soon as smaller chunks are unlikely to help. */

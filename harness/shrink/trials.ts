@@ -46,7 +46,7 @@ export interface TrialOptions {
  */
 function outlineOf(signature: string): string {
   return signature
-    .replace(/\{.*\}/, '{}')
+    .replace(/\{(?:[^{}]|\{[^{}]*\})*\}/g, '{}')
     .replaceAll('-#', '#')
     .replace(/([#…]|"…")(, \1)+/g, '$1');
 }

@@ -11,7 +11,7 @@ import type { ScriptedTest } from '../scripted.ts';
 import { Director } from './director.ts';
 
 const ROUNDS = 4;
-const ALWAYS = 1_000_000;
+const ALL_PPM = 1_000_000;
 
 /** Slightly longer than the labs' heartbeat interval, in ms. */
 const HEARTBEAT_MS = 120;
@@ -58,9 +58,13 @@ class SnapshotRacer {
     const { leader, follower } = pair;
     const acknowledged = this.applied(follower);
     this.drop(follower, leader);
-    // One heartbeat, with an old commit index, arrives only after the follower's snapshot.
-    await this.delayHeartbeat(pair);
-    await director.submit(leader, random.between(4, 8));
+    // One heartbeat, with an old commit index, may arrive only after the follower's snapshot.
+    if (random.chance(1, 2)) await this.delayHeartbeat(pair);
+    for (let commands = random.between(4, 8); commands > 0; commands--) {
+      await director.submit(leader, 1);
+      // Keep the requests in order, because the leader would not learn of a rejection.
+      await cluster.t.sleep(2);
+    }
     await cluster.t.sleep(REPLICATION_MS);
 
     this.drop(leader, follower);
@@ -121,7 +125,7 @@ class SnapshotRacer {
 
   private drop(from: number, to: number): () => void {
     const { ids } = this.cluster;
-    return this.faults.begin({ kind: 'loss', from: ids[from]!, to: ids[to]!, ppm: ALWAYS });
+    return this.faults.begin({ kind: 'loss', from: ids[from]!, to: ids[to]!, ppm: ALL_PPM });
   }
 
   private applied(server: number): number {

@@ -2,12 +2,13 @@ import type { ScriptedTest } from '../scripted.ts';
 
 /** Speeds up a restarted server's clock, so that it is the first to request votes. */
 const DRIFT_PPM = 500_000;
+const FAST_MS = 1000;
 /** Long enough for a restarted server to reply to a heartbeat, in ms. */
 const HEARTBEATS_MS = 250;
 
 /**
- * Servers crash in a term in which they have stored no entry and granted no vote to a peer. Saving
- * either would also have saved the term. A leader must still remember its vote for itself, and a
+ * Servers crash in a term in which they have stored no entry and granted no vote to a peer, so no
+ * other write has saved the term for them. A leader must still remember its vote for itself, and a
  * follower must remember the term of a heartbeat. The cluster's own checks judge the run.
  */
 export const forgottenElection: ScriptedTest = {
@@ -34,8 +35,10 @@ export const forgottenElection: ScriptedTest = {
     reboot(leader);
     cluster.restart(behind);
     t.world.begin({ id: 'fast', kind: 'clock', node: cluster.ids[behind]!, driftPpm: DRIFT_PPM });
-    await official.checkOneLeader();
+    // The fast server may be unable to win, and would then keep the other one from winning.
+    await t.sleep(FAST_MS);
     t.world.lift('fast');
+    await official.checkOneLeader();
 
     cluster.restart(voter);
     await t.sleep(HEARTBEATS_MS);

@@ -10,7 +10,7 @@ import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
 import type { ScriptedClient } from '../scripted-client.ts';
 
 const KEY = 'x';
-const ALWAYS = 1_000_000;
+const ALL_PPM = 1_000_000;
 
 /** Longer than the usual election timeouts, so that an isolated server becomes a candidate. */
 const CAMPAIGN_MS = 1500;
@@ -32,8 +32,8 @@ const LIMIT_MS = 30_000;
 const HANDOVERS = ['isolate', 'restart', 'hold', 'pause', 'ambush'] as const;
 type Handover = (typeof HANDOVERS)[number];
 
-/** The servers by their part in a round. */
-interface Cast {
+/** The three servers of a round: the old leader and its two followers. */
+interface Roles {
   readonly old: string;
   readonly challenger: string;
   readonly voter: string;
@@ -71,12 +71,12 @@ class LeaderChanger {
     const { t } = this.run;
     // The reads let each clerk find the leader, and let the leader start a lease.
     await this.finish([this.put().then(() => Promise.all([early.get(KEY), late.get(KEY)]))]);
-    const cast = await this.drawCast();
-    if (cast === undefined) return;
-    const { old, challenger, voter } = cast;
+    const roles = await this.drawRoles();
+    if (roles === undefined) return;
+    const { old, challenger, voter } = roles;
     this.block([early.id, late.id], [challenger, voter]);
 
-    const release = await this.unseat(handover, cast);
+    const release = await this.unseat(handover, roles);
     this.block([this.writer.id, reader.id], [old]);
     if (handover === 'isolate' || handover === 'restart') await this.finish([reader.get(KEY)]);
     await this.finish([this.put()]);
@@ -91,7 +91,7 @@ class LeaderChanger {
   }
 
   /** Returns undefined if no server claims to lead at the moment. */
-  private async drawCast(): Promise<Cast | undefined> {
+  private async drawRoles(): Promise<Roles | undefined> {
     const { replicas } = this.run;
     const leader = await replicas.leader();
     if (leader === undefined) return undefined;
@@ -100,14 +100,14 @@ class LeaderChanger {
   }
 
   /** Cuts off the old leader. May return a function that releases what was held back from it. */
-  private async unseat(handover: Handover, cast: Cast): Promise<(() => void) | undefined> {
+  private async unseat(handover: Handover, roles: Roles): Promise<(() => void) | undefined> {
     const { faults, random } = this;
     const { t } = this.run;
-    const { old } = cast;
-    const followers = [cast.challenger, cast.voter];
+    const { old } = roles;
+    const followers = [roles.challenger, roles.voter];
     let release: (() => void) | undefined;
     if (handover === 'ambush') {
-      await this.ambush(cast);
+      await this.ambush(roles);
     } else if (handover === 'hold') {
       release = faults.begin({ kind: 'clog', from: followers, to: old });
       this.pending.push(this.early.get(KEY));
@@ -125,8 +125,8 @@ class LeaderChanger {
     return release;
   }
 
-  /** Lets the challenger campaign unheard, and then delivers its vote requests to the voter. */
-  private async ambush({ old, challenger, voter }: Cast): Promise<void> {
+  /** Holds back the challenger's vote requests while it campaigns, and then delivers them. */
+  private async ambush({ old, challenger, voter }: Roles): Promise<void> {
     const { faults } = this;
     const { t } = this.run;
     await t.sleep(SEND_MS);
@@ -138,7 +138,7 @@ class LeaderChanger {
 
   /** Unlike a cut, a loss fails a call at once, so the clerk soon tries another server. */
   private block(clients: readonly string[], servers: readonly string[]): void {
-    this.faults.begin({ kind: 'loss', from: clients, to: servers, ppm: ALWAYS });
+    this.faults.begin({ kind: 'loss', from: clients, to: servers, ppm: ALL_PPM });
   }
 
   private put(): Promise<void> {

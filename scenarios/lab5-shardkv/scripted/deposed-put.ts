@@ -6,6 +6,8 @@ const ROUNDS = 3;
 /** How long the leader can still send while all messages to it are lost, in ms. */
 const DEAF_MS = 20;
 const POLL_MS = 10;
+/** How long the put may stay pending before another client adds an entry to the log, in ms. */
+const QUIET_MS = 300;
 const LIMIT_MS = 30_000;
 
 /**
@@ -21,7 +23,7 @@ export const deposedPut: ScriptedTest = {
     const { t, cluster } = run;
     const faults = new FaultSwitch(t.world);
     const [group, key] = [cluster.group(FIRST_GID), keys[0]!];
-    const client = new ScriptedClient(run, 'c0');
+    const [client, other] = [new ScriptedClient(run, 'c0'), new ScriptedClient(run, 'c1')];
     await new ScriptedCtrler(run, 'ctrler').initConfig(cluster.firstConfig());
 
     const round = async (value: string): Promise<void> => {
@@ -36,7 +38,8 @@ export const deposedPut: ScriptedTest = {
       faults.begin({ kind: 'loss', from: leader, to: followers, ppm: 1_000_000 });
       while ((await group.leader(others)) === undefined) await t.sleep(POLL_MS);
       faults.liftAll();
-      await put;
+      // A server may notice its lost leadership only when an entry of the new term is applied.
+      while (!(await t.inTime(QUIET_MS, put))) await other.put(keys[1]!, value, 0);
       // The linearizability check compares this get with the result of the put.
       await client.get(key);
     };

@@ -1,7 +1,7 @@
 /**
  * Requests during a shard move. On the lab's network a move takes a few ms, so random faults and
  * requests rarely fall between two of its steps. Here the links between servers are slow, and the
- * move is stopped at random moments. While it stands still, clients use the shard and one of the
+ * move is stopped at random moments. During a stop, clients use the shard and one of the
  * two groups is disturbed. No step depends on the names of messages or on who sends the shard.
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
@@ -187,7 +187,7 @@ class MoveInterrupter {
   private async finish<T>(work: Promise<T>): Promise<T> {
     await this.run.t.expectDone('an interrupted move finishes', LIMIT_MS, work, () => ({
       kind: 'no progress after an interrupted move',
-      message: `a move or a request was still pending ${LIMIT_MS / 1000} s after the last fault`,
+      message: `a move or a request was still pending ${LIMIT_MS / 1000} s after the last stop`,
     }));
     return await work;
   }
