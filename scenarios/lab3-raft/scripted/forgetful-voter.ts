@@ -4,6 +4,7 @@ type Script = Parameters<ScriptedTest['script']>;
 
 /** Speeds up the restarted server's clock, so that it is the first to request votes. */
 const DRIFT_PPM = 500_000;
+const FAST_MS = 2000;
 
 /**
  * A server votes, crashes, and then gets a request from another candidate in the same term. It must
@@ -44,6 +45,8 @@ async function voteAgain(...[official, cluster, t]: Script): Promise<void> {
   cluster.restart(voter);
   cluster.restart(behind);
   t.world.begin({ id: 'fast', kind: 'clock', node: ids[behind]!, driftPpm: DRIFT_PPM });
+  // The fast server may be unable to win, and would then keep the other one from winning.
+  void t.sleep(FAST_MS).then(() => t.world.lift('fast'));
   const next = await official.checkOneLeader();
   const [old, young] = [await cluster.state(leader), await cluster.state(next)];
   t.expect('one leader a term', old?.isLeader !== true || old.term !== young?.term, () => ({
