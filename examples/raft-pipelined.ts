@@ -347,7 +347,10 @@ class PipelinedRaft implements Raft {
 
   // --- Followers
 
-  /** Follows the sender and returns true, unless its term is over. */
+  /**
+   * Returns false if the `term` of a leader is older than this server's term. Otherwise becomes a
+   * follower in that term, resets the election timer and returns true.
+   */
   private follow(term: number): boolean {
     if (term < this.journal.term) return false;
     this.observeTerm(term);

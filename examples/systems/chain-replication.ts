@@ -144,7 +144,10 @@ class ChainServer implements Participant {
     this.tell(this.member.predecessor, 'ack', { sn: sn - sent.length });
   }
 
-  /** The successor is a member in this epoch, so this server no longer replies to clients. */
+  /**
+   * Sends this server's state to its successor. This is safe because the successor is already a
+   * member in this epoch, so this server is not the tail and no longer replies to clients.
+   */
   private sendCopy(): void {
     const { state, member } = this;
     if (state === undefined) return;

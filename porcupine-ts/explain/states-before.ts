@@ -9,8 +9,9 @@ const MAX_STATES = 64;
 const MAX_INPUTS = 64;
 
 /**
- * Enumerates the states that an object may have had at some point, if any of the operations
- * completed by then may have taken effect, in any order and any number of times.
+ * Enumerates the possible states of an object at a position in the timeline. Starting from the
+ * initial state, each operation that returned before that position may be applied any number of
+ * times, in any order.
  */
 export class StatesBefore<S, I, O> {
   private readonly model: Model<S, I, O>;

@@ -18,7 +18,8 @@ export function explainLostAppend(
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
   // An append counts as lost only if no operation observed it. In that case it is the only
-  // operation in its group, so it is both the first to return and the last to be called.
+  // operation in its block (a group of operations that must be adjacent in a linearization), so
+  // the first return and the last call of the block both belong to it.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
   const { wording } = phrases;
