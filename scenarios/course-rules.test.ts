@@ -110,9 +110,9 @@ test('a bug that fails the course test also fails with rules=course', async () =
 
 // The course's test reads 22 keys per round, so it passes if 88 gets take less than 4 s.
 test.each([
-  [44, 'pass'],
+  [44.5, 'pass'],
   [46, 'violation'],
-])('in TestProgressJoin5A, gets that take %i ms give the verdict %s', async (ms, verdict) => {
+])('in TestProgressJoin5A, gets that take %d ms give the verdict %s', async (ms, verdict) => {
   const slow: MakeShardClerk = (env, ...rest) => {
     const clerk = makeShardClerk(env, ...rest);
     return { ...clerk, get: (key) => env.sleep(ms).then(() => clerk.get(key)) };
@@ -121,4 +121,5 @@ test.each([
   const { result } = await runScenario(registry.scenario('shardkv/progress-join'), 1, options);
 
   expect(result.verdict).toBe(verdict);
+  expect(result.reason ?? '').toMatch(verdict === 'pass' ? /^$/ : /round of 22 keys/);
 });

@@ -31,6 +31,8 @@ const STANDING_GROUPS = 4;
 /** Number of gets of unmoved shards that must complete within `JOIN_MS`. */
 const JOIN_GETS = 100;
 const JOIN_MS = 4000;
+/** Number of keys that the course's test reads in each round of gets. */
+const JOIN_ROUND = 22;
 
 /** How long clerks work while groups join and leave, in ms. */
 const CONCURRENT_MS = 20_000;
@@ -274,8 +276,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   })();
   // The course's test reads the keys in rounds, and looks at the clock only between two rounds. The
   // gets of the last round therefore count, if that round ends within twice the time.
-  const needsRestOfRound = (): boolean =>
-    stage.gets < JOIN_GETS && stage.gets % staying.length !== 0;
+  const needsRestOfRound = (): boolean => stage.gets < JOIN_GETS && stage.gets % JOIN_ROUND !== 0;
   const nextKey = (): string =>
     hasCourseRules(t.params)
       ? staying[stage.gets % staying.length]!
@@ -290,7 +291,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
     kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
     message:
       `only ${inTime} gets finished in ${JOIN_MS} ms, and ${stage.gets} with the rest of their ` +
-      `round of ${staying.length} keys; ${JOIN_GETS} are required`,
+      `round of ${JOIN_ROUND} keys; ${JOIN_GETS} are required`,
   }));
   await Promise.all([changing, getting]);
   t.expect('groups come and go meanwhile', stage.changes > 4, () => ({
