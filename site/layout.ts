@@ -25,7 +25,8 @@ a { color: var(--select); }
 h1 { font-size: 1.9rem; line-height: 1.2; margin-bottom: .4rem; }
 h2 { font-size: 1.3rem; }
 .lead { max-width: 62rem; font-size: 1.05rem; color: var(--dim); }
-.prose { max-width: 52rem; min-width: 0; overflow-wrap: break-word; }
+.prose { max-width: 60rem; min-width: 0; overflow-wrap: break-word; }
+.prose p, .prose ul, .prose ol { max-width: 52rem; }
 .prose p { margin: .7rem 0; }
 .prose img { max-width: 100%; height: auto; border: 1px solid var(--line); border-radius: 8px; }
 .cards { display: grid; gap: .75rem; grid-template-columns: repeat(auto-fill, minmax(14rem, 1fr)); }
@@ -48,20 +49,25 @@ figure.card > .scroll { flex: 0 1 600px; }
 figure.card figcaption { flex: 1 1 20rem; min-width: 0; padding: .5rem; font-size: 14px; }
 figure.card span { display: inline; font-size: inherit; }
 figure.card table { color: var(--text); }
-figure.card td .good, figure.card td .bad { white-space: nowrap; }
 figure.card th { white-space: normal; }
 figure.card p a:not(:hover) { text-decoration: underline; }
 h2 a { color: inherit; text-decoration: none; }
 summary { margin: .5rem 0; color: var(--select); cursor: pointer; }
 blockquote { margin: .5rem 0; padding-left: 1rem; border-left: 3px solid var(--line); }
 td { vertical-align: top; }
-td code { white-space: nowrap; }
+td code, .prose :not(pre) > code { white-space: nowrap; }
+.prose :not(pre) > code.long { white-space: normal; }
+.prose th { white-space: normal; vertical-align: bottom; }
+.prose .scroll { margin: .7rem 0; }
+.prose pre { border: 1px solid var(--line); }
 .manual { display: grid; grid-template-columns: minmax(0, 1fr); gap: 1rem 3rem; }
 .manual nav ul { margin: 0; padding: 0; list-style: none; font-size: 14px; }
 .manual nav li { margin-bottom: .45rem; }
 .manual nav a { text-decoration: none; }
 .manual nav [aria-current] { color: var(--text); font-weight: 600; }
 @media (min-width: 62rem) {
+  figure.card figcaption > table td:first-child { min-width: 7.5rem; }
+  figure.card td .good, figure.card td .bad { white-space: nowrap; }
   .manual { grid-template-columns: 15rem minmax(0, 1fr); }
   .manual nav { order: -1; padding-top: .5rem; }
 }

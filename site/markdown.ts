@@ -8,6 +8,9 @@ export interface Rendered {
   readonly body: Markup;
 }
 
+/** Inline code up to this length stays on one line. Longer code may wrap, so that tables fit. */
+const MAX_UNBROKEN_CODE = 28;
+
 /**
  * Converts Markdown to HTML.
  * @param hrefOf translates a link's target. If it returns undefined, the link becomes plain text
@@ -33,6 +36,10 @@ export function renderMarkdown(text: string, hrefOf: (to: string) => string | un
         const src = /^https?:/.test(href) ? undefined : hrefOf(href);
         const alt = escaped(description);
         return src === undefined ? alt : `<img src="${escaped(src)}" alt="${alt}">`;
+      },
+      codespan({ text: code }: Tokens.Codespan) {
+        const tag = code.length > MAX_UNBROKEN_CODE ? '<code class="long">' : '<code>';
+        return `${tag}${escaped(code)}</code>`;
       },
       table(token: Tokens.Table) {
         const cell = (one: Tokens.TableCell, name: string): string =>

@@ -86,7 +86,7 @@ export const cutOffTail: Lesson = {
         options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
         answer: 'After the lease of s2 has expired',
       },
-      windowMs: [199, 640],
+      windowMs: [201, 640],
       say:
         's2 may still be replying to queries, so the master waits until its 300 ms lease has ' +
         'expired. Meanwhile c2 sends update 2, which cannot reach s2. Then s1 becomes the ' +

@@ -95,7 +95,7 @@ export const oneSided: Lesson = {
         options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
         answer: 'After the lease of s2 has expired',
       },
-      windowMs: [99, 330],
+      windowMs: [101, 330],
       say:
         'Applications on s2 can still read its memory. The manager therefore waits for the ' +
         'lease to expire, because s2 stops replying to them then. The others continue in ' +

@@ -88,7 +88,7 @@ export const twoFacedPrimary: Lesson = {
         question:
           'The lies of r0 put request #0 at the numbers 1 to 3, and leave #1 and #2 unexecuted. ' +
           'What do the backups do?',
-        options: ['They skip the request', 'They replace the primary'],
+        options: ['They skip those requests', 'They replace the primary'],
         answer: 'They replace the primary',
       },
       windowMs: [150, 153.6],

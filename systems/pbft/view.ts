@@ -193,9 +193,12 @@ const messageLabels: MessagesView = {
   words: {
     request: ({ by, content }: Signed<messages.Request>) =>
       `${by}: ${content.text === undefined ? 'get' : 'append to'} ${content.key}`,
-    'pre-prepare': ({ content }: Signed<messages.PrePrepare>, { to }: Sent) => ({
+    'pre-prepare': ({ by, content }: Signed<messages.PrePrepare>, { from, to }: Sent) => ({
       short: `pre-prepare ${content.digest} as ${content.n}`,
-      told: `proposes request ${content.digest} to ${to} as number ${content.n}`,
+      told:
+        by === from
+          ? `proposes request ${content.digest} to ${to} as number ${content.n}`
+          : `forwards the pre-prepare of ${by} for number ${content.n} to ${to}`,
     }),
     prepare: ({ content }: Signed<messages.Vote>) => `prepare ${content.digest} as ${content.n}`,
     commit: ({ content }: Signed<messages.Vote>) => `commit ${content.digest} as ${content.n}`,

@@ -109,7 +109,8 @@ export const commitWait: Lesson = {
       change: { moves: [sendTransfer, readK1(505)], specimen: 'SP1' },
       ask: {
         question:
-          'The transfer has returned. c2, whose clock is slow, now reads k1. What does it see?',
+          'This time g0-0 replies to the transfer at once. Then c2, whose clock is slow, reads ' +
+          'k1. What does it see?',
         options: ['The new balance', 'The old balance'],
         answer: 'The old balance',
       },
