@@ -81,9 +81,15 @@ export interface FarmEvent {
 /** The services of the machine on which a coordinator runs. */
 export interface FarmMachine {
   readonly env: Env;
-  /** The machine's current configuration. It is committed once all members have stopped (§5.2). */
+  /**
+   * The machine's current configuration. It is committed once all members have stopped serving the
+   * previous configuration (§5.2).
+   */
   readonly configuration: { readonly epoch: number; readonly isCommitted: boolean };
-  /** `isHeld` is false if the other machines may have continued without this one. */
+  /**
+   * The machine's lease. `isHeld` is false if the other machines may have removed this machine from
+   * the configuration.
+   */
   readonly lease: { readonly isHeld: boolean };
   /** Reports an event to the checks. */
   readonly report: (event: FarmEvent) => void;
@@ -92,7 +98,8 @@ export interface FarmMachine {
   /** Reads an object at its primary, and retries until it succeeds or `isOver` returns true. */
   read(key: string, done: (object: ObjectRead) => void, isOver: () => boolean): void;
   /**
-   * Appends each content to the logs of some replicas of its region. Logs are reliable and ordered.
+   * Appends one record per element of `contents` to the logs of some replicas of its region. Logs
+   * are reliable and ordered.
    * @param onAcked called at once with `count` 0, and then after each hardware acknowledgement, as
    *   long as the configuration has not changed. `all` is the number of records written
    */

@@ -30,10 +30,10 @@ interface PendingRequest extends TransactRequest {
 /** One attempt to execute a request. */
 export class Attempt {
   readonly tx: string;
-  /** The configuration in which the attempt started. */
+  /** The number of the configuration in which the attempt started. */
   readonly epoch: number;
   readonly request: PendingRequest;
-  /** The values that the steps have read so far. */
+  /** The values that the transaction's steps have read so far, one per step. */
   readonly values: number[] = [];
   readonly readSet: Map<string, ObjectRead> = new Map();
   /** The new values, which are buffered until the commit. */
@@ -98,7 +98,7 @@ export class Coordinator implements FarmCoordinator {
     this.execute(attempt);
   }
 
-  /** Executes the remaining steps, with one one-sided read per object. */
+  /** Executes the transaction's remaining steps, with one one-sided read per object. */
   private execute(attempt: Attempt): void {
     const { request, values, readSet, writeSet } = attempt;
     const step = request.steps[values.length];
@@ -129,7 +129,7 @@ export class Coordinator implements FarmCoordinator {
 
   // --- The commit phase (§4, Figure 4) ----------------------------------------------------------
 
-  /** Step 1: locks the written objects at their primaries. */
+  /** Locks the written objects at their primaries (§4, step 1). */
   private lock(attempt: Attempt): void {
     const { machine } = this;
     const { tx, readSet, writeSet } = attempt;
@@ -161,8 +161,8 @@ export class Coordinator implements FarmCoordinator {
   }
 
   /**
-   * Step 2: rereads the objects that the transaction read but did not write, and aborts if any of
-   * them has changed.
+   * Rereads the objects that the transaction read but did not write, and aborts if any of them has
+   * changed or is locked (§4, step 2).
    */
   protected validate(attempt: Attempt, done: () => void): void {
     const onlyRead = [...attempt.readSet].filter(([key]) => !attempt.writeSet.has(key));
@@ -176,7 +176,10 @@ export class Coordinator implements FarmCoordinator {
     }
   }
 
-  /** Step 3: once all backups have the writes, the transaction survives f failures per region. */
+  /**
+   * Writes COMMIT-BACKUP records to the backups of the written regions (§4, step 3). Once all
+   * backups have the writes, the transaction survives f failures per region.
+   */
   private commitBackups(attempt: Attempt): void {
     const { machine, rules } = this;
     if (attempt.records.length === 0) return this.reply(attempt);
@@ -187,7 +190,10 @@ export class Coordinator implements FarmCoordinator {
     });
   }
 
-  /** Steps 4 and 5: commits at the primaries, replies to the application, and truncates. */
+  /**
+   * Commits the transaction at the primaries, replies to the application, and truncates the
+   * transaction's records (§4, steps 4 and 5).
+   */
   private commitPrimaries(attempt: Attempt): void {
     const { machine, rules } = this;
     const contents = attempt.atRegions;
@@ -236,7 +242,10 @@ export class Coordinator implements FarmCoordinator {
 
   // --- Reconfiguration (§5.2, §5.3) -------------------------------------------------------------
 
-  /** Restarts the attempts that have written no record. Recovery decides the others. */
+  /**
+   * Restarts the attempts that have not written a LOCK record yet. Recovery decides the outcome of
+   * the other attempts.
+   */
   onNewConfiguration(): void {
     for (const attempt of [...this.running.values()]) {
       if (attempt.records.length === 0) this.retry(attempt);

@@ -11,7 +11,10 @@ import { connect, layoutOf, startMachine, startManager } from './cluster.ts';
 import { FarmObserver } from './observer.ts';
 import { farmLayers } from './reference.ts';
 
-/** The one-sided writes of a commit. The paper omits truncation, which it piggybacks. */
+/**
+ * The record types that count as one-sided writes of a commit. TRUNCATE is left out, because the
+ * paper piggybacks truncation on other records.
+ */
 const WRITES = ['LOCK', 'LOCK-REPLY', 'COMMIT-BACKUP', 'COMMIT-PRIMARY'];
 
 /** Measures one transaction, whose coordinator is not a replica of any region. */

@@ -7,7 +7,7 @@ import type { Layout } from './manager.ts';
 export interface Entry {
   readonly sn: number;
   readonly type: string;
-  /** The configuration in which the record was written. */
+  /** The number of the configuration in which the record was written. */
   readonly c: number;
   readonly content: never;
 }
@@ -70,7 +70,11 @@ export class Logs {
     });
   }
 
-  /** @param done called when the record is in the receiver's memory */
+  /**
+   * Appends a record to this machine's log at the machine `to`.
+   * @param c the number of the configuration in which the record is written
+   * @param done called when the record is in the receiver's memory
+   */
   write(to: string, c: number, type: string, content: object, done = (): void => {}): void {
     const link = this.links.get(to)!;
     link.callbacks.push(done);

@@ -44,7 +44,7 @@ export function replicasOf(layout: Layout, { members }: View, region: string): s
 export class Manager implements StateMachine {
   private readonly layout: Layout;
   private readonly membership: Membership;
-  /** The configuration that each member has confirmed. */
+  /** The number of the configuration that each member last confirmed, by member name. */
   private confirmed: Readonly<Record<string, number>> = {};
 
   constructor(layout: Layout, membership: Membership) {
@@ -61,7 +61,10 @@ export class Manager implements StateMachine {
     return { ...view, isCommitted };
   }
 
-  /** Rejects all joins, and the removal of a region's last replica (neither is in the paper). */
+  /**
+   * Returns true for a request to join, and for the removal of a region's last replica. Neither
+   * restriction is in the paper.
+   */
   private isRejected(request: MembershipRequest): boolean {
     if (request.op !== 'remove') return request.op === 'join';
     const { epoch, members } = this.membership.view;

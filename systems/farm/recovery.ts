@@ -25,7 +25,7 @@ export interface RecoveryVote extends VoteRequest {
   readonly vote: Vote;
 }
 
-/** The recovery in one configuration. The next configuration starts a new one. */
+/** One machine's part in transaction recovery. Each new configuration gets a new instance. */
 export class Recovery {
   private readonly machine: Machine;
   private readonly coordinator: FarmCoordinator;
@@ -44,7 +44,7 @@ export class Recovery {
     this.coordinator = coordinator;
   }
 
-  /** Starts the recovery. The logs must have been drained (step 2). */
+  /** Starts the recovery. The machine's logs must have been drained first (§5.3, step 2). */
   start(): void {
     const { machine, coordinator } = this;
     for (const region of machine.regions.values()) {
@@ -55,7 +55,10 @@ export class Recovery {
 
   // --- The primary of a region ------------------------------------------------------------------
 
-  /** Steps 3 and 4: merges the replicas' states, locks the written objects, and serves again. */
+  /**
+   * Collects a replica's state at the region's primary. Once all replicas have sent theirs, the
+   * primary merges them, locks the written objects, and serves reads again (§5.3, steps 3 and 4).
+   */
   onNeedRecovery(state: RegionState, from: string): void {
     const { machine } = this;
     const { rules, env } = machine;
@@ -67,7 +70,8 @@ export class Recovery {
     if (rules.locksBeforeOpening()) region.holdAll();
     region.isOpen = true;
     env.point('primary:opened');
-    // Step 5: replicate before voting, so that the vote stays the same if this primary fails.
+    // Replicate the merged state before voting, so that the region's vote stays the same if this
+    // primary fails (§5.3, step 5).
     const { known } = region.state;
     machine.write('REPLICATE-TX-STATE', [region.state], backups, (count, all) => {
       if (count < all) return;
@@ -83,8 +87,8 @@ export class Recovery {
   }
 
   /**
-   * Step 6: sends the region's vote, which is the most advanced record that any of its replicas
-   * has.
+   * Sends the region's vote on a transaction (§5.3, step 6). The vote is the most advanced record
+   * of the transaction that any of the region's replicas has.
    */
   private vote({ tx, coordinator, regions, region }: VoteRequest, to: string): void {
     const { known, truncated } = this.machine.regions.get(region)!;
@@ -92,7 +96,10 @@ export class Recovery {
     this.machine.writeTo(to, 'RECOVERY-VOTE', { tx, coordinator, regions, region, vote });
   }
 
-  /** Returns the machine that counts the votes: the coordinator, or else the first primary. */
+  /**
+   * Returns the machine that counts a transaction's votes. This is its coordinator if that machine
+   * is still a member, and otherwise the primary of the first region that the transaction writes.
+   */
   private counterOf({ coordinator, regions }: Subject): string {
     const { machine } = this;
     return machine.isMember(coordinator) ? coordinator : machine.replicasOf(regions[0]!)[0]!;
@@ -108,7 +115,10 @@ export class Recovery {
     if (outcome !== undefined && !this.decided.has(tx)) this.decide(tx, regions, outcome);
   }
 
-  /** Requests the missing votes, because a region without any record does not vote on its own. */
+  /**
+   * Starts counting the votes on a transaction, and requests the missing ones. A region that has no
+   * record of the transaction does not vote unless it is asked.
+   */
   private startCounting(
     { tx, coordinator, regions }: Subject,
     votes = new Map<string, Vote>(),
@@ -119,7 +129,10 @@ export class Recovery {
     this.machine.write('REQUEST-VOTE', requests, primary);
   }
 
-  /** Step 7: sends the outcome to all replicas, and then truncates. */
+  /**
+   * Sends a transaction's outcome to all replicas of the regions that it writes, and then truncates
+   * the transaction (§5.3, step 7).
+   */
   private decide(tx: string, regions: readonly string[], outcome: Outcome): void {
     const { machine, coordinator } = this;
     this.decided.add(tx);

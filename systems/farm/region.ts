@@ -80,8 +80,8 @@ export class Region {
   }
 
   /**
-   * Stores a record. If the transaction is already known, the more advanced of the two states is
-   * kept.
+   * Stores a transaction's record. If this replica already knows the transaction, it keeps
+   * whichever of the two states is further along in `PROGRESS`.
    */
   learn({ record, seen }: KnownTransaction): void {
     const { tx } = record;

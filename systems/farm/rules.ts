@@ -15,7 +15,10 @@ export interface FarmRules {
   backupsNeeded(all: number): number;
   /** Returns how many primaries must acknowledge before the application is told (§4, step 4). */
   primariesNeeded(): number;
-  /** Returns true if a write replaces the stored object. Truncations may be reordered (§4). */
+  /**
+   * Returns true if a write with this version must replace the stored version of the object. A
+   * backup can receive truncations in any order (§4).
+   */
   isNewer(version: number, stored: number): boolean;
   /** Returns true if the machine may reply to an application (§3). */
   mayAnswer(lease: FarmMachine['lease']): boolean;

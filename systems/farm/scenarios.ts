@@ -39,7 +39,9 @@ const run: NonNullable<FarmScenario['run']> = async (t, cluster) => {
   await expectRecovered(t, cluster.observer);
 };
 
-/** The records that scenarios delay, so that failures interrupt more commits and recoveries. */
+/**
+ * The record types that scenarios delay, so that failures interrupt more commits and recoveries.
+ */
 const SLOW = ['COMMIT-BACKUP', 'COMMIT-PRIMARY', 'TRUNCATE', 'RECOVERY-VOTE', 'COMMIT-RECOVERY'];
 
 /**
@@ -71,7 +73,9 @@ function drawVictims(
   return [...victims];
 }
 
-/** Crashes f replicas of each region, while some kinds of record are slow. */
+/**
+ * Plans a run in which up to f replicas of each region crash, while some record types are delayed.
+ */
 function planFailures(stream: DrawStream, params: Params): Plan {
   const random = stream('failures');
   const delays = SLOW.filter(() => random.chance(1, 2)).map((type): FaultAction => {
@@ -104,8 +108,8 @@ function planFailures(stream: DrawStream, params: Params): Plan {
 }
 
 /**
- * Crashes replicas while slow links delay a commit's records, so that only some survivors have
- * them.
+ * Plans a run in which replicas crash while slow links delay a commit's records, so that only some
+ * of the surviving replicas have those records.
  */
 function planHalfKnown(stream: DrawStream, params: Params): Plan {
   const random = stream('failures');
@@ -131,7 +135,8 @@ function planHalfKnown(stream: DrawStream, params: Params): Plan {
 }
 
 /**
- * Cuts off the primary of `k0` with an application that keeps reading it, while others write it.
+ * Plans a partition that isolates the primary of `k0` together with an application that keeps
+ * reading that key. The other applications continue to write the key.
  */
 function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
   const layout = layoutOf(params);
@@ -210,7 +215,7 @@ export const scenarios: readonly FarmScenario[] = [
     defaults: { machines: 13, regions: 2, backups: 3 },
     plan(_, params) {
       const faults = crashAtEach(fleet('s', params.machines), crashPoints);
-      // The last crash point is reached only in a recovery, which this crash triggers.
+      // The last crash point is reached only during a recovery, so crash s8 to trigger one.
       const failure = { id: 'failure', kind: 'crash', node: 's8' } as const;
       const atMs = faults.at(-1)!.atMs;
       return { profile: 'steady', clients: [], faults: [...faults, { ...failure, atMs }] };

@@ -37,7 +37,10 @@ export class Server {
   private readonly logs: Logs;
   private readonly coordinator: FarmCoordinator;
   private recovery: Recovery;
-  /** The configuration whose records are processed. Those of earlier ones are now ignored. */
+  /**
+   * The number of the configuration whose log records this machine processes. Records of earlier
+   * configurations are discarded.
+   */
   private drained = 0;
   private isRemoved = false;
   private isPollScheduled = false;
@@ -96,7 +99,10 @@ export class Server {
     });
   }
 
-  /** Steps 5 and 6: stops serving, and confirms the new configuration. */
+  /**
+   * Handles a new configuration that is not committed yet (§5.2, steps 5 and 6). The machine stops
+   * serving reads, and confirms the configuration to the manager.
+   */
   private onNewConfig(next: Configuration): void {
     const { machine, coordinator } = this;
     for (const region of machine.regions.values()) region.isOpen = false;
@@ -110,7 +116,10 @@ export class Server {
     this.renew();
   }
 
-  /** Step 7: all members have stopped, so the logs can be drained (§5.3, step 2). */
+  /**
+   * Handles the commit of a new configuration (§5.2, step 7). All members have stopped serving the
+   * previous configuration, so this machine can drain its logs (§5.3, step 2) and start recovery.
+   */
   private onNewConfigCommit(next: Configuration): void {
     this.machine.configuration = next;
     for (; this.drained < next.epoch; this.drained++) this.processLogs();
@@ -120,7 +129,7 @@ export class Server {
     this.coordinator.onConfigurationCommitted();
   }
 
-  /** Stops permanently, because the others have continued without this machine. */
+  /** Stops serving permanently, because this machine has been removed from the configuration. */
   private leave(): void {
     this.isRemoved = true;
     for (const other of this.machine.layout.machines) this.logs.close(other);
@@ -154,7 +163,9 @@ export class Server {
     }
   }
 
-  /** The records that change a region. They are also processed while the logs are drained. */
+  /**
+   * Handlers for the records that change a region. They also run while the logs are being drained.
+   */
   private readonly regionHandlers: Handlers = {
     LOCK: (record: WriteRecord, from) => {
       const { tx, region } = record;
@@ -174,7 +185,7 @@ export class Server {
     'ABORT-RECOVERY': (content: TransactionAtRegion) => this.region(content).abort(content.tx),
   };
 
-  /** The records for the coordinator and for recovery. */
+  /** Handlers for the records that are addressed to the coordinator or to recovery. */
   private readonly controlHandlers: Handlers = {
     'LOCK-REPLY': (reply: LockReply) => this.coordinator.onLockReply(reply),
     'NEED-RECOVERY': (state: RegionState, from) => this.recovery.onNeedRecovery(state, from),

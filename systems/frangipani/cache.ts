@@ -5,7 +5,7 @@ import type { Block, Inode, LockMode, Mount } from './contract.ts';
 /** A lock, and the cached blocks that it covers: an inode and the file's data (§5). */
 export interface Lock {
   readonly inode: number;
-  /** Operations and revocations use the lock one at a time. */
+  /** Queues the operations and revocations that use this lock, so that they run one at a time. */
   readonly enqueue: ReturnType<typeof oneAtATime>;
   readonly blocks: Map<string, Block>;
   readonly dirty: Set<string>;
@@ -25,7 +25,10 @@ export class Cache {
     this.mount = mount;
   }
 
-  /** Runs `work` with the locks of some inodes. It takes them in order, to avoid deadlock (§5). */
+  /**
+   * Runs `work` while holding the locks of the inodes in `modes`. The locks are taken in order of
+   * inode number, to avoid deadlock (§5).
+   */
   withLocks<T>(modes: ReadonlyMap<number, LockMode>, work: () => Promise<T>): Promise<T> {
     const [first, ...rest] = [...modes].toSorted(([a], [b]) => a - b);
     if (first === undefined) return work();
@@ -38,7 +41,10 @@ export class Cache {
     });
   }
 
-  /** Returns a block of an inode whose lock the caller holds. `i` is the inode, `d` the data. */
+  /**
+   * Returns a block through the cache. The caller must hold the inode's lock.
+   * @param kind `i` for the inode's own block, or `d` for the file's data block
+   */
   async read(kind: 'i' | 'd', inode: number): Promise<Block> {
     const { blocks } = this.lockOf(inode);
     const name = `${kind}${inode}`;
@@ -78,7 +84,10 @@ export class Cache {
     });
   }
 
-  /** Writes all dirty blocks. Only then may the log space of their records be reused (§4). */
+  /**
+   * Writes all dirty blocks to Petal, and then trims the log. A log record may be removed only
+   * after its blocks have been written (§4).
+   */
   async sync(): Promise<void> {
     const { sequence } = this;
     await Promise.all([...this.locks.values()].map((lock) => lock.enqueue(() => this.flush(lock))));
@@ -100,7 +109,10 @@ export class Cache {
     await this.mount.release(lock.inode, grant, keepsShared);
   }
 
-  /** Writes the dirty blocks of a lock. New data also changes the inode, which is logged first. */
+  /**
+   * Writes a lock's dirty blocks to Petal. If the file's data is dirty, the write count in its
+   * inode is first incremented and logged.
+   */
   protected async flush({ inode, blocks, dirty }: Lock): Promise<void> {
     const file = dirty.has(`d${inode}`)
       ? ((await this.read('i', inode)).content as Inode)

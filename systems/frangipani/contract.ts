@@ -67,9 +67,12 @@ export interface Mount {
 /** A file server. Its methods can be called while earlier calls are still in progress. */
 export interface FrangipaniServer {
   execute(call: FileCall): Promise<FileReply>;
-  /** Asks for a lock back. It is repeated, and can arrive before the grant or after the release. */
+  /**
+   * Called when the lock service wants a lock back. A revocation may be repeated, and can arrive
+   * before the lock is granted or after it has been released.
+   */
   revoke(inode: number, grant: number, wanted: LockMode): Promise<void>;
-  /** Replays the log of an expired lease. Its locks are released afterwards. */
+  /** Replays the log of an expired lease. The lock service then releases that lease's locks. */
   recover(lease: number): Promise<void>;
   /** Writes all dirty blocks and trims the log. It is called periodically. */
   sync(): Promise<void>;

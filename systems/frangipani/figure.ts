@@ -9,7 +9,10 @@ import { frangipaniLayers } from './reference.ts';
 const TIMING = { leaseMs: 30_000, retryMs: 1000 };
 const PIECE_BYTES = 65_536;
 const MEASURED_MS = 5000;
-/** A Petal access takes 9 ms, plus its data at 6 MB/s. Petal has many disks, so none queue. */
+/**
+ * Returns the duration of a Petal access in ms: 9 ms, plus the transfer of file data at 6 MB/s.
+ * Accesses never queue, because Petal has many disks.
+ */
 const accessMs = (name: string | undefined): number =>
   9 + (name?.startsWith('d') === true ? PIECE_BYTES / 6000 : 0);
 

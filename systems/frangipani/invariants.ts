@@ -14,7 +14,10 @@ export interface Snapshot {
   }[];
 }
 
-/** Gives the checks and the view access to the two services, which Faultlab always provides. */
+/**
+ * Gives the checks and the view access to Petal and the lock service, which Faultlab always
+ * provides.
+ */
 export class FrangipaniObserver {
   petal: Petal | undefined;
   locks: LockService | undefined;
@@ -95,7 +98,8 @@ export const logsKeepUncompletedChanges: EventInvariant<FrangipaniEvent, Frangip
       const discarded = event.records.flatMap(({ changes }) => Object.entries(changes));
       for (const [name, { version }] of discarded) {
         const stored = written.get(name) ?? 0;
-        // Only inodes need versions. A later record that is still in a log replaces this one.
+        // Only inode blocks have versions. A record may also be discarded if a log still holds the
+        // same or a later version of the block.
         if (!name.startsWith('i') || stored >= version) continue;
         if (remaining.some(({ changes }) => (changes[name]?.version ?? 0) >= version)) continue;
         const { server } = observer.locks!.leases[event.lease]!;

@@ -14,7 +14,10 @@ export interface LockRequest {
   mode: LockMode;
 }
 
-/** The reply to a renewal. `recover` lists the expired leases whose logs the server must replay. */
+/**
+ * The reply to a lease renewal. `recover` lists the expired leases whose logs the server must
+ * replay.
+ */
 export interface Renewal {
   readonly isValid: boolean;
   readonly recover: readonly number[];
@@ -91,7 +94,7 @@ export class LockService {
     lease.renewedAt = this.env.monotonic();
     const recover = this.leases.flatMap((dead, log) => {
       if (dead.state !== 'fenced') return [];
-      // Another server takes over a recovery only when Petal rejects the first one's writes.
+      // Reassign a recovery only once Petal rejects the writes of the server that was running it.
       const state = this.leases[dead.recoverer ?? -1]?.state;
       if (state !== 'valid' && state !== 'expired') dead.recoverer = id;
       return dead.recoverer === id ? [log] : [];
@@ -110,7 +113,10 @@ export class LockService {
     return this.replies.get(key);
   }
 
-  /** Grants the first request for each lock if it can, and otherwise revokes the lock (§5). */
+  /**
+   * Grants the waiting lock requests in order of arrival. If a request conflicts with the lock's
+   * holders, it keeps waiting, and the holders are sent a revocation (§5).
+   */
   private grant(): void {
     const blocked = new Set<number>();
     this.waiting = this.waiting.filter((request) => {
@@ -131,7 +137,10 @@ export class LockService {
     this.config.report({ type: 'locks' });
   }
 
-  /** Expires leases, and repeats revocations. Recovery starts once Petal rejects the lease. */
+  /**
+   * Periodically expires the leases that were not renewed, and resends revocations. The recovery of
+   * an expired lease starts only once Petal rejects writes under that lease.
+   */
   private tick(): void {
     const { env, config } = this;
     for (const [id, lease] of this.leases.entries()) {

@@ -30,7 +30,10 @@ class LeasedMount implements Mount {
   private readonly env: Env;
   private readonly timing: Timing;
   private readonly term: Lease;
-  /** The first two thirds of the lease. The rest is a margin for writes that are in flight. */
+  /**
+   * The first two thirds of the lease, during which the server may start writes to Petal. The last
+   * third is a margin for writes that are still in flight.
+   */
   private readonly writeTerm: Lease;
   private hasExpired = false;
   private requests = 0;
@@ -98,7 +101,10 @@ class LeasedMount implements Mount {
   }
 }
 
-/** A client's call. It is valid only for the mount with this lease, which filters duplicates. */
+/**
+ * A client's file system call. Only the mount that holds `lease` may execute it, because duplicate
+ * calls are detected per mount.
+ */
 interface CallRequest {
   readonly lease: number;
   readonly number: number;
@@ -202,7 +208,7 @@ export function makeClient(
         retryMs,
         bytes: size,
       }))!;
-    // A request without a lease only asks for the server's current one.
+    // A request without a lease executes nothing, and returns the server's current lease.
     const { lease } = await send({}, 0);
     return (await send({ lease, number: ++number, call }, call.op === 'write' ? bytes : 0)).reply;
   };

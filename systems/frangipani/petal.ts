@@ -14,7 +14,7 @@ export interface PetalRequest {
   readonly log: number;
 }
 
-/** The steps of Petal and the lock service that the checks and the view observe. */
+/** The events of Petal and the lock service, which the checks and the view observe. */
 export type FrangipaniEvent =
   | { readonly type: 'logged'; readonly lease: number; readonly record: LogRecord }
   /** Records were removed from a log, by its own server or after its recovery. */
@@ -29,7 +29,9 @@ export interface PetalConfig {
   readonly accessMs?: ((name: string | undefined) => number) | undefined;
 }
 
-/** Petal, a virtual disk that never fails. It stores what it is sent, whatever the version. */
+/**
+ * Petal, a virtual disk that never fails. It overwrites blocks without comparing their versions.
+ */
 export class Petal {
   readonly blocks: Map<string, Block> = new Map([
     [`i${ROOT}`, { version: 0, content: { type: 'directory', entries: {} } }],
@@ -84,7 +86,10 @@ export class Petal {
     });
   }
 
-  /** Returns true for an expired lease. This is the remedy that §6 proposes for late writes. */
+  /**
+   * Returns true if writes under this lease must be rejected because the lease has expired. This is
+   * the remedy that §6 proposes for late writes.
+   */
   protected rejects(lease: number): boolean {
     return this.fenced.has(lease);
   }

@@ -27,14 +27,17 @@ type FrangipaniScenario = SystemScenario<
   FrangipaniEvent
 >;
 
-/** Petal as it was built, which does not check leases (§6). */
+/** Petal as the paper implemented it, which accepts writes under expired leases (§6). */
 class UnfencedPetal extends Petal {
   protected override rejects(): boolean {
     return false;
   }
 }
 
-/** Returns a client that makes each call on the given server, with a pause of 100 ms after each. */
+/**
+ * Returns the plan of one client that makes each call on the given server, and pauses for 100 ms
+ * after each call.
+ */
 function script(...calls: (readonly [server: number, op: string, path: string])[]): ClientPlan[] {
   return [
     {

@@ -11,11 +11,14 @@ import {
   ROOT,
 } from './contract.ts';
 
-/** Each lease allocates inode numbers from its own range, which replaces the paper's bitmaps. */
+/**
+ * The size of the range from which each lease allocates inode numbers. These ranges replace the
+ * paper's allocation bitmaps.
+ */
 const INODES_PER_LEASE = 1_000_000;
 /**
- * An absolute path. A name has up to 255 characters without spaces, and is neither `.` nor `..`.
- * It cannot be `__proto__` either, because a directory is an object that messages carry.
+ * Matches a valid absolute path. A name has up to 255 characters without spaces, and is neither `.`
+ * nor `..`. It cannot be `__proto__` either, because a directory is an object that messages carry.
  */
 const PATH = /^(\/(?!(\.\.?|__proto__)(\/|$))[^/\s]{1,255})+$/;
 
@@ -40,7 +43,10 @@ export class FileServer implements FrangipaniServer {
     this.cache = cache;
   }
 
-  /** Finds and takes the locks of a call, and starts again if a name has changed (§5). */
+  /**
+   * Executes a file system call. It looks up the paths, takes the locks that the call needs, and
+   * starts again if a directory entry has changed in between (§5).
+   */
   async execute(call: FileCall): Promise<FileReply> {
     const { op, path, to = '' } = call;
     if (op === 'list' && path === '/')
@@ -90,12 +96,18 @@ export class FileServer implements FrangipaniServer {
     this.env.show({ recovering: null });
   }
 
-  /** Resolves when the block is in Petal. The log is emptied as soon as recovery has returned. */
+  /**
+   * Writes a block from a recovered log to Petal. The caller must wait for the write, because the
+   * log is emptied as soon as `recover` returns.
+   */
   protected replay(name: string, block: Block): Promise<void> {
     return this.mount.writeBlock(name, block);
   }
 
-  /** A change that has reached Petal is skipped, because later changes may have followed it. */
+  /**
+   * Returns true if the logged block is newer than the block in Petal. A change that has already
+   * reached Petal must be skipped, because later changes may have followed it.
+   */
   protected needsReplay(stored: Block, logged: Block): boolean {
     return stored.version < logged.version;
   }

@@ -64,7 +64,10 @@ export class Chunkserver {
     this.env.setTimer(this.config.retryMs, () => this.sendHeartbeat());
   }
 
-  /** Records a new version, unless this replica is stale (§4.5). A new chunk has version 0. */
+  /**
+   * Records a chunk's new version, unless this replica is stale (§4.5). A chunk that this server
+   * does not store counts as version 0.
+   */
   private onVersion({ chunk, version, current }: ChunkVersion & { current: number }): GfsReply {
     const { version: own = 0, blocks = [] } = this.store.load(chunk) ?? {};
     if (this.isStale(own, current) || own > version) return FAILED;
@@ -92,7 +95,10 @@ export class Chunkserver {
     return { ok: true };
   }
 
-  /** Returns false if an earlier copy has arrived, because mutations may have followed it. */
+  /**
+   * Returns true if a copied chunk is newer than the local replica. A second copy of the same
+   * version must be ignored, because mutations may have followed the first.
+   */
   protected needsCopy(own: number, copied: number): boolean {
     return own < copied;
   }
@@ -152,7 +158,8 @@ export class Chunkserver {
     }
     const replica = this.store.load(chunk);
     if (replica?.version !== version || !primary.lease.isHeld) return FAILED;
-    // An attempt that the client has given up must not overwrite the client's later writes.
+    // Reject an attempt that the client has abandoned, so that it cannot overwrite the client's
+    // later writes.
     if (attempt <= (replica.attempts[client] ?? 0)) return FAILED;
     const isAppend = request.offset === undefined;
     const start = request.offset ?? replica.blocks.length;

@@ -24,7 +24,7 @@ export interface ChunkVersion {
 
 /** One block of a mutation's data, on its way along the chain of replicas (§3.2). */
 export interface Push {
-  /** `CLIENT#ATTEMPT`. It identifies the data of one {@link MutateRequest}. */
+  /** Identifies the data of one {@link MutateRequest}. The format is `CLIENT#ATTEMPT`. */
   readonly dataId: string;
   /** The block's position in the data. */
   readonly part: number;
@@ -44,16 +44,16 @@ export interface MutateRequest extends ChunkVersion {
   readonly offset?: number | undefined;
 }
 
-/** The reply to most requests. After `ok: false`, the caller starts again. */
+/** The reply to most requests. If `ok` is false, the caller retries its whole operation. */
 export interface GfsReply {
   readonly ok: boolean;
-  /** `mutate`: the offset in the chunk at which the data was written. */
+  /** In a reply to `mutate`, the offset in the chunk at which the data was written. */
   readonly offset?: number | undefined;
-  /** `mutate`: true if the record did not fit, and the chunk was padded instead. */
+  /** In a reply to `mutate`, true if the record did not fit and the chunk was padded instead. */
   readonly isFull?: boolean | undefined;
-  /** `read`: the blocks. Padding is the empty string. */
+  /** In a reply to `read`, the blocks that were read. A padding block is the empty string. */
   readonly blocks?: readonly string[] | undefined;
-  /** `lease`: the other replicas of this version. */
+  /** In a reply to `lease`, the chunk's replicas other than the primary. */
   readonly secondaries?: readonly string[] | undefined;
 }
 

@@ -21,12 +21,12 @@ const SETTINGS: GfsSettings = {
 const BLOCKS_PER_MB = 4;
 /** The number of chunks over which the reads are spread. */
 const CHUNKS = 256;
-/** A 12.5 MB/s card at 80%, which is the read rate of one client (§6.1.1). */
+/** The speed of a network card: 80% of 12.5 MB/s, which is one client's read rate (§6.1.1). */
 const CARD_BYTES_PER_MS = 10_000;
-/** Chosen so that one client writes 6.3 MB/s (§6.1.2). */
+/** The network latency, chosen so that one client writes 6.3 MB/s (§6.1.2). */
 const LATENCY_US = 715;
 
-/** In the figure, each client reads or writes 1 GB (§6.1). */
+/** In the paper's Figure 3, each client reads or writes 1 GB (§6.1). */
 const MB_PER_CLIENT = 1024;
 
 const hardware = {

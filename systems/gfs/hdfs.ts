@@ -22,9 +22,9 @@ interface Packet extends ChunkVersion {
 export class NameNode extends Master {
   /** The writer of each file, by the file's number. */
   private readonly writers = new Map<string, { client: string; grantedAt: number }>();
-  /** The generation stamp of each chunk that its writer has already used. */
+  /** The highest generation stamp that a writer has already used, by chunk. */
   private readonly used = new Map<string, number>();
-  /** The only writer that has received each pipeline. */
+  /** The client to which each pipeline was given, by chunk lease. No other client may use it. */
   private readonly owners = new WeakMap<object, string>();
 
   constructor(env: Env, settings: GfsSettings) {

@@ -34,7 +34,10 @@ const INPUTS = new Map(
 );
 const splits = [...INPUTS.keys()].map((file) => ({ file }));
 
-/** Adapts a GFS client. A reduce task commits with the master's atomic rename (MapReduce §3.3). */
+/**
+ * Implements MapReduce's file interface with a GFS client. A reduce task commits its output with
+ * the GFS master's atomic rename (MapReduce §3.3).
+ */
 function filesOn(client: GfsClient): Files {
   return {
     read: async (name) => (await client.readAll(`/${name}`)).blocks?.join(''),

@@ -17,7 +17,10 @@ export interface NameRequest {
   readonly to?: string | undefined;
 }
 
-/** A record of the operation log (§2.6.3). A version is `tried` before it becomes `current`. */
+/**
+ * A record of the operation log (§2.6.3). A chunk version is logged as `tried` before the master
+ * sends it to the replicas, and as `current` once they have confirmed it.
+ */
 export type LogRecord =
   | ({ readonly type: 'name' } & NameRequest)
   | ({ readonly type: 'tried' | 'current' } & ChunkVersion);
@@ -46,7 +49,7 @@ export interface Chunk {
   /** The version that each chunkserver is known to have. */
   readonly holders: Map<string, number>;
   lease?: { readonly replicas: readonly string[]; grantedAt: number } | undefined;
-  /** Set while the version is being changed. */
+  /** The change of the chunk's version that is in progress, if any. */
   change?: Promise<void> | undefined;
 }
 
@@ -59,13 +62,19 @@ export class Master {
   protected readonly log: WriteAheadLog<LogRecord>;
   private readonly rpc: Rpc;
   private readonly placement: Placement;
-  /** The number of each file, by path. Chunk handles contain it, so a rename keeps them. */
+  /**
+   * The number of each file, by path. Chunk handles contain this number instead of the path, so a
+   * rename does not change them.
+   */
   private readonly files = new Map<string, number>();
   private readonly chunkCounts = new Map<number, number>();
   private readonly chunks = new Map<string, Chunk>();
   private readonly lastReplies = new Map<string, { number: number; error: string | undefined }>();
   private readonly heardAt = new Map<string, number>();
-  /** An earlier incarnation may have granted a lease just before this time. */
+  /**
+   * The time of this master's restart, or -Infinity if it recovered no chunks. An earlier
+   * incarnation may have granted a lease just before this time.
+   */
   private readonly restartedAt: number;
   private readonly startedAt: number;
 
@@ -148,7 +157,10 @@ export class Master {
     return replicas && { chunk: chunk.handle, version: chunk.version, index, chunks, replicas };
   }
 
-  /** Returns the replicas under the chunk's lease, which it grants if necessary (§3.1). */
+  /**
+   * Returns the replicas that a mutation must reach, with the primary first. Grants a new lease if
+   * the chunk has none (§3.1).
+   */
   protected async replicasToMutate(
     chunk: Chunk,
     _client: string,
@@ -157,7 +169,9 @@ export class Master {
     return chunk.lease?.replicas;
   }
 
-  /** Extends a lease. One that has run out is not renewed if the chunk needs a new replica. */
+  /**
+   * Extends a primary's lease. An expired lease is not renewed if the chunk needs a new replica.
+   */
   private onLease({ chunk: handle, version }: ChunkVersion, from: string): GfsReply {
     const chunk = this.chunkOf(handle);
     const { lease } = chunk;
@@ -176,7 +190,10 @@ export class Master {
     );
   }
 
-  /** Starts a new version with a new lease, or waits for the change that is in progress. */
+  /**
+   * Gives the chunk a new version and a new lease. If a version change is already in progress,
+   * waits for that one instead.
+   */
   protected async changeVersion(chunk: Chunk): Promise<void> {
     chunk.lease = undefined;
     chunk.change ??= this.agreeOnVersion(chunk);
@@ -240,7 +257,10 @@ export class Master {
     return servers.filter((_, i) => replies[i]!.ok);
   }
 
-  /** Learns the locations of chunks, which the master does not log (§2.6.2). */
+  /**
+   * Records the chunk versions that a chunkserver reports. The master learns chunk locations this
+   * way, and does not log them (§2.6.2).
+   */
   private onHeartbeat(versions: Readonly<Record<string, number>>, from: string): void {
     this.heardAt.set(from, this.env.monotonic());
     for (const { handle, holders } of this.chunks.values())

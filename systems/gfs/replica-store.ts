@@ -6,7 +6,10 @@ export interface Replica {
   /** The serial number of the last mutation in this version. */
   readonly serial: number;
   readonly blocks: readonly string[];
-  /** The last attempt of each client that this replica ordered as the primary of this version. */
+  /**
+   * The number of each client's last attempt that this replica ordered while it was the primary of
+   * this chunk version.
+   */
   readonly attempts: Readonly<Record<string, number>>;
 }
 

@@ -14,7 +14,9 @@ export type WriteResult = 'written' | 'stale' | number;
 
 /** The service's persistent state. */
 interface ServiceState extends Configuration {
-  /** The highest epoch that has been reserved, and the ID of the change that reserved it. */
+  /**
+   * The highest epoch that has been reserved, and the ID of the reconfiguration that reserved it.
+   */
   readonly reserved: number;
   readonly change: string;
   /** The time at which the last granted lease expires. */
@@ -66,7 +68,9 @@ export function serveConfiguration(env: Env, options: ServiceOptions, rules: Gro
       }
       return { epoch: state.reserved, servers: state.servers };
     },
-    /** Starts a new epoch, once no replica of the old one can still be replying to reads. */
+    /**
+     * Installs a new configuration, but only once all read leases of the old epoch have expired.
+     */
     writeConfig({ epoch, servers: next }: Configuration): WriteResult {
       if (epoch < state.reserved) return 'stale';
       if (epoch === state.epoch) return 'written';

@@ -17,7 +17,10 @@ export type ReplicaEvent =
       readonly client: string;
       readonly number: number;
     }
-  /** The operations before `next` are on the replica's disk. Also report this for a new epoch. */
+  /**
+   * The operations before `next` are on the replica's disk. Also report this event after storing
+   * the initial state of a new epoch.
+   */
   | { readonly type: 'stored'; readonly epoch: number; readonly next: number }
   /** The replica learned that the operations before `next` are committed. */
   | { readonly type: 'committed'; readonly epoch: number; readonly next: number }
@@ -32,7 +35,9 @@ export interface ReplicaConfig {
   readonly leaseMs: number;
   /** A suitable time after which to retransmit an unacknowledged operation. */
   readonly repeatMs: number;
-  /** Reports an event to the invariants. Report it before you send a message that reveals it. */
+  /**
+   * Reports an event to the invariants. Call it before sending any message that reveals the event.
+   */
   readonly report: (event: ReplicaEvent) => void;
 }
 

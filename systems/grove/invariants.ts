@@ -7,7 +7,7 @@ export class GroveObserver {
   reserved = 0;
   /** The servers of each epoch that has had a primary. */
   readonly servers: Map<number, readonly string[]> = new Map();
-  /** The highest epoch in which a replica has stopped, or -1. */
+  /** The highest epoch in which a replica was sealed or stepped down as primary, or -1 if none. */
   stopped = -1;
 
   onEvent(event: ReplicaEvent): void {

@@ -4,7 +4,7 @@ import { firstMember, GroupClient } from '../parts/group-client.ts';
 import type { Group } from '../parts/membership.ts';
 import type { Configuration, WriteResult } from './configuration.ts';
 
-/** The settings that all nodes share. The only master is the configuration service. */
+/** The settings that all nodes share. `masters` contains only the configuration service. */
 export interface GroveGroup extends Group {
   readonly masters: readonly [string];
   /** The number of servers in a configuration, if that many are reachable. */

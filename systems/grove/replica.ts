@@ -24,7 +24,7 @@ export interface LogPrefix extends InEpoch {
   readonly next: number;
 }
 
-/** The primary's record of one backup. */
+/** The primary's state for one backup. */
 interface Backup {
   readonly sent: Stream<Operation>;
   /** The operations before this index are on the backup's disk. */
@@ -59,7 +59,7 @@ export class Replica {
   private backups: Map<string, Backup> | undefined;
   /** The node from which this backup last received an operation. */
   private primary: string | undefined;
-  /** Replies that must wait until the operation with an index is committed. */
+  /** The replies that are held back, each until the operation at its `index` is committed. */
   private waiting: { readonly index: number; readonly send: () => void }[] = [];
   protected readonly received: StreamReceiver<Operation>;
 
@@ -134,7 +134,10 @@ export class Replica {
     });
   }
 
-  /** A backup is sealed or in a newer epoch, so this primary can commit nothing more. */
+  /**
+   * Steps down after a backup has rejected this primary's epoch. That backup is sealed or in
+   * another epoch, so this primary can commit nothing more.
+   */
   private onStale({ epoch }: InEpoch): void {
     if (epoch !== this.epoch) return;
     if (this.backups !== undefined) this.config.report({ type: 'stopped', epoch });
@@ -181,14 +184,20 @@ export class Replica {
 
   // --- Reads at any replica ---------------------------------------------------------------------
 
-  /** While the lease lasts, no newer epoch exists, so this replica has every committed write. */
+  /**
+   * Serves a read from the local state if this replica holds a lease. While the lease lasts, no
+   * newer epoch has started, so this replica has every committed write.
+   */
   private onRead({ number, key }: Request, client: string): void {
     const version = this.store.read(key);
     if (!this.rules.isHeld(this.leaseUntil, this.env.interval())) return;
     this.replyAfterCommit(client, { number, value: version.value }, this.rules.readsAfter(version));
   }
 
-  /** If the epoch ends before the operation is committed, the reply is never sent. */
+  /**
+   * Sends a reply once the operation at `index` is committed. If the epoch ends first, the reply is
+   * never sent.
+   */
   private replyAfterCommit(client: string, reply: Reply, index: number): void {
     const send = (): void => this.env.send(client, 'reply', reply);
     if (index < this.committed) send();
@@ -296,7 +305,10 @@ export class Replica {
     this.markDurable(this.store.next);
   }
 
-  /** Starts a flush. Operations that arrive during the flush are written together by the next. */
+  /**
+   * Starts writing the state to disk without waiting. Operations that arrive during the flush are
+   * written together by the next flush.
+   */
   private saveInBackground(): void {
     if (this.isSaving) return;
     this.isSaving = true;

@@ -73,8 +73,8 @@ const changes: GroveScenario = {
 function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: number) {
   const clients = drawClients(stream, params.clients, (random, i) => {
     if (i === 0) return drawTexts(random, ['get'], { keys: 1, operations: 500, thinkMs: 5 });
-    // Make sure that no write is in progress at the cut. The replica's reads would otherwise block
-    // on it.
+    // Make sure that no write is in progress when the partition starts. The replica's reads would
+    // otherwise block on it.
     const [first, ...others] = drawTexts(random, ['append'], { ...params, keys: 1 });
     return [{ ...first!, thinkMs: 400 }, ...others];
   });
@@ -85,7 +85,7 @@ function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: numbe
     [...others, 'config', 'watch', ...writers],
   ];
   const faults: FaultAction[] = [
-    // The service must remember the leases that it granted before this crash.
+    // The configuration service must remember the leases that it granted before this crash.
     { id: 'config', kind: 'crash', node: 'config', atMs: 290, untilMs: 292 },
     { id: 'cut', kind: 'partition', atMs: 300, groups },
   ];

@@ -21,7 +21,7 @@ export class Store {
   /** The index of the next operation. */
   next: number;
   private readonly versions: Map<string, Version>;
-  /** The last reply to each client, which makes a repeated write harmless. */
+  /** The last reply to each client, so that a retransmitted write is not executed again. */
   private readonly replies: Map<string, Reply>;
 
   constructor({ next, versions, replies }: State = EMPTY) {

@@ -33,7 +33,10 @@ export function serversOf({ servers, spares }: GroveSettings): string[] {
   return fleet('s', servers + spares);
 }
 
-/** An administrator's plan: wait, and then replace the configuration even if it works. */
+/**
+ * An administrator's planned operation: wait for `thinkMs`, and then replace the configuration even
+ * if it is healthy.
+ */
 const changeIntent = z.strictObject({
   op: z.literal('reconfigure'),
   thinkMs: z.number().min(0).max(3_600_000),

@@ -8,7 +8,10 @@ import type { Env } from '../../sim/index.ts';
 /** A container image. Each string in `chunks` stands for 512 KiB of a file. */
 export interface Image {
   readonly name: string;
-  /** The files, in any order. The block device has them in ascending order of their paths. */
+  /**
+   * The files, in any order. The image's block device consists of their chunks, with the files in
+   * ascending order of path.
+   */
   readonly files: readonly { readonly path: string; readonly chunks: readonly string[] }[];
 }
 
@@ -24,19 +27,28 @@ export interface Crypto {
 
 /** The description of a published image. */
 export interface Manifest {
-  /** The name of the chunk at each position. The origin reads them to copy the image. */
+  /**
+   * The name of the chunk at each position of the block device. The origin uses these names to copy
+   * the image to a new root.
+   */
   readonly names: readonly string[];
   /** The chunks' keys, sealed with the key of the image's owner. */
   readonly keys: string;
 }
 
-/** The origin's RPC methods. All are idempotent. Only the active root accepts writes. */
+/**
+ * The origin's RPC methods, which are all idempotent. The origin stores chunks and manifests in
+ * generations called roots, and only the active (newest) root accepts writes.
+ */
 export interface OriginService {
-  /** Returns the active root, and those of the names that it does not have. */
+  /** Returns the active root, and the chunk names in `names` that this root does not have. */
   findMissing(request: { names: readonly string[] }): { root: number; missing: string[] };
   upload(request: { root: number; name: string; sealed: string }): { isSaved: boolean };
   saveManifest(request: { root: number; image: string; manifest: Manifest }): { isSaved: boolean };
-  /** Returns the manifest and its newest root, or neither if the image is not published. */
+  /**
+   * Returns an image's manifest and the newest root that has it. Both are undefined if the image is
+   * not published.
+   */
   getManifest(request: { image: string }): { root?: number; manifest?: Manifest };
   /** Returns a chunk, unless the root has been deleted. */
   getChunk(request: { root: number; name: string }): { sealed?: string | undefined };

@@ -12,7 +12,7 @@ export interface Root {
   readonly manifests: Record<string, Manifest>;
 }
 
-/** The steps that the origin reports to the invariants. */
+/** The events that the origin reports to the invariants. */
 export type OriginEvent =
   | { readonly type: 'uploaded' | 'read'; readonly root: number }
   | { readonly type: 'alarm' | 'deleted'; readonly root: number }
@@ -69,7 +69,9 @@ export class Origin {
     env.setTimer(config.rotateMs, () => this.rotate());
   }
 
-  /** Returns true if a root may be deleted at the end of its quiet time. */
+  /**
+   * Returns true if a root may be deleted once it has been expired for `QUIET_ROTATIONS` rotations.
+   */
   protected mayDelete(root: Root): boolean {
     return !root.hasAlarm;
   }
@@ -125,7 +127,10 @@ export class Origin {
     });
   }
 
-  /** Starts a new root, and moves every older one a step closer to deletion. */
+  /**
+   * Starts a new active root. The previous active root is retired, the retired root expires after
+   * its images have been copied, and old expired roots are deleted.
+   */
   private rotate(): void {
     const { env, config } = this;
     const next = newRoot(this.active.id + 1);

@@ -12,7 +12,8 @@ export interface SealedImage {
 }
 
 /**
- * Returns an image's block device. The layout is deterministic, so equal files give equal chunks.
+ * Returns the chunks of an image's block device, which are its files' chunks in order of path. The
+ * layout is deterministic, so equal files give equal chunks.
  */
 export function flatten({ files }: Image): string[] {
   return files.toSorted((a, b) => (a.path < b.path ? -1 : 1)).flatMap(({ chunks }) => chunks);
@@ -29,7 +30,7 @@ export class Publisher implements LambdaPublisher {
 
   async publish(image: Image): Promise<void> {
     const sealed = this.seal(image);
-    // If the root is retired in between, the next attempt starts again with the new root.
+    // If the active root changes before the manifest is saved, start again with the new root.
     for (;;) {
       const { names } = sealed.manifest;
       const { root, missing } = await callOrigin(this.env, this.config, 'findMissing', { names });
@@ -42,7 +43,10 @@ export class Publisher implements LambdaPublisher {
     return this.config.crypto.hash([this.config.salt, chunk]);
   }
 
-  /** Saves the manifest last, because workers may start the image as soon as it exists. */
+  /**
+   * Uploads the missing chunks, and then saves the manifest. The manifest comes last, because
+   * workers may start the image as soon as it exists. Returns false if `root` is no longer active.
+   */
   protected async store(root: number, sealed: SealedImage, missing: string[]): Promise<boolean> {
     if (!(await this.upload(root, sealed, missing))) return false;
     this.env.point('publish:before-manifest');

@@ -35,7 +35,10 @@ function script(
   return () => ({ profile: 'steady', clients: [clientOf(intents)], faults });
 }
 
-/** Warms the zone through w0, and then starts the image on w1 while some servers are slow. */
+/**
+ * Plans a run that fills the zone's cache by starting an image on w0, and then starts the image on
+ * w1. The cache servers in `from` are slow throughout.
+ */
 function withSlowCaches(...from: string[]): NonNullable<LambdaScenario['plan']> {
   const slow = { id: 'slow', kind: 'delay', atMs: 0, from, extraMs: [SLOW_MS, SLOW_MS] } as const;
   return script([publish(0), start(0, 0), start(0, 1, 100)], slow);

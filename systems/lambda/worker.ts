@@ -7,7 +7,10 @@ import type { Zone } from './zone.ts';
 /** The number of chunks that each tier has supplied. */
 export type TierCounts = Readonly<Record<'local' | 'zone' | 'origin', number>>;
 
-/** An image, and the root from which a running function reads it. */
+/**
+ * An image, and the root (a generation of the origin's storage) from which a running function reads
+ * its chunks.
+ */
 interface Source {
   readonly image: string;
   root: number;
@@ -48,7 +51,10 @@ export class Worker implements LambdaWorker {
     return undefined;
   }
 
-  /** A chunk's name is the hash of its ciphertext, so no tier has to be trusted. */
+  /**
+   * Returns true if a chunk's ciphertext hashes to the chunk's name. This check means that the
+   * worker need not trust its disk, the zone's cache or the origin.
+   */
   private isIntact(name: string, sealed: string | undefined): sealed is string {
     return sealed !== undefined && this.config.crypto.hash(sealed) === name;
   }
@@ -63,7 +69,7 @@ export class Worker implements LambdaWorker {
     }
     const sealed = await this.readOrigin(source, name);
     if (sealed === undefined) return undefined;
-    // This also replaces any damaged stripes.
+    // Storing the chunk in the zone's cache also replaces any damaged stripes there.
     this.zone.put(name, sealed);
     this.env.disk.write(name, sealed);
     return this.countHit('origin', sealed);
@@ -75,8 +81,8 @@ export class Worker implements LambdaWorker {
       const { root, image } = source;
       const { sealed } = await callOrigin(env, config, 'getChunk', { root, name });
       if (this.isIntact(name, sealed)) return sealed;
-      // The root may have been deleted while this function was idle. The image is then in a new
-      // one.
+      // The origin may have deleted the root while this function was idle. In that case the image
+      // has been copied to a newer root.
       const current = await callOrigin(env, config, 'getManifest', { image });
       if (current.root === undefined || current.root === root) return undefined;
       source.root = current.root;

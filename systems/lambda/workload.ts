@@ -49,7 +49,10 @@ function callHandler(job: ImageJob, chunks: string[], random: () => number): Job
 }
 
 export const READS_CHECK = 'functions read the published bytes';
-/** A crash point. The function has run, and the client's retry will run it again. */
+/**
+ * The crash point after a function has run, but before its worker replies. After a crash there, the
+ * client's retry runs the function again.
+ */
 export const BEFORE_REPLY = 'function:before-reply';
 const NOT_PUBLISHED = 'the image is not published';
 
@@ -135,7 +138,10 @@ const intent = z.strictObject({
   thinkMs: z.number().min(0),
 });
 
-/** The requests use the protocol of the job workload. A job's seed is the number of its image. */
+/**
+ * The workload that publishes images and starts functions. Its requests use the protocol of the job
+ * workload, with the image's number as the job's `seed`.
+ */
 export const imageWorkload: Workload<ImageLoad, undefined> = {
   params: {
     clients: z.int().min(1).max(1000).default(5).describe('number of clients'),

@@ -71,7 +71,10 @@ export class Zone {
     }
   }
 
-  /** Asks for all stripes at once. `done` receives undefined if too few of them arrive in time. */
+  /**
+   * Reads a chunk by requesting all of its stripes at once. `done` receives the ciphertext, or
+   * undefined if too few stripes arrive in time.
+   */
   get(name: string, done: (sealed: string | undefined) => void): void {
     const servers = this.serversOf(name);
     const stripes: (Stripe | undefined)[] = [];

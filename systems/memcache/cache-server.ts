@@ -15,18 +15,21 @@ export interface SetRequest extends Item {
 export type GetReply =
   | { readonly status: 'hit'; readonly value: string | null }
   | { readonly status: 'miss'; readonly token: string }
-  /** Another web server has a recent token, and will probably set the key soon. */
+  /** Another web server has a recent lease token, and will probably set the key soon. */
   | { readonly status: 'wait' };
 
 export class CacheServer {
-  /** The valid token of each key. */
+  /** The lease token that a `set` must present, by key. */
   protected readonly tokens: Map<string, string> = new Map();
   private readonly env: Env;
   private readonly config: MemcacheConfig;
   private readonly values = new Map<string, string | null>();
   private readonly issuedAtMs = new Map<string, number>();
   private readonly deletedAtMs = new Map<string, number>();
-  /** A restart erases the times of deletes, so it counts as a delete of every key. */
+  /**
+   * The time of this server's restart, or -Infinity in its first incarnation. A restart erases the
+   * times of earlier deletes, so it counts as a delete of every key.
+   */
   protected readonly restartedAtMs: number;
   private issued = 0;
 
@@ -47,7 +50,10 @@ export class CacheServer {
     });
   }
 
-  /** Returns this incarnation's nth token. It must be new, because a set can outlive a restart. */
+  /**
+   * Returns this incarnation's nth lease token. Tokens must be unique across restarts, because a
+   * `set` with an old token can arrive after a restart.
+   */
   protected tokenOf(n: number): string {
     return `${this.env.incarnation}.${n}`;
   }
@@ -58,14 +64,18 @@ export class CacheServer {
   }
 
   /**
-   * Limits the rate of tokens, so that a hot key does not send a thundering herd to the database.
+   * Returns true if enough time has passed since the key's last lease token. This rate limit keeps
+   * a hot key from sending a thundering herd to the database.
    */
   protected mayIssueToken(key: string): boolean {
     const sinceMs = this.env.monotonic() - (this.issuedAtMs.get(key) ?? -Infinity);
     return sinceMs >= this.config.tokenIntervalMs;
   }
 
-  /** Returns true if the warm cluster may not have received the key's last delete yet. */
+  /**
+   * Returns true if the key was deleted within the last `holdOffMs`. The warm cluster may not have
+   * received that delete yet, so its value must not be added (§4.3).
+   */
   protected isHeldOff(key: string): boolean {
     const deletedAtMs = this.deletedAtMs.get(key) ?? this.restartedAtMs;
     return this.env.monotonic() - deletedAtMs < this.config.holdOffMs;

@@ -25,7 +25,7 @@ export class InvalidationDaemon {
     return this.region.clusters;
   }
 
-  /** Invalidates the entries, and only then saves the position after them. */
+  /** Invalidates the keys of some log entries, and only then saves the log position after them. */
   protected process(entries: readonly LogEntry[], position: number, done: () => void): void {
     this.invalidate(entries, () => {
       this.env.point('daemon:before-save');
@@ -34,7 +34,10 @@ export class InvalidationDaemon {
     });
   }
 
-  /** Deletes the keys and removes their markers. Calls `done` when all of that is confirmed. */
+  /**
+   * Deletes the entries' keys from every cluster, and removes their remote markers. Calls `done`
+   * once all of these requests have been confirmed.
+   */
   protected invalidate(entries: readonly LogEntry[], done: () => void): void {
     const { env, config } = this;
     let sent = 0;
@@ -56,7 +59,10 @@ export class InvalidationDaemon {
     for (const { key, id } of entries) send(markerServer, 'unmark', { key, id });
   }
 
-  /** Returns true if the daemon may pass a batch of entries, for which it sent `sent` requests. */
+  /**
+   * Returns true if enough of the `sent` requests for a batch of log entries have been confirmed
+   * for the daemon to continue with the next batch.
+   */
   protected isFinished(confirmed: number, sent: number): boolean {
     return confirmed === sent;
   }

@@ -7,7 +7,7 @@ import type { LogEntry, MemcacheConfig } from './contract.ts';
 /** A `tail` request waits this long for a new entry before it returns none, in ms. */
 const POLL_MS = 200;
 
-/** Receives what a database does, for the checks and the counters. */
+/** Observes a database's log entries and reads, for the checks and the counters. */
 export interface DatabaseListener {
   /** Called for each entry of the log, in order, and again when a restart replays the log. */
   onEntry(entry: LogEntry, index: number): void;

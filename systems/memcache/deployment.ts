@@ -32,7 +32,10 @@ export function regionsOf({ regions, clusters, caches }: MemcacheParams): Region
   }));
 }
 
-/** Returns one site per cluster, and a last one at which the audit reads the master database. */
+/**
+ * Returns the sites at which clients run: one per cluster, plus a final site at which the audit
+ * reads the master database.
+ */
 export function sitesOf({ regions, clusters }: MemcacheParams): Site[] {
   const sites = regionNames
     .slice(0, regions)
@@ -46,7 +49,7 @@ export function configOf(params: MemcacheParams, regionName: string | undefined)
   return { regions: regionsOf(params), region, tokenIntervalMs, holdOffMs, repeatMs: REPEAT_MS };
 }
 
-/** Returns the settings of a site's web servers. Only the second site can be cold. */
+/** Returns the settings of a site's web servers. Only the second site's cluster can be cold. */
 export function webConfigOf(params: MemcacheParams, site: number): WebServerConfig {
   return {
     ...configOf(params, sitesOf(params)[site]!.region),

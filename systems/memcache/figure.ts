@@ -8,9 +8,9 @@ import { memcacheLayers } from './reference.ts';
 
 /** The time from a miss to its set (w), in ms. All of it is spent on the database's reply. */
 const FILL_MS = 20;
-/** The paper's limit on tokens (§3.2.1). */
+/** The shortest time between two lease tokens for one key, as in the paper (§3.2.1). */
 const TOKEN_INTERVAL_MS = 10_000;
-/** The measurement starts here, after the first fill of the empty cache. */
+/** The time at which the measurement starts, which is after the first fill of the empty cache. */
 const FROM_MS = 250;
 
 function configWith(tokenIntervalMs: number): WebServerConfig {

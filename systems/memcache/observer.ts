@@ -12,7 +12,9 @@ interface Commit {
   readonly atMs: number;
 }
 
-/** A web server's last write of a key whose delete was confirmed. */
+/**
+ * A web server's last write to a key, among the writes for which the cache confirmed the delete.
+ */
 interface OwnWrite {
   readonly commit: Commit;
   /** The number of restarts of the region's marker server before the write started. */
@@ -21,7 +23,10 @@ interface OwnWrite {
 
 export class MemcacheObserver implements DatabaseListener {
   selects: number = 0;
-  /** The longest time by which a read started after its value had been overwritten, in ms. */
+  /**
+   * The staleness of the stalest read, in ms: the time from the overwriting of its value until the
+   * start of the read.
+   */
   longestStalenessMs: number = 0;
   /** The number of restarts of each region's marker server, by the region's index. */
   readonly markerRestarts: number[] = [];
@@ -48,7 +53,8 @@ export class MemcacheObserver implements DatabaseListener {
   watch(id: string, server: WebServer, config: WebServerConfig): CausalClerk {
     const { t } = this;
     const { region, warmCluster, holdOffMs } = config;
-    // A cold cluster is protected only by its hold-off. Half of it is a margin for clock drift.
+    // In a cold cluster, a web server is guaranteed to read its own write only during the hold-off.
+    // Check only the first half of the hold-off, to leave a margin for clock drift.
     const promisedMs = warmCluster === undefined ? Infinity : holdOffMs / 2;
     const ownWrites = new Map<string, OwnWrite>();
     const restarts = (): number => this.markerRestarts[region] ?? 0;

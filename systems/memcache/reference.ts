@@ -14,7 +14,8 @@ export interface MemcacheLayers {
   readonly makeWebServer: MakeWebServer;
   readonly makeInvalidationDaemon: MakeInvalidationDaemon;
   /**
-   * Returns the remote marker of a write. The paper has one per key, and this code one per write.
+   * Returns the name of the remote marker that a write sets. The paper uses one marker per key,
+   * whereas the reference implementation uses one per write.
    */
   readonly markerOf: (write: LogEntry) => string;
 }

@@ -14,7 +14,7 @@ import type { MemcacheLayers } from './reference.ts';
 
 type MemcacheScenario = SystemScenario<MemcacheParams, MemcacheLayers, MemcacheObserver>;
 
-/** The sites, with two clusters per region. */
+/** The indexes of the first three sites, if each region has two clusters. */
 const [US_A, US_B, EU_A] = [0, 1, 2];
 const HERD = 12;
 
@@ -45,7 +45,10 @@ function restart(node: string, atMs: number): FaultAction {
   return { id: `restart ${node}`, kind: 'crash', node, atMs, untilMs: atMs + 10 };
 }
 
-/** A cold cluster writes a key and then reads it, while the warm cluster's delete is late. */
+/**
+ * Returns the parts of a scenario in which a cold cluster writes a key and then reads it, while the
+ * delete reaches the warm cluster `lateMs` late.
+ */
 function coldRead(
   lateMs: number,
   readAtMs: number,

@@ -6,7 +6,10 @@ import type { LogEntry } from './contract.ts';
 /** The lifetime of a gutter entry, in ms. The paper says only that entries expire quickly. */
 const GUTTER_TTL_MS = 2000;
 
-/** Serves a cache that receives no deletes. Only expiry limits how stale its entries are. */
+/**
+ * Runs the gutter, a spare cache that receives no deletes. Only expiry limits how stale its entries
+ * can be.
+ */
 export function serveGutter(env: Env): void {
   const items = new Map<string, { value: string | null; expiresAtMs: number }>();
   env.serve({
@@ -28,7 +31,10 @@ export function serveGutter(env: Env): void {
  */
 export function serveMarkers(env: Env, markerOf: (write: LogEntry) => string): void {
   const markers = new Map<string, Set<string>>();
-  /** The writes that the replica has. A late copy of their `mark` request must have no effect. */
+  /**
+   * The IDs of the writes that have reached the local database replica. A late `mark` request for
+   * one of these writes must have no effect.
+   */
   const replicated = new Set<string>();
   env.serve({
     mark(write: LogEntry) {

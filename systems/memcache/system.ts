@@ -30,7 +30,10 @@ import { serveGutter, serveMarkers } from './support-servers.ts';
 import { views } from './view.ts';
 
 const REGIONS_RULE = 'there must be 1 to 3 regions, because the network has 3';
-/** Readers can wait this long for each token, and all of them must finish within `convergeMs`. */
+/**
+ * The upper limit of `tokenIntervalMs`. A reader may wait one interval for each lease token, and
+ * all readers must finish within `convergeMs`.
+ */
 const MAX_TOKEN_INTERVAL_MS = 1000;
 
 /** The settings that all roles share. A node's name starts with its region. */

@@ -49,18 +49,27 @@ export class LookAsideWebServer implements WebServer {
     return { isDeleteConfirmed: reply !== undefined };
   }
 
-  /** Records that the local replica lacks a write, until the region's daemon has seen it (§5). */
+  /**
+   * Sets a remote marker, which records that the local database replica lacks this write. The
+   * region's daemon removes the marker once the write has been replicated (§5).
+   */
   protected async setMarker(key: string, id: string): Promise<void> {
     const { markerServer } = this.region;
     if (markerServer !== undefined) await this.call(markerServer, 'mark', { key, id });
   }
 
-  /** Returns true if the cold cache stored a warm value. A rejected value may be stale (§4.3). */
+  /**
+   * Adds a value from the warm cluster to a cold cache server, and returns true if the server
+   * stored it. A rejected value may be stale (§4.3).
+   */
   protected async add(cache: string, item: Item): Promise<boolean> {
     return (await this.callOnce<boolean>(cache, 'add', item)) === true;
   }
 
-  /** Handles a miss. The token must be older than the database read, so that a delete voids it. */
+  /**
+   * Handles a cache miss by fetching the value and storing it in the cache. The lease token must be
+   * issued before the database read, so that a concurrent delete invalidates the token.
+   */
   private async fill(key: string, token: string): Promise<ReadResult> {
     const { cluster, warmCluster } = this.config;
     const cache = this.cacheIn(cluster, key);
@@ -85,7 +94,10 @@ export class LookAsideWebServer implements WebServer {
     return { value, source: 'database' };
   }
 
-  /** Reads the local database, or the master if the key has a marker or that is unknown. */
+  /**
+   * Reads a key from the local database. Reads from the master database instead if the key has a
+   * remote marker, or if the marker server does not reply.
+   */
   private async select(key: string): Promise<string | null> {
     const { markerServer, database } = this.region;
     const isLocal =

@@ -88,7 +88,8 @@ export class Connection {
   }
 
   /**
-   * Stops retransmitting, and notifies either the receiver or the other end.
+   * Stops retransmitting, and notifies the local receiver if the peer has closed the connection.
+   * Otherwise, it notifies the peer.
    * @param isClosedByPeer true if the other end has closed the connection
    */
   end(isClosedByPeer: boolean): void {

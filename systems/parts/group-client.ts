@@ -111,8 +111,8 @@ export class GroupClient {
   }
 
   /**
-   * Returns an `async` interface. Reads go to the member that `asked` chooses, appends to the
-   * first.
+   * Returns a promise-based interface to the store. Reads go to the member that `asked` chooses,
+   * and appends go to the first member.
    */
   texts(asked: Choose, read: string, append: string): Texts {
     const call =
@@ -122,7 +122,10 @@ export class GroupClient {
     return { get: call(asked, read), append: call(firstMember, append) };
   }
 
-  /** Keeps one timer running, which retries whichever request is overdue when it fires. */
+  /**
+   * Sets the client's single retry timer. When it fires, it resends the current request if that
+   * request is overdue.
+   */
   private watch(ms: number): void {
     const { env, repeatMs } = this;
     this.isWatched = true;

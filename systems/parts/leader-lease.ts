@@ -7,7 +7,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { ServiceReplica } from './service.ts';
 
-/** The lease as the replicated state stores it. */
+/** The lease as it is stored in the replicated state machine. */
 export interface LoggedLease {
   /** The holder's name; see {@link LeaderLease.name}. Empty before the first grant. */
   readonly holder: string;
@@ -24,7 +24,7 @@ export function mayGrantLease(current: LoggedLease, holder: string, now: number)
   return holder === current.holder || now > current.until;
 }
 
-/** Returns the node of a holder's name. */
+/** Returns the node ID that is part of a lease holder's name. */
 export function nodeOfHolder(holder: string): string {
   return holder.split('#')[0]!;
 }
@@ -72,9 +72,9 @@ export class LeaderLease {
   }
 
   /**
-   * Submits a record as the holder. If there is no result, the record may or may not be in the log,
-   * so the holder's memory may no longer match it. The replica then resigns instead of calling
-   * `done`, and the next holder rebuilds its state from the log.
+   * Submits a record to the replicated log as the lease holder. If there is no result, the record
+   * may or may not be in the log, so the holder's memory may no longer match it. The replica then
+   * resigns instead of calling `done`, and the next holder rebuilds its state from the log.
    */
   submit(service: ServiceReplica, record: object, done: (result: unknown) => void): void {
     const name = this.currentName;

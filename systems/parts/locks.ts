@@ -85,7 +85,10 @@ export class LockTable {
     return this.claims.get(key) ?? [];
   }
 
-  /** Grants one claim at a time, because its callback may change the queue. */
+  /**
+   * Grants the key's waiting claims that no earlier claim conflicts with. It rereads the queue
+   * after each grant, because the claim's callback may change the queue.
+   */
   private grant(key: string): void {
     for (;;) {
       const claims = this.queueOf(key);

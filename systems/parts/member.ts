@@ -25,7 +25,7 @@ export class Member {
   readonly lease: Lease;
   /** The newest view that the member knows. */
   view: View = NO_VIEW;
-  /** The member's position in the view, from 0. It is negative for a newcomer. */
+  /** The member's position in the view, from 0. It is -1 until the member has finished joining. */
   place = -1;
   /** The nodes of the neighbouring members. A newcomer is the successor of the last member. */
   predecessor: string | undefined;
@@ -96,7 +96,10 @@ export interface Participant {
   readonly member: Member;
   /** Called for each new view in which the participant is a member or the newcomer. */
   adopt(view: View, before: View): void;
-  /** True if the participant has the whole state. The master then makes a newcomer a member. */
+  /**
+   * True if the participant has the group's whole state. If the participant is still joining (the
+   * view's `newcomer`), the master then makes it a full member.
+   */
   readonly isReady: boolean;
 }
 
@@ -128,8 +131,8 @@ export function participate<P extends Participant>(
       member.follow(view);
       participant.adopt(view, before);
     } else if (before.epoch > 0 || view.newcomer === undefined) {
-      // The view has no newcomer, so this node must have joined and been removed before it learned
-      // of either.
+      // This member is not in the view. Either it was in an earlier view, or its request to join
+      // found no other newcomer, so it joined and was removed before it learned of either.
       member.follow(NO_VIEW);
       member = enrol();
       participant = make(member);

@@ -60,11 +60,14 @@ export type MembershipRequest =
 /** The replicated state of the masters. */
 interface State {
   view: View;
-  /** Members that have the whole state. The last of them is never removed. */
+  /** The members that have the whole state. If only one is left, it is never removed. */
   ready: readonly string[];
   /** The number of leases that each member has been granted. */
   renewals: Readonly<Record<string, number>>;
-  /** Former members. A late request to join must not bring one back with its stale state. */
+  /**
+   * The members that have been removed. A late request to join must not bring one of them back with
+   * its stale state.
+   */
   removed: readonly string[];
 }
 
@@ -131,8 +134,8 @@ export class Membership extends JsonMachine<State> {
   }
 
   /**
-   * Treats every member as if it had just renewed its lease. This is safe when the true times are
-   * unknown.
+   * Treats every member as if it had just renewed its lease. This is the safe assumption when the
+   * times of the last renewals are unknown, as after a restart.
    */
   private hearAll(): void {
     for (const member of this.all()) this.heardAt.set(member, this.now());

@@ -64,7 +64,8 @@ export class GroupWatch<P extends Participant> {
   }
 
   /**
-   * Returns the node of a member, or undefined if the group could not continue without it.
+   * Returns the node of a member that a fault may crash. Returns undefined if there is no such
+   * member, or if the group could not continue without it.
    * @param place the member's position from 0, or -1 for the last member
    */
   expendable(place: number): string | undefined {

@@ -64,7 +64,8 @@ export class Stream<T extends Numbered> {
   }
 
   /**
-   * Keeps one timer running. It retransmits the items that were already buffered when it was set.
+   * Sets the retransmission timer, unless it is already set. When it fires, it retransmits the
+   * unacknowledged items that were already buffered when it was set.
    */
   private scheduleRetransmission(): void {
     if (this.isTimerSet) return;

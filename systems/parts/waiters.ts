@@ -3,7 +3,8 @@ export class Waiters {
   private readonly waiting: { isReady(): boolean; run(): void }[] = [];
 
   /**
-   * Calls `run` now if `isReady` returns true, and otherwise in the first `recheck` that it does.
+   * Calls `run` now if `isReady` returns true. Otherwise, the first `recheck` during which
+   * `isReady` returns true calls `run`.
    */
   when(isReady: () => boolean, run: () => void): void {
     if (isReady()) run();

@@ -12,9 +12,9 @@ import {
 
 /** The state that an acceptor keeps on disk (§2.5). */
 export interface AcceptorState {
-  /** The number of the highest prepare request to which it has responded. */
+  /** The highest proposal number that the acceptor has promised or accepted. */
   readonly promised: ProposalNumber;
-  /** The highest-numbered proposal that it has accepted. */
+  /** The highest-numbered proposal that the acceptor has accepted. */
   readonly accepted?: Proposal | undefined;
 }
 
@@ -36,7 +36,9 @@ export const consensusRules = {
     save();
     send();
   },
-  /** Returns true if a promise for `n` counts toward the current round. */
+  /**
+   * Returns true if a promise for proposal number `n` counts toward the proposer's current round.
+   */
   countsPromise: (n: ProposalNumber, current: ProposalNumber): boolean => compare(n, current) === 0,
   /** Phase 2(a): returns the value of the highest-numbered accepted proposal, or else `own`. */
   choose(accepted: readonly Proposal[], own: unknown): unknown {
@@ -48,7 +50,10 @@ export const consensusRules = {
 };
 export type ConsensusRules = typeof consensusRules;
 
-/** The messages of an instance. {@link Instance} has a method with the name of each. */
+/**
+ * The messages of one Paxos instance, by type. {@link Instance} has a handler named after each
+ * type.
+ */
 export interface Messages {
   prepare: { readonly n: ProposalNumber };
   promise: { readonly n: ProposalNumber; readonly accepted?: Proposal | undefined };
@@ -69,7 +74,7 @@ export interface InstanceHost {
   save(state: AcceptorState): void;
 }
 
-/** One attempt of a proposer. */
+/** One attempt of a proposer to get a value chosen, with a single proposal number. */
 export interface Round {
   readonly n: ProposalNumber;
   /** The value to propose if no acceptor reports an accepted one. */
@@ -93,7 +98,7 @@ export class Instance {
   private state: AcceptorState;
   private round: Round | undefined;
   private retry: Timer | undefined;
-  /** The highest round that an acceptor has mentioned in a rejection. */
+  /** The highest round number (the first part of a proposal number) in any rejection so far. */
   private highestRound = 0;
 
   /** @param state what the acceptor saved before a restart, or {@link INITIAL_STATE} */
@@ -169,7 +174,7 @@ export class Instance {
     this.highestRound = Math.max(this.highestRound, promised[0]!);
   }
 
-  /** Cancels the next round. */
+  /** Cancels the timer that would start the proposer's next round. */
   stopProposing(): void {
     this.retry?.cancel();
   }

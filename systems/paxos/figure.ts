@@ -56,7 +56,10 @@ export const agreement: Scenario = defineScenario({
   },
 });
 
-/** Like the lab, this counts only requests, and not those that a server sends to itself. */
+/**
+ * The number of requests per agreement. As in the 6.824 Paxos lab, replies and the requests that a
+ * server sends to itself are not counted.
+ */
 export const calls: Figure = {
   name: 'calls',
   title: 'Requests per agreement',
@@ -96,8 +99,8 @@ export const duel: Figure = {
       name: 'two proposers',
       set: { proposers: 2 },
       tolerance: 0,
-      // Only these points are checked. Shorter waits can end within the 30 ms
-      // that the losing proposer needs to learn the value.
+      // Only these waits are checked. A shorter wait can end within the 30 ms that the losing
+      // proposer needs to learn the value, and that proposer then starts another round.
       judged: [80, 160],
       points: [2, 5, 10, 20, 40, 80, 160].map((waitMs) => [waitMs, 2] as const),
     },

@@ -58,7 +58,10 @@ const safeProposals: Invariant = {
   name: 'a majority allows each proposal',
   needs: ['promised', 'proposed'],
   start({ servers }) {
-    /** By instance and number: the proposal that each acceptor had accepted when it promised. */
+    /**
+     * The proposal that each acceptor had accepted when it promised, by instance and proposal
+     * number.
+     */
     const promises = new Map<string, Map<string, Proposal | undefined>>();
     return (event, { node }) => {
       if (event.type !== 'promised' && event.type !== 'proposed') return undefined;

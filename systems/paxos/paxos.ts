@@ -93,7 +93,7 @@ export class Paxos implements PaxosPeer {
     doneBy.set(server, done);
     const min = this.rules.min(this.config.servers.map((id) => doneBy.get(id)));
     if (min <= this.min) return;
-    // Without this record, a restarted acceptor would treat a forgotten instance as a new one.
+    // Save `min`, because a restarted acceptor would otherwise treat a forgotten instance as new.
     this.env.disk.save(MIN_FILE, JSON.stringify(min));
     this.forgetBelow(min);
   }

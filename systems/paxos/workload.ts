@@ -16,7 +16,10 @@ import type { Env } from '../../sim/index.ts';
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
 
-/** The first proposal of an instance wins, and every proposal returns the winner's value. */
+/**
+ * The sequential model of consensus. The first proposal for an instance wins, and every proposal
+ * returns the winner's value.
+ */
 const consensusModel: Model<string, { seq: number; value: string }, string> = {
   name: 'consensus',
   partitionKey: ({ seq }) => String(seq),

@@ -29,7 +29,10 @@ const lieIntent = z.strictObject({ op: z.enum(LIES) });
 /** The state that the nodes and invariants of one run share. */
 export class PbftObserver {
   readonly group: Group;
-  /** The lies of each Byzantine replica. A plan lists such a replica among its clients. */
+  /**
+   * The kinds of misbehaviour of each Byzantine replica. A run's plan lists each such replica among
+   * its clients, with these kinds as its planned operations.
+   */
   readonly liars: ReadonlyMap<string, readonly Lie[]>;
   private readonly t: Tester<GroupParams, unknown>;
   private readonly keys = new Signatures();

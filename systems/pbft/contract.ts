@@ -37,7 +37,9 @@ export type PbftEvent =
   | ({ readonly type: 'prepared' } & Vote)
   /** The predicate `committed-local` became true. */
   | ({ readonly type: 'committed' } & Vote)
-  /** The replica has this state, because it executed the requests or received a copy. */
+  /**
+   * The replica reached the state with this digest, by executing requests or by a state transfer.
+   */
   | ({ readonly type: 'checkpoint' } & Checkpoint)
   /** The replica considers this checkpoint stable, and discards the messages up to it. */
   | ({ readonly type: 'stable' } & Checkpoint)

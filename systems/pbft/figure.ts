@@ -13,7 +13,7 @@ import { pbftLayers } from './reference.ts';
 /** The latency of the network profile `steady`. */
 const DELAY_MS = 0.5;
 
-/** The paper's Figure 1, optionally with silent primaries. */
+/** Measures one request, as in the paper's Figure 1. Optionally, the first primaries are silent. */
 export const oneRequest: Scenario = defineScenario({
   name: 'pbft/one-request',
   description: 'counts the messages and the time that one request takes',

@@ -8,7 +8,10 @@ type Invariant = EventInvariant<PbftEvent, PbftObserver>;
 
 const describe = ({ view, n, digest }: Vote): string => `${digest} as number ${n} in view ${view}`;
 
-/** Remembers the first digest that was reported for each subject. */
+/**
+ * Remembers the first digest that was reported for each subject, such as a sequence number in a
+ * view, in order to detect conflicting reports.
+ */
 class Digests {
   private readonly first = new Map<string, string>();
 
@@ -24,7 +27,7 @@ class Digests {
   }
 }
 
-/** Counts the correct replicas that have reported each claim. */
+/** Counts the correct replicas that have reported each claim, such as a vote or a checkpoint. */
 class Supporters {
   private readonly nodes = new Map<string, Set<string>>();
 
@@ -99,9 +102,9 @@ const oneDigestProposed: Invariant = {
 };
 
 /**
- * Returns an invariant that checks a replica which completes a phase. A quorum of 2f + 1 includes f
- * + 1 correct replicas, so at least f + 1 must have completed the previous phase. Also, only one
- * digest may complete this phase.
+ * Returns an invariant that is checked whenever a replica completes a phase. At least f + 1 correct
+ * replicas must have completed the previous phase, because every quorum of 2f + 1 includes that
+ * many. Also, only one digest may complete this phase.
  */
 function phaseInvariant(
   name: string,

@@ -9,7 +9,10 @@ import type * as messages from './messages.ts';
 import { Proofs } from './proofs.ts';
 import { pbftRules } from './rules.ts';
 
-/** The kinds of Byzantine behaviour. A plan lists them as the intents of a replica. */
+/**
+ * The kinds of Byzantine behaviour. A run's plan stores them as the planned operations (intents) of
+ * the Byzantine replica.
+ */
 export const LIES = ['silent', 'silent to some', 'two-faced', 'stale', 'wrong replies'] as const;
 export type Lie = (typeof LIES)[number];
 
@@ -62,7 +65,10 @@ class Liar {
   /** The conflicting pre-prepare that the liar has invented for each view and sequence number. */
   private readonly proposals = new Map<string, Proposal>();
   private readonly viewChanges: Signed<messages.ViewChange>[] = [];
-  /** The liar's messages that start each view. All replicas get the same ones. */
+  /**
+   * The falsified messages with which the liar starts each view, so that all replicas get the same
+   * ones.
+   */
   private readonly newViews = new Map<number, readonly Outgoing[]>();
   private readonly agreed = new Set<string>();
   private checkpoint: messages.Checkpoint = { n: 0, digest: '' };
@@ -109,7 +115,7 @@ class Liar {
     return outgoing.map((one) => ['pre-prepare', one]);
   }
 
-  /** Proposes an old, forged or null request, sometimes with the wrong digest. */
+  /** Returns a pre-prepare for an old, forged or null request, sometimes with the wrong digest. */
   private propose(view: number, n: number, other?: string): messages.PrePrepare {
     const { random } = this.env;
     const before = this.received.find(({ content }) => content.n === n)?.content.request ?? null;
@@ -121,8 +127,8 @@ class Liar {
   }
 
   /**
-   * Sends each replica a vote that matches that replica's own, and sometimes sends pre-prepares
-   * although the liar is not the primary.
+   * Returns the liar's responses to a received message. They are votes that agree with the sender's
+   * own, or sometimes pre-prepares, even if the liar is not the primary.
    */
   agree(type: string, message: unknown, from: string): readonly Outgoing[] {
     const { random } = this.env;
@@ -145,7 +151,10 @@ class Liar {
     return [random.pick([...this.received, ...next]), ...next].map((one) => ['pre-prepare', one]);
   }
 
-  /** Sometimes sends a forged request. A replica that trusts it waits for it forever. */
+  /**
+   * Remembers a client's request, and sometimes sends a forged one to a random replica. A replica
+   * that trusts the forged request waits forever for it to execute.
+   */
   private invent(request: Signed<messages.Request>): readonly Outgoing[] {
     const { env, group } = this;
     this.requests.push(request);
@@ -165,7 +174,10 @@ class Liar {
 
   // --- stale: old and invented proofs -----------------------------------------------------------
 
-  /** Returns the lies that replace a message, or undefined if the message contains no proof. */
+  /**
+   * Returns the falsified messages to send instead of a message that carries a proof or a
+   * checkpoint. Returns undefined for other messages.
+   */
   stale(type: string, message: unknown): readonly Outgoing[] | undefined {
     if (type === 'checkpoint') {
       this.checkpoint = (message as Signed<messages.Checkpoint>).content;
@@ -185,7 +197,10 @@ class Liar {
     return outgoing;
   }
 
-  /** Returns copies of an invented state, with a forged proof or the proof of another state. */
+  /**
+   * Returns state transfer messages with an invented snapshot. Each has a forged checkpoint proof,
+   * or the proof of a different state.
+   */
   copies(honest?: messages.Copy): readonly Outgoing[] {
     const copy = JSON.stringify({ texts: { k0: 'invented ' }, replies: {} });
     const digest = this.group.hash.of(copy);

@@ -7,7 +7,7 @@ import { numberOf } from './proofs.ts';
 export interface Slot {
   /** The pre-prepare that was accepted in the current view. */
   accepted?: Signed<PrePrepare> | undefined;
-  /** The proof from the highest view in which this number has prepared. */
+  /** The proof that a request prepared with this sequence number, from the highest such view. */
   prepared?: Prepared | undefined;
   committed?: PrePrepare | undefined;
   readonly prepare: Signed<Vote>[];

@@ -63,9 +63,9 @@ export interface Status {
   readonly view: number;
   /** True if the replica has asked for `view`, but has not entered it. */
   readonly isChanging: boolean;
-  /** The sequence number of its last stable checkpoint. */
+  /** The sequence number of the sender's last stable checkpoint. */
   readonly stable: number;
-  /** The last sequence number that it has executed. */
+  /** The last sequence number that the sender has executed. */
   readonly executed: number;
 }
 

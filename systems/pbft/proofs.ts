@@ -23,7 +23,10 @@ export class Proofs {
     return replicas[view % replicas.length]!;
   }
 
-  /** Returns true if h < n <= H. The limit keeps a faulty primary from exhausting the numbers. */
+  /**
+   * Returns true if sequence number `n` is between the water marks (h < n <= H). The upper limit
+   * keeps a faulty primary from exhausting the sequence numbers.
+   */
   isInRange(n: number, stable: number): boolean {
     return n > stable && n <= stable + 2 * this.group.checkpointEvery;
   }
@@ -77,7 +80,10 @@ export class Proofs {
     );
   }
 
-  /** Returns true if 2f + 1 replicas asked for the view, and `O` follows from their messages. */
+  /**
+   * Returns true if a new-view message is valid. It must contain view changes from 2f + 1 replicas,
+   * and its pre-prepares (`O` in the paper) must follow from them.
+   */
   isNewView(message: Signed<NewView>): boolean {
     const { view, viewChanges, prePrepares } = message.content;
     const { keys, hash } = this.group;
@@ -93,8 +99,8 @@ export class Proofs {
   }
 
   /**
-   * Computes `O`, the pre-prepares that start a view. Each number gets the request that prepared in
-   * the highest view, which preserves any committed request. Gaps get the null request.
+   * Computes `O`, the pre-prepares that start a view. Each sequence number gets the request that
+   * prepared in the highest view, which preserves any committed request. Gaps get the null request.
    */
   prePreparesFor(view: number, viewChanges: readonly Signed<ViewChange>[]): PrePrepare[] {
     const prepared = viewChanges
@@ -110,7 +116,7 @@ export class Proofs {
   }
 }
 
-/** Returns the votes that have the given view, number and digest. */
+/** Returns the votes that have the given view, sequence number and digest. */
 export function matching(
   { view, n, digest }: Vote,
   votes: readonly Signed<Vote>[],

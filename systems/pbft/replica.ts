@@ -27,7 +27,7 @@ export class Replica {
   private executed = 0;
   /** The checkpoint messages above the stable checkpoint. */
   private checkpoints: readonly Signed<messages.Checkpoint>[] = [];
-  /** The last view change from each replica. */
+  /** The last view-change message from each replica. */
   private readonly viewChanges = new Map<string, Signed<messages.ViewChange>>();
 
   constructor(
@@ -214,7 +214,10 @@ export class Replica {
     this.propose();
   }
 
-  /** Installs a state from any replica. It is trusted because 2f + 1 have signed its digest. */
+  /**
+   * Installs a snapshot that another replica has sent. The sender need not be trusted, because 2f +
+   * 1 replicas have signed the snapshot's digest.
+   */
   private onCopy({ stable, copy }: messages.Copy): void {
     if (!this.proofs.isStable(stable)) return;
     this.stabilize(stable);
@@ -251,7 +254,10 @@ export class Replica {
     return this.config.sign('view-change', { view, stable, prepared });
   }
 
-  /** Returns `P`: a proof for each number above `h` that has prepared here, in any view. */
+  /**
+   * Returns the set `P` of a view-change message (§4.4). It has one proof for each sequence number
+   * above the stable checkpoint that has prepared at this replica, in any view.
+   */
   protected preparedProofs(): messages.Prepared[] {
     return [...this.log.slots.values()].flatMap((slot) => slot.prepared ?? []);
   }

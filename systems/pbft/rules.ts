@@ -12,7 +12,10 @@ export const pbftRules = {
   isCommitted: (replicas: number, f: number): boolean => replicas > 2 * f,
   /** Returns true if a client may use a result that this many replicas have sent (§4.1). */
   isCertain: (replicas: number, f: number): boolean => replicas > f,
-  /** Compares the digest of a new view's set `O` with that of the backup's own result (§4.4). */
+  /**
+   * Returns true if the pre-prepares in a new-view message (`O`) have the same digest as those that
+   * the backup has computed itself (§4.4).
+   */
   beginsRight: (received: string, computed: string): boolean => received === computed,
   /** Returns the timeout after this many consecutive view changes: T, 2T, 4T, ... (§4.5.2). */
   timeoutMs: (baseMs: number, viewChanges: number): number =>

@@ -17,7 +17,10 @@ import type { PbftLayers } from './reference.ts';
 type Params = SystemParams<GroupParams, ClientLoad>;
 type PbftScenario = SystemScenario<Params, PbftLayers, PbftObserver, PbftEvent>;
 
-/** Completes a scenario. The network becomes fast after the fault phase, but liars keep lying. */
+/**
+ * Adds the defaults of PBFT's scenarios. The network becomes fast after the fault phase, but the
+ * Byzantine replicas keep lying.
+ */
 function pbft(scenario: PbftScenario): PbftScenario {
   return { atLeast: { operations: 75 }, run: healToLan, ...scenario };
 }
