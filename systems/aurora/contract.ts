@@ -13,7 +13,7 @@ export interface Volume {
   readonly readQuorum: number;
   /** The LSN allocation limit: no record may have an LSN above VDL + `lal` (§4.2.1). */
   readonly lal: number;
-  /** The interval of retransmissions and gossip. */
+  /** The base interval of retransmissions and of gossip between storage nodes, in ms. */
   readonly retryMs: number;
 }
 
@@ -52,7 +52,9 @@ export interface AuroraRequest {
 export type AuroraEvent =
   /** Recovery has computed the VDL from a read quorum of each protection group. */
   | { readonly type: 'recovered'; readonly epoch: number; readonly vdl: number }
-  /** The writer's VDL has advanced. After recovery, it is the end of the truncated range. */
+  /**
+   * The writer's VDL has advanced. Right after recovery, the VDL is the end of the annulled range.
+   */
   | { readonly type: 'durable'; readonly epoch: number; readonly vdl: number }
   /** The read replica has applied the records up to `lsn`. */
   | { readonly type: 'applied'; readonly lsn: number }
@@ -74,14 +76,18 @@ export interface AuroraWriterConfig extends Volume {
 /** The database instance that writes the volume. */
 export interface AuroraWriter {
   /**
-   * Runs a transaction, and passes the balance that each step read to `reply`. It may not reply.
+   * Runs a transaction, and passes the balance that each step read to `reply`. The writer is
+   * allowed to never call `reply`, because the client retries.
    */
   transact(request: AuroraRequest, reply: (values: readonly number[]) => void): void;
   /** Optionally returns the records above an LSN and the VDL, for the read replica (§4.2.4). */
   logAfter?(lsn: number): { records: readonly RedoRecord[]; vdl: number } | undefined;
 }
 
-/** Creates a writer, which starts with recovery. It is called whenever a node gets a new epoch. */
+/**
+ * Creates a writer, which starts by recovering the volume. Called whenever a node becomes the
+ * writer of a new epoch.
+ */
 export type MakeAuroraWriter = (env: Env, config: AuroraWriterConfig) => AuroraWriter;
 
 /** The balance of an account whose page has never been written. */

@@ -5,7 +5,7 @@ import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
 import { type AuroraLayers, auroraLayers, peersOf, volumeOf, zoneOf } from './reference.ts';
 
 const LEASE_MS = 100;
-/** The time in which a commit or a recovery finishes if its quorum is available. */
+/** The time within which a commit or a recovery finishes if its quorum is available. */
 const WAIT_MS = 300;
 
 const params = z.object({
@@ -17,14 +17,19 @@ const params = z.object({
   access: z.enum(['write', 'read']).default('write').describe('what the counter "sets" counts'),
 });
 
-/** The writer's last reports. */
+/**
+ * The VDLs in the writer's last `durable` and `recovered` events, and the number of commits tried.
+ */
 interface Progress {
   durable: number;
   recovered: number;
   commits: number;
 }
 
-/** Fails some nodes, and tries a commit and then a recovery. */
+/**
+ * Takes the given storage nodes down, and returns whether a commit (`write`) and then a recovery
+ * (`read`) succeed without them.
+ */
 async function tryWithout(
   t: Tester<z.output<typeof params>, AuroraLayers>,
   progress: Progress,

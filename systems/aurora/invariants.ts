@@ -58,8 +58,8 @@ export const replicaFollowsVdl: EventInvariant<AuroraEvent> = {
 };
 
 /**
- * Checks the allocation limit from the storage nodes' events alone. The VDL cannot be above both
- * the highest record on a write quorum and the end of the highest annulled range.
+ * Checks the LSN allocation limit from the storage nodes' events alone. The VDL is at most the
+ * larger of two LSNs: the highest one on a write quorum, and the end of the highest annulled range.
  */
 export const lsnsStayWithinLimit: EventInvariant<AuroraEvent> = {
   name: 'LSNs stay within the allocation limit',

@@ -34,7 +34,7 @@ export function durablePrefix(
   return { records: records.toSorted((a, b) => a.lsn - b.lsn), vdl, ranges };
 }
 
-/** The recovery of one epoch. */
+/** Recovers the volume for the writer of a new epoch. */
 export class Recovery {
   private readonly env: Env;
   private readonly config: AuroraWriterConfig;
@@ -44,7 +44,7 @@ export class Recovery {
     this.config = config;
   }
 
-  /** Fences off earlier writers, finds the VDL, and annuls everything above it. */
+  /** Fences off earlier writers, finds the VDL, and annuls all records above the VDL. */
   run(done: (log: RecoveredLog) => void): void {
     const { epoch, readQuorum, writeQuorum, lal, report } = this.config;
     this.onQuorums<Segment>(
@@ -72,7 +72,10 @@ export class Recovery {
     );
   }
 
-  /** Writes the adopted records to a write quorum, because a single node may have had them. */
+  /**
+   * Writes the records of the recovered log to a write quorum, because some of them may exist on
+   * only one storage node.
+   */
   protected complete(records: readonly RedoRecord[], done: () => void): void {
     const requestOf = (index: number): object => ({
       records: records.filter(({ group }) => group === index),

@@ -24,7 +24,8 @@ export const REPLICAS: readonly string[] = ['r0'];
 export const RETRY_MS = 80;
 
 /**
- * Returns a volume whose nodes are `s0`, `s1`, ... It uses 4 and 3 of 6 copies, or 2 and 2 of 3.
+ * Returns a volume whose storage nodes are `s0`, `s1`, ... With 6 copies, the write quorum is 4 and
+ * the read quorum is 3. With 3 copies, both quorums are 2.
  */
 export function volumeOf(groupCount: number, copies: 3 | 6 = 6): Volume {
   const groups = Array.from({ length: groupCount }, (_, group) =>

@@ -18,13 +18,19 @@ export interface LogStream {
   readonly vdl: number;
 }
 
-/** A read replica (§4.2.4). It shows only whole mini-transactions, and never goes back. */
+/**
+ * A read replica (§4.2.4). It serves only whole mini-transactions, and never serves an older state
+ * than it has served before.
+ */
 export class ReadReplica {
   private readonly env: Env;
   private readonly config: ReplicaConfig;
   private readonly pages = new Map<string, unknown>();
   private applied = 0;
-  /** The highest LSN that any incarnation has applied. Reads wait until it is reached again. */
+  /**
+   * The highest LSN that any incarnation of this replica has applied. After a restart, the replica
+   * serves no reads until it has reached this LSN again.
+   */
   private shown: number;
 
   constructor(env: Env, config: ReplicaConfig) {

@@ -22,7 +22,10 @@ export class StorageNode {
   protected readonly env: Env;
   protected readonly log: WriteAheadLog<Change>;
   private readonly config: StorageConfig;
-  /** Annulled records are kept, because a later epoch can replace an unfinished truncation. */
+  /**
+   * The redo records, by LSN. Annulled records stay in this map, because a later epoch can replace
+   * an unfinished truncation.
+   */
   protected readonly records: Map<number, RedoRecord> = new Map();
   private truncation: Truncation = { epoch: 0, ranges: [] };
   private epoch = 0;
@@ -81,7 +84,10 @@ export class StorageNode {
     return { records, truncation };
   }
 
-  /** Returns a page as of the record `at`, or undefined if this segment has a gap (§4.2.3). */
+  /**
+   * Returns a page's content as of the LSN `at`, or undefined if this segment lacks a record that
+   * may have changed the page (§4.2.3).
+   */
   protected readPage(page: string, at: number): { value?: unknown } | undefined {
     for (let lsn = at; lsn > 0;) {
       const record = this.records.get(lsn);
@@ -92,7 +98,10 @@ export class StorageNode {
     return {};
   }
 
-  /** Asks a peer for the records above the segment complete LSN, which ends the unbroken chain. */
+  /**
+   * Periodically asks a random peer for the records above this node's segment complete LSN (SCL),
+   * which is the highest LSN up to which the segment has no gap.
+   */
   private scheduleGossip(): void {
     const { env, config } = this;
     env.setTimer(env.random.between(2 * config.retryMs, 4 * config.retryMs), () => {

@@ -29,10 +29,11 @@ export class Writer implements AuroraWriter {
   protected readonly inFlight: { readonly record: RedoRecord; readonly acks: Set<string> }[] = [];
   /** The buffer cache. `lsn` is the page's last change in this epoch, or 0. */
   private readonly cache = new Map<string, { value: unknown; lsn: number }>();
-  /** The log, for the read replica. Undefined during recovery. */
+  /** The redo log, from which the read replica is served. Undefined during recovery. */
   private records: RedoRecord[] | undefined;
-  /** The last LSN of each protection group: now, and at the end of recovery. */
+  /** The LSN of the latest record in each protection group. */
   private readonly links = new Map<number, number>();
+  /** The LSN of the latest record in each protection group at the end of recovery. */
   private readonly readPoints = new Map<number, number>();
   private lastLsn = 0;
   private vdl = 0;
@@ -98,7 +99,10 @@ export class Writer implements AuroraWriter {
     });
   }
 
-  /** Replies once the pages that were read are durable, if no other writer can exist by then. */
+  /**
+   * Executes a read-only transaction. Replies once the pages that it read are durable, but only if
+   * this writer still holds its lease at that time.
+   */
   private read({ steps }: AuroraRequest, reply: Reply): void {
     const values = steps.map(({ key }) => this.balanceOf(key));
     this.whenDurable(Math.max(...steps.map(({ key }) => this.cache.get(key)!.lsn)), () => {
@@ -150,7 +154,10 @@ export class Writer implements AuroraWriter {
     this.inFlight.push({ record, acks: new Set() });
   }
 
-  /** Sends records to all nodes of their protection groups. Gossip reaches the last two (§4.1). */
+  /**
+   * Sends records to all nodes of their protection groups, and retransmits until a write quorum has
+   * acknowledged them. The remaining nodes catch up through gossip (§4.1).
+   */
   private send(entries: Writer['inFlight']): void {
     const { groups, epoch, retryMs, writeQuorum, isDeposed } = this.config;
     for (const [group, nodes] of groups.entries()) {

@@ -9,7 +9,7 @@ import {
 } from './contract.ts';
 import { type BitcoinRules, Ledger } from './ledger.ts';
 
-/** A valid block with the state after it. */
+/** A valid block in the block tree, with the unspent coins after that block. */
 export interface Link {
   readonly id: string;
   /** The block and its parent. Both are undefined for the genesis block. */
@@ -92,7 +92,10 @@ export class BlockTree {
     return abandoned.toReversed();
   }
 
-  /** A block is checked against the state of its own branch, which need not be the best one. */
+  /**
+   * Returns the unspent coins against which a child of `parent` is validated. They come from the
+   * child's own branch, which need not be the best chain.
+   */
   protected coinsAfter(parent: Link): Coins {
     return parent.coins;
   }

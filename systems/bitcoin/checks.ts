@@ -1,5 +1,6 @@
 /**
- * The checks. They replay the nodes' best chains, and share no code with the reference's ledger.
+ * The correctness checks for Bitcoin. They replay the nodes' best chains, and share no code with
+ * the ledger of the reference implementation.
  */
 import { fleet, type Tester } from '../../harness/index.ts';
 import {
@@ -83,7 +84,10 @@ export class BitcoinObserver {
     });
   }
 
-  /** Asserts that the nodes come to agree on a chain that has every uncontested payment. */
+  /**
+   * Asserts that the honest nodes eventually agree on a chain that contains every accepted payment
+   * whose coin was not also spent in another transaction.
+   */
   async expectAgreement(): Promise<void> {
     const { t } = this;
     const { blockMs, miners } = t.params;
@@ -118,7 +122,8 @@ export class BitcoinObserver {
   }
 
   /**
-   * Asserts that no accepted payment is missing. Bitcoin promises this only with high probability.
+   * Asserts that every payment that a merchant has accepted is still in the best chain. Bitcoin
+   * guarantees this only with high probability.
    */
   expectNothingUndone(): void {
     const [undone] = this.undone();

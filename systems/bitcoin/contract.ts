@@ -42,7 +42,7 @@ export interface Block {
 
 /** The ID of the implicit block at height 0. Its time is 0. */
 export const GENESIS = 'genesis';
-/** A block's reward may be this much plus its fees (§6). */
+/** The new money per block. A block's reward may be at most this amount plus its fees (§6). */
 export const SUBSIDY = 50;
 /** The difficulty of the first blocks, and the lowest difficulty of any block. */
 export const DIFFICULTY = { initial: 100, min: 25 } as const;

@@ -74,7 +74,8 @@ export class DishonestMiner extends Node {
     const spend = (inputs: string[], ...amounts: number[]): Transaction =>
       this.network.sign(id, { inputs, outputs: amounts.map((amount) => ({ owner: id, amount })) });
     const own = `${id}:0`;
-    // The reward makes up for the negative fee, so that only the transaction itself is invalid.
+    // In an overspending block, the reward is lowered to offset the negative fee, so that only the
+    // transaction itself is invalid.
     if (this.cheat === 'overspend') return { ...withOnly(spend([own], COIN + SUBSIDY)), reward: 0 };
     if (this.cheat === 'repeat-input') return withOnly(spend([own, own], 2 * COIN));
     if (this.cheat === 'negative-output') return withOnly(spend([own], 1000, COIN - 1000));

@@ -1,6 +1,7 @@
 /**
- * The race of §11, without a network. The attacker has mined one secret block when it pays. Each
- * further block is the attacker's with probability q.
+ * Simulates the race between an attacker's chain and the honest chain (§11), without a network. The
+ * attacker has mined one secret block when it pays. Each further block is the attacker's with
+ * probability q.
  */
 import { z } from 'zod';
 import {
@@ -92,8 +93,9 @@ const NAKAMOTO: Readonly<Record<number, readonly FigurePoint[]>> = {
 const DEVIATIONS = 3.29;
 
 /**
- * Returns a curve of exact values. Its tolerance is the 99.9% interval at its least likely point,
- * so `races` must be large enough for that interval to exclude Nakamoto's value at every point.
+ * Returns a curve of the attacker's exact success probabilities. The tolerance is the 99.9%
+ * confidence interval of the least likely point, so `races` must be large enough for that interval
+ * to exclude Nakamoto's value at every point.
  */
 function exactCurve(
   name: string,
@@ -132,7 +134,8 @@ export const doubleSpend: Figure = {
   vary: 'z',
   runs: 1,
   curves: [
-    // For z = 1, the two formulas differ by only 2.3%, so the first points need more races.
+    // For z = 1, the exact formula and Nakamoto's differ by only 2.3%, so the first points need
+    // more races.
     exactCurve('q = 10%, exact, z ≤ 2', 10, 500_000, EXACT[10]!.slice(0, 2)),
     exactCurve('q = 10%, exact, z ≥ 3', 10, 200_000, EXACT[10]!.slice(2)),
     nakamotoCurve(10),

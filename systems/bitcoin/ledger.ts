@@ -12,7 +12,8 @@ import {
 /** A node's protocol rules. Tests override one of them to inject a bug. */
 export interface BitcoinRules {
   /**
-   * Returns the coins that a transaction may spend: those left by its predecessors in the block.
+   * Returns the coins that a transaction may spend, which are the coins that remain unspent after
+   * the earlier transactions of the same block.
    */
   spendable(current: Coins, beforeBlock: Coins): Coins;
   /** Returns true if no coin is listed twice among a transaction's inputs. */
@@ -22,7 +23,10 @@ export interface BitcoinRules {
   /** Returns how much a block of this difficulty adds to the work of its chain. */
   workOf(difficulty: number): number;
   isRewardAllowed(reward: number, fees: number): boolean;
-  /** Returns true if a chain replaces the best one. Of two equal chains, the first stays (§5). */
+  /**
+   * Returns true if a chain with `work` replaces the best chain. If both have the same work, the
+   * node stays on the chain that it received first (§5).
+   */
   isBetter(work: number, bestWork: number): boolean;
   /** Returns true if a merchant accepts a payment. A payment in the pool has 0 confirmations. */
   isConfirmed(confirmations: number, z: number): boolean;

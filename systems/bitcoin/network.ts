@@ -1,4 +1,4 @@
-/** What all nodes of a run share: ideal hashes, signatures and proofs of work. */
+/** The ideal hashes, signatures and proofs of work that all nodes of a run share. */
 import type { Env } from '../../sim/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
@@ -32,7 +32,10 @@ export class BitcoinNetwork {
   readonly mined: Map<string, Block> = new Map();
   /** The IDs of the invalid blocks that the dishonest miner has published. */
   readonly invalid: Set<string> = new Set();
-  /** Hashing is slow, and nodes ask for the ID of the same object many times. */
+  /**
+   * Caches the IDs of blocks and transactions, because hashing is slow and nodes ask for the ID of
+   * the same object many times.
+   */
   private readonly ids = new WeakMap<object, string>();
 
   constructor(genesis: Coins, blockMs: number) {
@@ -86,8 +89,8 @@ export class BitcoinNetwork {
   ): void {
     if (power === 0) return;
     const { random } = env;
-    // Draw success in two stages. Only an attempt that passes the first stage needs the candidate
-    // block, which is expensive to build.
+    // Decide in two random stages whether a mining attempt succeeds. Only an attempt that passes
+    // the first stage needs the candidate block, which is expensive to build.
     let waitMs = 1;
     while (!random.chance(power, DIFFICULTY.min * this.blockMs)) waitMs++;
     env.setTimer(waitMs, () => {

@@ -21,7 +21,10 @@ export class Node implements BitcoinNode {
   protected readonly config: BitcoinConfig;
   protected readonly rules: BitcoinRules;
   protected readonly tree: BlockTree;
-  /** The transactions that are valid, in this order, after the best chain. */
+  /**
+   * The unconfirmed transactions, by ID. They are valid if applied in this order on top of the best
+   * chain.
+   */
   protected readonly pool: Map<string, Transaction> = new Map();
   /** The unspent coins after applying the best chain and then the pool. */
   private pooled: Ledger;
@@ -100,7 +103,9 @@ export class Node implements BitcoinNode {
     for (const child of this.orphans.values()) if (child.parent === id) this.onBlock(child, from);
   }
 
-  /** A node that receives the next block realizes that it missed one, and requests it. */
+  /**
+   * Saves a block whose parent is unknown, and requests its first missing ancestor from the sender.
+   */
   protected onOrphan(id: string, block: Block, from: string): void {
     this.orphans.set(id, block);
     this.request([id], from);
@@ -135,7 +140,10 @@ export class Node implements BitcoinNode {
     this.reject(id, block, `its parent ${block.parent} is invalid`);
   }
 
-  /** Keeps the transactions that are still valid, including those of abandoned blocks. */
+  /**
+   * Rebuilds the transaction pool after the best chain has changed. The new pool contains the
+   * transactions of the abandoned blocks and of the old pool that are still valid.
+   */
   protected refillPool(abandoned: readonly Block[]): void {
     const { env, tree, pool, config, rules } = this;
     const waiting = [...abandoned.flatMap(({ transactions }) => transactions), ...pool.values()];
@@ -156,7 +164,10 @@ export class Node implements BitcoinNode {
     this.request([head, ...pool.filter((id) => !this.pool.has(id))], from);
   }
 
-  /** Requests the unknown items. For an orphan, that is its first missing ancestor. */
+  /**
+   * Requests the wanted blocks and transactions from the peer `from`, except for known blocks. For
+   * an orphan block, requests its first missing ancestor instead.
+   */
   private request(wanted: readonly string[], from: string): void {
     const firstMissing = (id: string): string => {
       const orphan = this.orphans.get(id);

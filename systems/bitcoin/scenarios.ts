@@ -21,7 +21,10 @@ const partitionUntil = (untilMs: number) =>
     untilMs,
   }) as const;
 
-/** The honest nodes need 60 blocks to adjust the difficulty, and the next 60 are measured. */
+/**
+ * The number of blocks over which the mean block interval is measured. The honest nodes first get
+ * the same number of blocks to adjust the difficulty.
+ */
 const MEASURED_BLOCKS = 60;
 
 /** Returns a valid chain of fewer than 20 empty blocks, whose times are `intervalMs` apart. */
@@ -110,7 +113,8 @@ export const scenarios: readonly BitcoinScenario[] = [
     name: 'bitcoin/invalid-blocks',
     description: 'a strong miner publishes one invalid block of each kind',
     defaults: { attackerPower: 100, chaosMs: 5000 },
-    // The miner skips a kind if it finds no block before it is told the next one.
+    // The miner skips a kind of invalid block if it finds no block before it receives the next
+    // instruction to cheat.
     atLeast: { 'rejected blocks': CHEATS.length - 2 },
     plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
     run: (_, cluster) => cluster.healAndFinish(),

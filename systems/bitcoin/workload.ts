@@ -20,6 +20,7 @@ export type BitcoinParams = SystemParams<
 >;
 
 /**
+ * The kinds of payment that a wallet can make.
  * - `pay`: pays the merchant at one node.
  * - `conflict`: also pays the same coin to the payer, at the next node.
  * - `double-spend`: gives that second payment to the dishonest miner, which mines it in secret.
@@ -38,7 +39,10 @@ export class Wallet {
     this.miners = fleet('m', miners);
   }
 
-  /** Resolves when the merchant has accepted the payment, or the second payment is confirmed. */
+  /**
+   * Pays a coin to the merchant at `node`. Resolves when the merchant has accepted the payment, or
+   * when the conflicting payment back to this wallet is confirmed.
+   */
   async pay(kind: Payment, coin: number, node: string): Promise<'accepted' | 'refunded'> {
     const { env, observer, miners } = this;
     const { network } = observer;

@@ -50,7 +50,7 @@ export const FIRST_LEVEL: Level = {
 
 /** A block is processed once this many blocks follow it. */
 export const CONFIRMATIONS = 10;
-/** An operation's consensus hash must be of one of this many preceding blocks. */
+/** An operation's consensus hash must belong to one of this many preceding blocks. */
 export const CONSENSUS_BLOCKS = 30;
 /** A registration's preorder must be in one of this many preceding blocks. */
 export const PREORDER_BLOCKS = 144;
@@ -89,7 +89,7 @@ export interface NameNode {
 /** Starts a name node from its disk. */
 export type MakeNameNode = (env: Env, config: NameNodeConfig) => NameNode;
 
-/** Fetches a level from a node that may lie. */
+/** Fetches the name system's state after block `height` from a node that may lie. */
 export type FetchLevel = (height: number) => Promise<Level>;
 
 /**
@@ -97,7 +97,10 @@ export type FetchLevel = (height: number) => Promise<Level>;
  * that it trusts.
  */
 export interface ThinClient {
-  /** Returns the operations of a level from 1 to the trusted one, or undefined after a lie. */
+  /**
+   * Fetches and verifies the operations that took effect in block `height`, which is between 1 and
+   * `trusted.height`. Returns undefined if a fetched level fails verification.
+   */
   operationsAt(
     height: number,
     trusted: { readonly height: number; readonly consensus: string },

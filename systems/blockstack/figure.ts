@@ -4,7 +4,10 @@ import type { Level } from './contract.ts';
 import type { BlockstackScenario } from './scenarios.ts';
 import { VirtualChain } from './virtual-chain.ts';
 
-/** Lets a thin client go back through a chain of empty blocks, and counts the levels it fetches. */
+/**
+ * Returns a scenario body in which a thin client verifies block 1 of a chain of empty blocks, and
+ * which counts the client's skip-list jumps.
+ */
 const walk = (
   distanceOf: (params: object) => number,
 ): Pick<BlockstackScenario, 'plan' | 'run' | 'once'> => ({

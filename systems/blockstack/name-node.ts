@@ -1,4 +1,7 @@
-/** A name node. It follows one miner's best chain at a safe distance (§4.1). */
+/**
+ * A name node. It follows one miner's best chain, and processes a block only once the block has
+ * enough confirmations (§4.1).
+ */
 import type { Env } from '../../sim/index.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 import type { Level, Miner, NameNode, NameNodeConfig, NameRecord } from './contract.ts';

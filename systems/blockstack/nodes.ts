@@ -132,7 +132,10 @@ function inventLevel(
 /** Runs a relay that users may send their transactions through, and fetch levels from. */
 export function serveRelay(env: Env, observer: BlockstackObserver): void {
   let isCopying = false;
-  /** Signed only once, so that all levels of an invented history fit together. */
+  /**
+   * The false operations that the relay puts into levels. They are signed only once, so that all
+   * levels of an invented history are consistent with each other.
+   */
   let falseOperations: readonly Operation[] | undefined;
   const submit = async (transaction: Transaction): Promise<true> => {
     while ((await env.call('m0', 'submit', transaction, { timeoutMs: 300 })) === undefined)

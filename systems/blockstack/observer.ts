@@ -1,4 +1,4 @@
-/** What the nodes of one run share, and the checks on the name nodes. */
+/** The state that the nodes of one run share, and the checks on the name nodes. */
 import type { Tester } from '../../harness/index.ts';
 import type { Transaction } from '../bitcoin/contract.ts';
 import { BitcoinNetwork, genesisOf } from '../bitcoin/network.ts';
@@ -12,7 +12,10 @@ import {
 } from './contract.ts';
 import type { BlockstackLayers } from './reference.ts';
 
-/** Each transaction spends one coin. A user who has to repeat operations needs several per name. */
+/**
+ * The number of coins that each user starts with. Each transaction spends one coin, and a user who
+ * has to repeat operations needs several per name.
+ */
 const COINS_PER_USER = 60;
 /** After the users have finished, the name nodes get this many block intervals to catch up. */
 const SETTLE_INTERVALS = 300;
@@ -21,7 +24,7 @@ export class BlockstackObserver {
   readonly network: BitcoinNetwork;
   readonly cryptography: Pick<NameNodeConfig, 'hash' | 'commitmentOf' | 'verify'>;
   readonly nodes: Map<string, NameNode> = new Map();
-  /** The name nodes that have reported a rewrite. */
+  /** The name nodes that have stopped because a block that they had processed was replaced. */
   readonly stopped: Set<string> = new Set();
   /** The record that each name must end with, according to its owner's confirmed operations. */
   readonly expected: Map<string, NameRecord> = new Map();
@@ -67,7 +70,10 @@ export class BlockstackObserver {
     return { ...this.network.pay(user, `${user}:${coin}`, user, data), data };
   }
 
-  /** Notes the IDs of a chain that a miner has shown to a name node. */
+  /**
+   * Records the IDs of the confirmed blocks in a chain that a miner has sent to a name node. Sets
+   * `isRewritten` if a confirmed block has been replaced.
+   */
   sawChain(ids: readonly string[]): void {
     const height = ids.length - CONFIRMATIONS;
     // A block's ID depends on all earlier blocks, so stop at the first block that is already known.
@@ -98,7 +104,9 @@ export class BlockstackObserver {
     }
   }
 
-  /** Asserts that every name node comes to have the records that the users' operations imply. */
+  /**
+   * Asserts that every name node eventually has the name records that the users' operations imply.
+   */
   async expectRecords(): Promise<void> {
     const { t } = this;
     const { blockMs } = t.params;

@@ -14,7 +14,10 @@ export interface BlockstackRules {
   isFree(record: NameRecord | undefined): boolean;
   /** Returns true if `user` may update, transfer or revoke the name with this record. */
   mayChange(record: NameRecord, user: string): boolean;
-  /** Returns true if a consensus hash of this age is recent. An unknown hash has no age. */
+  /**
+   * Returns true if an operation's consensus hash is recent enough. `age` is in blocks, and is
+   * undefined if the hash is unknown.
+   */
   isRecent(age: number | undefined): boolean;
   /** Returns the data that is hashed to form a consensus hash. */
   consensusOver(operationsHash: string, previous: readonly string[]): unknown;

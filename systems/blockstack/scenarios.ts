@@ -17,7 +17,10 @@ const user = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: 
 
 const finish: BlockstackScenario['run'] = (_, cluster) => cluster.healAndFinish();
 
-/** Waits until the operations that users did not wait for have been processed too. */
+/**
+ * Finishes a run, after waiting until the name nodes have also processed the operations that users
+ * submitted without waiting for the result.
+ */
 const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
   const height = (): number => cluster.observer.nodes.get('n0')!.height();
   await t.inTime(t.params.convergeMs, t.clientsDone());
@@ -41,7 +44,7 @@ const splitMiners = (atMs: number, untilMs?: number): FaultAction => {
   };
 };
 
-/** Each side of the partition settles a different owner for the same name. */
+/** A scenario in which each side of a partition confirms a different owner for the same name. */
 const deepFork: BlockstackScenario = {
   name: 'blockstack/deep-fork',
   description: 'the miners are partitioned for more than ten blocks, so a name node must stop',

@@ -11,11 +11,11 @@ import {
 import type { LevelLie, Progress } from './nodes.ts';
 import type { BlockstackObserver } from './observer.ts';
 
-/** Where a user sends its requests. */
+/** The nodes to which a user sends its requests. */
 export interface Route {
-  /** The name node that it trusts. */
+  /** The name node that the user trusts. */
   readonly node: string;
-  /** A miner, or the relay. */
+  /** The node to which the user submits transactions: a miner, or the relay. */
   readonly via: string;
 }
 
@@ -24,7 +24,7 @@ export class User {
   private readonly t: Tester<unknown, unknown>;
   private readonly observer: BlockstackObserver;
   private readonly thinClient: ThinClient;
-  /** The height of the user's last operation. */
+  /** The height of the block in which the user's last operation took effect. */
   private lastHeight = 1;
 
   constructor(
@@ -39,7 +39,10 @@ export class User {
     this.thinClient = thinClient;
   }
 
-  /** Preorders a name, and reveals it only once the preorder is settled. */
+  /**
+   * Preorders a name, and registers it once the preorder is confirmed. Only the registration
+   * reveals the name.
+   */
   async register(name: string, route: Route): Promise<void> {
     const { env, observer } = this;
     const salt = env.random.token();
@@ -78,7 +81,10 @@ export class User {
     this.observer.expected.set(action.name, { ...record, ...effect });
   }
 
-  /** Signs an action that must have no effect, and does not wait for it. */
+  /**
+   * Signs and submits an action that must have no effect, without waiting for the result. If
+   * `isHeldBack` is true, the relay delays the action until it has expired.
+   */
   async attempt(action: Action, route: Route, isHeldBack: boolean): Promise<void> {
     const { height, consensus } = await this.progress(route);
     const transaction = this.observer.transactionOf(this.env.id, action, consensus);
@@ -104,7 +110,10 @@ export class User {
     await this.attempt({ op: 'register', name, salt }, route, false);
   }
 
-  /** Reads the level of the user's last operation from the relay, trusting only one hash. */
+  /**
+   * Has the thin client fetch the block of the user's last operation through the relay, which tells
+   * the given lie. Asserts that the client accepts only the true operations.
+   */
   async verify(lie: LevelLie, route: Route): Promise<void> {
     const { lastHeight: target, observer } = this;
     let trusted = await this.progress(route);

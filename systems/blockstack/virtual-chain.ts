@@ -17,8 +17,9 @@ type Names = ReadonlyMap<string, NameRecord>;
 type Cryptography = Pick<NameNodeConfig, 'hash' | 'commitmentOf' | 'verify'>;
 
 export class VirtualChain {
-  /** The level and the names after each block, by height. */
+  /** The operations and the consensus hash of each processed block, by height. */
   readonly levels: Level[] = [FIRST_LEVEL];
+  /** The name records after each processed block, by height. */
   readonly names: Names[] = [new Map()];
   /** The height of each consensus hash. */
   private readonly heights = new Map([[FIRST_LEVEL.consensus, 0]]);

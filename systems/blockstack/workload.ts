@@ -13,6 +13,7 @@ import type { User } from './user.ts';
 export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
 
 /**
+ * The operations that a user's plan may contain. The following ones are attacks:
  * - `steal`: tries to transfer the name of c0 to the user.
  * - `held-update`: gives the relay an update, which it submits only after it has expired.
  * - `forged-transfer`: submits a transfer of the name that its owner has not signed.
@@ -35,7 +36,7 @@ const OPS = [
 
 const intentSchema = z.strictObject({
   op: z.enum(OPS),
-  /** Default: the user's own name. */
+  /** The name to operate on. Default: the user's own name. */
   name: z.string().optional(),
   node: z.enum(NAME_NODES).default('n0'),
   via: z.enum([...MINERS, 'x0']).default('m0'),

@@ -17,18 +17,21 @@ import {
 import { isWellFormed, MerkleTree, rootFromInclusion, rootsFromConsistency } from './merkle.ts';
 import type { CtRules } from './rules.ts';
 
-/** Signed statements of the log. An auditor gossips its own head, or the evidence of a lie. */
+/**
+ * Tree heads and SCTs that the log has signed. An auditor gossips either its own tree head, or the
+ * heads and SCTs that are its evidence that the log has lied.
+ */
 export interface Statements {
   readonly heads: readonly TreeHead[];
   readonly scts: readonly Sct[];
 }
 
 interface AuditorState {
-  /** The newest head that is known to be consistent with all earlier ones. */
+  /** The newest tree head that is known to be consistent with all earlier ones. */
   head?: TreeHead;
   /** The SCTs whose inclusion has not been proved yet. */
   unproved: Sct[];
-  /** The statements that the log could not justify. */
+  /** The signed tree heads and SCTs for which this auditor has accused the log, if it has. */
   evidence?: Statements;
 }
 
@@ -39,7 +42,7 @@ export class Auditor implements Browser {
   protected readonly config: AuditorConfig;
   protected readonly rules: CtRules;
   protected readonly state: AuditorState;
-  /** The latest unchecked heads from each peer. */
+  /** The latest tree heads that each peer has gossiped and this auditor has not checked yet. */
   private readonly gossiped = new Map<string, readonly TreeHead[]>();
 
   constructor(env: Env, config: AuditorConfig, rules: CtRules) {
@@ -58,8 +61,8 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Accepts a certificate on the strength of its SCT. The log's promise to include it is checked
-   * once the merge delay has passed.
+   * Returns true if the log has signed the SCT and the SCT is for this certificate. The log's
+   * promise to include the certificate is checked once the merge delay has passed.
    */
   accept(certificate: Certificate, sct: Sct): boolean {
     if (!this.config.verifySct(sct)) return this.reject('the log did not sign its SCT');
@@ -73,7 +76,10 @@ export class Auditor implements Browser {
     return false;
   }
 
-  /** Returns the statements that the log has signed, and writes the others to the trace. */
+  /**
+   * Returns the tree heads or SCTs that have a valid signature from the log. Writes a line to the
+   * trace for each of the others.
+   */
   private onlySigned<T>(
     statements: readonly T[],
     verify: (statement: T) => boolean,
@@ -97,7 +103,8 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Does one round of checks. A call that fails proves nothing, and is repeated in a later round.
+   * Checks the log's latest tree head, the gossiped heads and the unproved SCTs. A failed RPC is no
+   * evidence of a lie, so the check is left to a later audit.
    */
   protected async audit(): Promise<void> {
     const latest = await this.call('getHead', {});
@@ -149,7 +156,10 @@ export class Auditor implements Browser {
     this.adopt(newer);
   }
 
-  /** A failed call proves nothing, so the auditor keeps its own head and tries again later. */
+  /**
+   * Called when the request for a consistency proof fails. The failure is no evidence of a lie, so
+   * the auditor keeps its own tree head and tries again later.
+   */
   protected onMissingProof(_newer: TreeHead): void {}
 
   protected adopt(head: TreeHead): void {
@@ -188,7 +198,8 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Peers do not take the accusation on trust. They get the evidence, and ask the log themselves.
+   * Accuses the log, and saves the evidence so that it is gossiped from now on. Peers do not trust
+   * the accusation, but check the evidence against the log themselves.
    */
   protected accuse(reason: string, evidence: Statements): void {
     if (this.state.evidence !== undefined) return;

@@ -36,7 +36,7 @@ export interface CtLog {
   getHead(request: object): TreeHead;
   /** Proves that the tree of `oldSize` leaves is a prefix of the tree of `size` leaves. */
   getConsistency(request: { readonly oldSize: number; readonly size: number }): readonly string[];
-  /** Proves that a leaf is among the first `size`, or returns null if it is not. */
+  /** Proves that a leaf is among the first `size` leaves, or returns null if it is not. */
   getInclusion(request: {
     readonly leaf: string;
     readonly size: number;
@@ -50,12 +50,16 @@ export interface AuditorConfig {
   readonly log: string;
   /** The other browsers and monitors. They are honest. */
   readonly peers: readonly string[];
-  /** A head that is more than this much later than an SCT must include its leaf. */
+  /**
+   * The maximum merge delay, in ms. A tree head whose time is more than this much later than an
+   * SCT's time must include the SCT's leaf.
+   */
   readonly mergeMs: number;
-  /** How often to contact the log and a peer. */
+  /** The mean interval at which to contact the log and a peer, in ms. */
   readonly gossipMs: number;
-  /** Return true if the log has really signed the SCT or the head. */
+  /** Returns true if the log has really signed the SCT. */
   readonly verifySct: (sct: Sct) => boolean;
+  /** Returns true if the log has really signed the tree head. */
   readonly verifyHead: (head: TreeHead) => boolean;
   /** Accuses the log. Call it only with proof: a log that does not reply may just be cut off. */
   readonly accuse: (reason: string) => void;
@@ -72,6 +76,7 @@ export interface Browser {
   accept(certificate: Certificate, sct: Sct): boolean;
 }
 
-/** Start a browser or a monitor from its disk. */
+/** Starts a browser from the state on its disk. */
 export type MakeCtBrowser = (env: Env, config: AuditorConfig) => Browser;
+/** Starts a monitor from the state on its disk. */
 export type MakeCtMonitor = (env: Env, config: MonitorConfig) => unknown;

@@ -52,7 +52,10 @@ export const proofLengths: Figure = {
   })),
 };
 
-/** Asserts the bound that the figure plots. It tests the log, so it is not part of a grade. */
+/**
+ * Asserts that the length of a proof is logarithmic in the size of the log. The scenario is not
+ * graded, because it tests the log, which Faultlab provides.
+ */
 export const shortProofs: CtScenario = {
   name: 'ct/short-proofs',
   description: 'a proof for a log of 100 entries has at most eight hashes',

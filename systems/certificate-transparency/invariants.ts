@@ -9,7 +9,10 @@ export type CtEvent =
   /** A browser accepted a forged certificate, or the monitor showed one to the name's owner. */
   | { readonly type: 'accepted' | 'discovered'; readonly serial: string };
 
-/** The signatures of one run, and who knows about which forged certificate. */
+/**
+ * Holds the signatures of one run, and tracks the accusations and the forged certificates that
+ * browsers have accepted or the monitor has discovered.
+ */
 export class CtObserver {
   readonly signatures: Signatures = new Signatures();
   hasLied = false;
@@ -37,7 +40,9 @@ export const noFalseAccusation: EventInvariant<CtEvent, CtObserver> = {
     },
 };
 
-/** Gossip is random, so evidence gets this many rounds per node to reach the monitor. */
+/**
+ * Gossip is random, so evidence gets this many gossip intervals per auditor to reach the monitor.
+ */
 const ROUNDS_PER_NODE = 40;
 
 /** Asserts that the monitor finds every forged certificate in use, or gets proof of a lie. */

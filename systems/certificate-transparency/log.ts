@@ -109,7 +109,8 @@ export class Log {
     // contradict this one. If the disk is slower than the merge delay, the head's time stops at the
     // deadline of the first unsaved entry, so that the head breaks no promise.
     const timeMs = Math.min(this.env.monotonic(), deadlineOf(leaves[durable]));
-    // Use the whole merge delay, so that an auditor that expects an entry too early is caught.
+    // Include an entry in the tree head only once its merge delay has passed. This exposes an
+    // auditor that expects an entry too early.
     const due = leaves.findLastIndex((leaf) => deadlineOf(leaf) < timeMs) + 1;
     return this.interfaceOver(entries, rules.signableSize(due, leaves.length), timeMs);
   }

@@ -42,7 +42,7 @@ const disguised = (one: Certificate): Certificate =>
 export class LyingLog extends Log {
   private lie: Lie | undefined;
   private victim = '';
-  /** The victim's entries after a split. */
+  /** The separate log entries that only the victim sees after a `split` or `twin` lie. */
   private secret: Entries | undefined;
   private stallsUntilMs = 0;
 

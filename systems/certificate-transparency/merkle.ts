@@ -4,7 +4,10 @@ import { EMPTY_ROOT, hashChildren } from './hashes.ts';
 /** Returns how many of `size` leaves are in the left subtree. `size` is at least 2. */
 export type Split = (size: number) => number;
 
-/** The largest power of two below `size`. The left subtree is complete, so it never changes. */
+/**
+ * Returns the largest power of two below `size`. The left subtree is then complete, so appending
+ * leaves never changes its hash.
+ */
 export const balancedSplit: Split = (size) => 1 << (31 - Math.clz32(size - 1));
 
 /** An append-only list of leaf hashes. Every prefix of it is a tree. */

@@ -3,7 +3,10 @@ import { Auditor, Monitor } from './auditor.ts';
 import type { AuditorConfig, Browser, MonitorConfig } from './contract.ts';
 import { type CtRules, ctRules } from './rules.ts';
 
-/** The replaceable parts. Only the reference implementation and the log use `rules`. */
+/**
+ * The replaceable parts of Certificate Transparency. Only the reference implementation and the log
+ * use `rules`.
+ */
 export interface CtLayers {
   readonly makeCtBrowser: (env: Env, config: AuditorConfig, rules: CtRules) => Browser;
   readonly makeCtMonitor: (env: Env, config: MonitorConfig, rules: CtRules) => unknown;

@@ -2,7 +2,7 @@ import { balancedSplit, type RootPair, type Split } from './merkle.ts';
 
 /** The protocol rules of the log and its auditors. Tests override one of them to inject a bug. */
 export interface CtRules {
-  /** The shape of the tree. */
+  /** Decides how many leaves go into the left subtree, and thus the shape of the Merkle tree. */
   readonly split: Split;
   /** Returns true if two heads of the same size describe the same tree. */
   isSameTree(oldRoot: string, newRoot: string): boolean;
@@ -12,7 +12,10 @@ export interface CtRules {
   provesInclusion(computed: string | undefined, signed: string): boolean;
   /** Returns true if the root of the entries that a monitor has fetched is that of the head. */
   matchesEntries(computed: string, signed: string): boolean;
-  /** Returns how many entries a head may cover, if only `merged` of them are due and on disk. */
+  /**
+   * Returns how many entries a signed tree head may cover. The log has `received` entries, of which
+   * `merged` are on disk and past their merge delay.
+   */
   signableSize(merged: number, received: number): number;
 }
 

@@ -35,8 +35,9 @@ export function makeCaller(env: Env): Call {
 }
 
 /**
- * `issue` and `forge` log a certificate and present it. `unlogged` presents one with the SCT of
- * another certificate, and `unsigned` with an SCT that the log did not sign.
+ * The ways in which a website presents a certificate to a browser. `issue` and `forge` log a
+ * genuine or a forged certificate and present it. `unlogged` presents a certificate with the SCT of
+ * another one, and `unsigned` presents one with an SCT that the log did not sign.
  */
 const VISITS = ['issue', 'forge', 'unlogged', 'unsigned'] as const;
 type Visit = (typeof VISITS)[number];

@@ -19,7 +19,9 @@ export interface Update extends InEpoch {
   readonly sn: number;
   readonly client: string;
   readonly reply: Reply;
-  /** Undefined for a repeated request, which changes nothing (not in the paper). */
+  /**
+   * The updated key. Undefined for a repeated request, which changes nothing (not in the paper).
+   */
   readonly key: string | undefined;
   readonly value: string;
 }
@@ -120,7 +122,10 @@ export class ChainServer implements Participant {
     this.reply(client, { number, value: this.read(key) });
   }
 
-  /** Only the head computes an update, so the update need not be deterministic. */
+  /**
+   * Handles a client's update at the head. Only the head computes the result, so the update need
+   * not be deterministic.
+   */
   private onUpdate({ number, key, text = '' }: Request, client: string): void {
     const last = this.replies.get(client);
     if (!this.isHead || (last !== undefined && number < last.number)) return;
@@ -155,7 +160,10 @@ export class ChainServer implements Participant {
 
   // --- §3: updates travel down the chain, and acknowledgements travel back ----------------------
 
-  /** A duplicate means that the predecessor missed an acknowledgement, so send it again. */
+  /**
+   * Handles an update from the predecessor. A duplicate means that the predecessor missed an
+   * acknowledgement, so the acknowledgement is sent again.
+   */
   protected onForward(update: Update): void {
     if (!this.received.receive(update)) this.sendAck();
   }
@@ -187,7 +195,10 @@ export class ChainServer implements Participant {
     member.tell(member.predecessor, 'ack', { epoch: member.view.epoch, sn });
   }
 
-  /** The Inprocess Requests Invariant: every update that is not in `Sent` is at the tail. */
+  /**
+   * The number of the last update that the tail is known to have. By the Inprocess Requests
+   * Invariant, the tail has every update of this server's history that is not in `Sent`.
+   */
   private get knownAtTail(): number {
     return this.sn - this.sent.unacknowledged.length;
   }
@@ -256,7 +267,10 @@ export class ChainServer implements Participant {
     this.env.show({ sn });
   }
 
-  /** Learns from the predecessor that no tail has replied to any update after `sn`. */
+  /**
+   * Handles the predecessor's notice that no tail has replied to any update after `sn`. This server
+   * is ready once it has that update.
+   */
   private onHandOver({ sn }: HistoryPrefix): void {
     this.readyAt = Math.min(this.readyAt, sn);
   }

@@ -35,7 +35,10 @@ export class CraqServer extends ChainServer {
     return this.sent.unacknowledged.filter((update) => update.key === key);
   }
 
-  /** Returns the value after update `sn`, or a newer value if that has become clean since. */
+  /**
+   * Returns a key's value as of update `sn`, or a newer value if that value has been committed at
+   * the tail in the meantime.
+   */
   private readAt(key: string, sn: number): string {
     const dirty = this.dirtyVersions(key);
     const version = dirty.findLast((update) => update.sn <= sn)?.value;

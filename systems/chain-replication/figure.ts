@@ -16,7 +16,7 @@ import { chainLayers, weakLayers } from './reference.ts';
 /** The setup of §5.1. Each client has one request in progress, and each server has one CPU. */
 const CLIENTS = 25;
 const COST_MS = { query: 5, update: 50, forward: 20 };
-/** The number of requests that are not measured, because the queues are still filling. */
+/** The number of initial requests that are not measured, because the queues are still filling. */
 const WARM_UP = 300;
 
 /**
@@ -88,9 +88,15 @@ export const throughput: Scenario = defineScenario({
   },
 });
 
-/** The percentages of updates in the paper's figure. Below, 0 marks an illegible point. */
+/**
+ * The percentages of updates on the x-axis of the paper's Figure 4. In the throughput arrays below,
+ * 0 marks a point that is illegible in the paper.
+ */
 const UPDATES = [0, 3, 6, 9, 12, 15, 18, 21, 24, 27, 30, 33, 36, 39, 42, 45, 48, 50];
-/** Requests per second. The curves of chain and p/b do not depend on t. */
+/**
+ * Requests per second in the paper's Figure 4. The throughput of chain replication and of
+ * primary/backup does not depend on the number of servers.
+ */
 const CHAIN = [200, 183, 169, 157, 147, 133, 111, 95, 84, 73, 66, 0, 56, 51, 48, 45, 42, 40];
 const PRIMARY_BACKUP = [200, 157, 129, 111, 96, 85, 76, 69, 63, 58, 54, 51, 47, 44, 42, 40, 37, 36];
 const WEAK: Readonly<Record<number, readonly number[]>> = {

@@ -4,13 +4,13 @@ import type { Member, Participant } from '../parts/member.ts';
 import { GroupWatch } from '../parts/roles.ts';
 import type { ChainEvent } from './contract.ts';
 
-/** What one server has reported about its history. */
+/** One server's update history, reconstructed from the events that the server has reported. */
 interface ReportedHistory {
-  /** The number of its last update. */
+  /** The number of the server's last update. */
   sn: number;
-  /** The number of the last update that it removed from `Sent`. */
+  /** The number of the last update that the server removed from `Sent`. */
   released: number;
-  /** The effect of each update that it applied itself, by number. */
+  /** The effect of each update that the server applied itself, by update number. */
   readonly effects: Map<number, string>;
 }
 
@@ -59,7 +59,8 @@ const updatePropagation: EventInvariant<ChainEvent, ChainObserver> = {
       const server = chain.participantOn(node);
       const { sn } = event;
       const { effects } = chain.historyOf(server);
-      // A server that joins later may have received a copy without reporting it.
+      // Check for gaps only in epoch 1, because a server that joins later may have received a state
+      // copy without reporting it.
       if (effects.size > 1 && !effects.has(sn - 1) && server.member.view.epoch === 1) {
         return `${node} applied update ${sn} without update ${sn - 1}`;
       }
@@ -84,7 +85,8 @@ const inprocessRequests: EventInvariant<ChainEvent, ChainObserver> = {
       if (tail === undefined || !tail.isReady) return undefined;
       const { env, name, view } = tail.member;
       const { sn } = chain.historyOf(tail);
-      // A tail that joined later may have received a copy without reporting it.
+      // A tail that joined after epoch 1 may have received a state copy without reporting it, so
+      // its position is unknown until it reports an update or a copy.
       const isKnown = name === view.members.at(-1) && (sn > 0 || view.epoch === 1);
       if (!isKnown || event.sn <= sn) return undefined;
       return (

@@ -20,7 +20,7 @@ export interface Attempt {
   readonly found: Map<string, number>;
   /** The lease holder that granted the locks, by range. */
   readonly holders: Map<string, string>;
-  /** True once a decision has been proposed. */
+  /** True once the client has proposed to commit or abort this attempt. */
   isOver: boolean;
 }
 
@@ -164,7 +164,8 @@ export class ChardonnayClient implements DatabaseClient {
   }
 
   /**
-   * Proposes a decision, and follows the store's reply. A range may have proposed an abort first.
+   * Proposes a commit or an abort to the transaction store, and acts on the decision that the store
+   * returns. The two can differ, because a range may have proposed an abort first.
    */
   private decide(attempt: Attempt, proposal: Decision): void {
     const { env, layout } = this;

@@ -63,10 +63,13 @@ export function startReplica(env: Env, { layers, observer, report }: Context): v
   observer.replicas.set(env.id, layers.makeRangeServer(env, config, layers.rules));
 }
 
-/** The pause between two snapshots of the node `observer`. */
+/** The pause between two snapshot reads by the node `observer`, in ms. */
 const SNAPSHOT_PAUSE_MS = 3;
 
-/** Starts a client that keeps reading snapshots of five accounts, for the check of snapshots. */
+/**
+ * Starts a client that keeps reading snapshots of five accounts, and records them for the check
+ * `snapshotsAreWhole`.
+ */
 export function startSnapshotReader(env: Env, { layers, observer }: Context): void {
   const client = layers.makeChardonnayClient(env, observer.layout, layers.rules);
   const keys = accounts(5);
@@ -78,7 +81,10 @@ export function startSnapshotReader(env: Env, { layers, observer }: Context): vo
   read();
 }
 
-/** @param readsSnapshots if true, read-only transactions read the previous epoch without waiting */
+/**
+ * Creates a client, and returns a function that runs a transaction on it.
+ * @param readsSnapshots if true, read-only transactions read the previous epoch without waiting
+ */
 export function connect(
   env: Env,
   { layers, observer }: Omit<Context, 'report'>,

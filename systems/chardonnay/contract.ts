@@ -29,7 +29,10 @@ export interface Layout {
 
 export type Decision = 'COMMITTED' | 'ABORTED';
 
-/** Proposes a decision. The store replies with the first decision that was proposed for `tx`. */
+/**
+ * Proposes to commit or abort a transaction. The transaction store replies with the first decision
+ * that was proposed for `tx`.
+ */
 export interface DecideRequest {
   /** Identifies one attempt of a transaction. */
   readonly tx: string;
@@ -55,7 +58,7 @@ export interface RangeServerConfig extends Layout {
   readonly report: (event: ChardonnayEvent) => void;
 }
 
-/** What scenarios need to know about a replica. The methods must not call `env`. */
+/** The state of a range's replica that scenarios can inspect. The methods must not call `env`. */
 export interface RangeReplica {
   /** Returns the newest lease that this replica has applied. `until` is the lease's last epoch. */
   loggedLease(): LoggedLease;

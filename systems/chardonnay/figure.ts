@@ -16,7 +16,9 @@ import { serveEpochs } from './services.ts';
 
 const MESSAGE_MS = 1;
 const CLIENTS = 5;
-/** The number of transactions that are not measured, because the ranges have no leases at first. */
+/**
+ * The number of initial transactions that are not measured, because the ranges have no leases yet.
+ */
 const WARM_UP = 20;
 
 /** Each transaction updates the same key, and reads a key that is not cached. */

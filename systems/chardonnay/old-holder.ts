@@ -18,7 +18,7 @@ const STEP_TIMEOUT_MS = 5000;
 const TRANSFER = transfer('k0', 'k1').steps;
 const READ_BOTH = [{ key: 'k0' }, { key: 'k1' }];
 
-/** The steps that the scripts share. They use only the contract. */
+/** The steps that the scripts in this file share. They depend only on the contract. */
 class Script {
   private readonly t: ScriptTester;
   private readonly observer: ChardonnayObserver;

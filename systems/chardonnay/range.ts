@@ -37,7 +37,10 @@ export class Range extends JsonMachine<RangeState> {
     this.rules = rules;
   }
 
-  /** Returns false if the record is ignored, because its author does not get or have the lease. */
+  /**
+   * Applies a log record. Returns false and ignores the record if it is a lease request that is
+   * denied, or if its author does not hold the lease.
+   */
   doOp(record: RangeRecord): boolean {
     const { lease, prepared } = this.state;
     if (record.op === 'lease') {

@@ -1,8 +1,10 @@
 import { type LoggedLease, mayGrantLease } from '../parts/leader-lease.ts';
 
-/** The protocol rules. Tests override one of them to inject a bug. */
+/** The protocol rules of Chardonnay. Tests override one of them to inject a bug. */
 export interface ChardonnayRules {
-  /** Returns true if `holder` may get the lease, after it has read `epoch` from the service. */
+  /**
+   * Returns true if `holder` may get the lease, after it has read `epoch` from the epoch service.
+   */
   acceptsLease(current: LoggedLease, holder: string, epoch: number): boolean;
   /** Returns true if a log record takes effect. Its author may have lost the lease by now. */
   acceptsRecord(current: LoggedLease, author: string): boolean;

@@ -22,7 +22,7 @@ type Params = SystemParams<
 >;
 type Scenario = SystemScenario<Params, ChardonnayLayers, ChardonnayObserver, ChardonnayEvent>;
 
-/** The two accounts are in different ranges. */
+/** A transfer between two accounts in different ranges. */
 const TRANSFER = transfer('k0', 'k1');
 
 /** Returns an operation whose only purpose is the pause that follows it. */
@@ -35,7 +35,8 @@ const CRASH_PERIOD_MS = 2000;
 export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/chaos',
-    // The timeout is shorter than a lease, so a failover makes transactions lose their other locks.
+    // `giveUpMs` is shorter than a lease, so a transaction that waits for one range's failover
+    // loses its locks at the other ranges.
     defaults: { clients: 6, keys: 4, operations: 10, giveUpMs: 100 },
     atLeast: { commits: 30, aborts: 2, snapshots: 50, crashes: 3 },
     probes: [{ name: 'a message was lost', within: 5, seen: seen.lost }],
@@ -115,8 +116,8 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/cut-off',
     description: 'a leader is cut off with a client, and must not serve stale snapshots',
-    // Both the lease and its last epoch are long enough for an overeager successor to write in
-    // them.
+    // Both the lease and its last epoch are long enough that a successor which takes over too early
+    // can commit writes before they end.
     defaults: { epochMs: 100, leaseEpochs: 20 },
     atLeast: { operations: 100 },
     plan(stream, params) {
@@ -125,7 +126,8 @@ export const scenarios: readonly Scenario[] = [
       const reader = { ...first!, intents: Array.from({ length: 60 }, () => read) };
       const others = [...layoutOf(params).ranges['r0']!, ...writers.map(({ id }) => id)];
       const between = [{ select: 'leader of r0' }, others] as const;
-      // The cut may come just after a renewal, before the followers know that it has committed.
+      // The cut may come just after a lease renewal, before the followers know that the renewal has
+      // committed.
       const atMs = stream('cut').between(1000, 1600);
       return {
         profile: 'steady',

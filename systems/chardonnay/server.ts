@@ -29,7 +29,7 @@ export class RangeServer implements RangeReplica {
   /** The transactions that have ended here. Their delayed requests must not lock anything. */
   private readonly ended = new Set<string>();
   private readonly cachedKeys = new Set<string>();
-  /** Re-evaluates the condition of each waiting snapshot. */
+  /** One callback per waiting snapshot read. Each checks again whether its read can proceed. */
   private waitingSnapshots: (() => void)[] = [];
 
   constructor(env: Env, config: RangeServerConfig, rules: ChardonnayRules) {
@@ -105,7 +105,10 @@ export class RangeServer implements RangeReplica {
     this.env.show({ role: holdsLease ? 'leader' : 'replica' });
   }
 
-  /** Starts with the locks of the prepared transactions. All other locks are lost. */
+  /**
+   * Rebuilds the lock table when this replica gets the lease. Only the locks of prepared
+   * transactions are restored, and all other locks are lost.
+   */
   private takeOver(): void {
     this.locks = new LockTable();
     this.epochs.clear();
@@ -116,7 +119,10 @@ export class RangeServer implements RangeReplica {
     }
   }
 
-  /** Appends a record. `done` receives false if the log ignored it, because the lease had moved. */
+  /**
+   * Appends a record to the range's log. `done` receives false if the record was ignored because
+   * this replica had lost the lease.
+   */
   protected append(record: RangeRecord, done: (isAccepted: boolean) => void): void {
     this.lease.submit(this.service, record, (result) => done(result === true));
   }
@@ -168,7 +174,8 @@ export class RangeServer implements RangeReplica {
     const { tx, epoch, locks } = prepared;
     if (this.range.state.prepared.some((other) => other.tx === tx)) return true;
     const reply = new LaterReply<boolean>();
-    // The record is in flight, and an earlier copy of this request will get the reply.
+    // The prepare record is still being replicated, and an earlier copy of this request will get
+    // the reply.
     if (this.isPrepared(tx)) return reply;
     const hasLocks = locks.every(([key, mode]) => this.locks.holds(tx, key, mode));
     if (!this.rules.mayPrepare(hasLocks && holder === lease.name)) return false;
@@ -183,7 +190,10 @@ export class RangeServer implements RangeReplica {
     return reply;
   }
 
-  /** Proposes an abort to the store if no decision arrives, because the client may have crashed. */
+  /**
+   * Proposes an abort to the transaction store if no decision about `tx` arrives within `giveUpMs`,
+   * because the client may have crashed.
+   */
   private resolveAfterTimeout(tx: string): void {
     const { giveUpMs, repeatMs, stores } = this.config;
     this.env.setTimer(giveUpMs, () => {
@@ -231,7 +241,7 @@ export class RangeServer implements RangeReplica {
     return reply;
   }
 
-  /** Calls `done` once `condition` holds. It is never called if the lease is lost first. */
+  /** Calls `done` once `condition` holds. If the lease is lost first, `done` is never called. */
   private waitUntil(condition: () => boolean, done: () => void): void {
     if (condition()) done();
     else this.waitingSnapshots.push(() => this.waitUntil(condition, done));

@@ -1,4 +1,4 @@
-/** The two services on which clients and ranges rely. Each is a small state machine. */
+/** The epoch service and the transaction store. Each is a small state machine. */
 import type { Env } from '../../sim/index.ts';
 import { JsonMachine } from '../parts/json-machine.ts';
 import { serveMachine } from '../parts/service.ts';

@@ -1,6 +1,6 @@
 /**
- * The causal+ register. A replica accepts writes without asking any other replica. The others apply
- * each write only after all writes that its replica had applied before it.
+ * The causal+ register. A replica accepts writes without asking any other replica. The other
+ * replicas apply a write only after all writes that the accepting replica had applied before it.
  */
 import type { Env } from '../../sim/index.ts';
 import type { Numbered } from '../parts/stream.ts';
@@ -55,7 +55,10 @@ export class CausalReplica {
     this.waiters.recheck();
   }
 
-  /** Makes a write visible unless a newer one is, and orders all later local writes after it. */
+  /**
+   * Stores a version unless its key has a newer one. Also advances the Lamport clock, so that later
+   * local writes are ordered after this version.
+   */
   protected install(version: Version): void {
     this.clock = Math.max(this.clock, version.time);
     this.store.merge(version);

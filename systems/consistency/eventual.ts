@@ -39,7 +39,10 @@ export class EventualReplica {
     env.setTimer(gossipMs, () => gossip(0));
   }
 
-  /** Returns the versions to send to a peer. Any earlier message may have been lost, so all. */
+  /**
+   * Returns the versions to gossip to a peer. All stored versions are included, because any earlier
+   * gossip message may have been lost.
+   */
   protected versionsFor(_peer: string): Version[] {
     return [...this.store.versions.values()];
   }

@@ -13,7 +13,10 @@ import { registerLayers } from './reference.ts';
 const READS = 20_000;
 /** The mean delay of acknowledgements, read requests and read replies (A, R and S), in µs. */
 const OTHER_MEAN_US = 1000;
-/** The longest timer. The model of §4.1 has no retransmissions and no anti-entropy. */
+/**
+ * A delay that is long enough to disable a timer. The model of §4.1 has no retransmissions and no
+ * anti-entropy.
+ */
 const NEVER_MS = 1e9;
 
 const config: RegisterConfig = {
@@ -67,8 +70,8 @@ export const staleness: Scenario = defineScenario({
 });
 
 /**
- * Returns a curve from pairs of t and the model's percentage of stale reads. Its tolerance is the
- * 99.9% binomial interval of the smallest percentage.
+ * Returns a curve whose points pair the time after a write with the WARS model's percentage of
+ * stale reads. The tolerance is the 99.9% binomial interval of the smallest percentage.
  */
 function curve(writeMeanMs: number, points: FigureCurve['points']): FigureCurve {
   const share = Math.min(...points.map(([, percent]) => percent)) / 100;

@@ -28,7 +28,10 @@ export type RegisterParams = SystemParams<
 type RegisterScenario = SystemScenario<RegisterParams, RegisterLayers, undefined>;
 
 const [US, EU, AP] = [0, 1, 2];
-/** Less than the round trip between any two regions, in ms. */
+/**
+ * The latency limit for a local operation, in ms. It is less than the round trip between any two
+ * regions.
+ */
 const LOCAL_MS = 80;
 
 /** A forum. c0 asks a question, c1 answers it, and c2 reads both and leaves a note. */
@@ -52,7 +55,10 @@ const forum: readonly ClientPlan[] = scriptedSessions(
   ],
 );
 
-/** Returns a scenario in which one strength fails the check of the next stronger one. */
+/**
+ * Returns a scenario in which the register of one consistency level fails the check for the next
+ * stronger level.
+ */
 function weakerThan(strength: Strength, checkedAs: Strength, anomaly: string): RegisterScenario {
   return {
     name: `consistency/${strength}-is-not-${checkedAs}`,
@@ -63,7 +69,10 @@ function weakerThan(strength: Strength, checkedAs: Strength, anomaly: string): R
   };
 }
 
-/** Returns a scenario in which every region is on its own, and all clients must stay fast. */
+/**
+ * Returns a scenario in which all regions are cut off from each other, and all operations must
+ * still complete with local latency.
+ */
 function availableAt(strength: Strength): RegisterScenario {
   return {
     name: `consistency/${strength}-stays-available`,

@@ -6,7 +6,10 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { RegisterClient, RegisterConfig } from './contract.ts';
 
-/** A count of applied updates per log: one number for the single log, or one per replica. */
+/**
+ * The number of applied updates in each log. The linearizable and sequential registers have a
+ * single log, and the causal register has one log per replica.
+ */
 export type Token = readonly number[];
 
 export interface SessionRequest {
@@ -14,7 +17,7 @@ export interface SessionRequest {
   /** The operation's number within the session. A retry keeps it. */
   readonly number: number;
   readonly key: string;
-  /** Undefined for a read. */
+  /** The value to write. Undefined for a read. */
   readonly value?: string | undefined;
   readonly token: Token;
 }

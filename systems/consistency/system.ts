@@ -19,7 +19,10 @@ import { views } from './view.ts';
 const REPLICAS = fleet('s', regionNames.length);
 const REPEAT_MS = 300;
 const STRENGTHS = ['linearizable', 'sequential', 'causal', 'eventual'] as const;
-/** The level that the history must satisfy. The eventual register promises only convergence. */
+/**
+ * The consistency level that the history must satisfy, by register strength. The eventual register
+ * has none, because it guarantees only convergence.
+ */
 const LEVELS = {
   linearizable: 'linearizable',
   sequential: 'sequential',

@@ -1,6 +1,6 @@
 import type { Env } from '../../sim/index.ts';
 
-/** The time between two announcements of a server, in ms. */
+/** The interval at which each server sends its checkpoint announcement, in ms. */
 const ANNOUNCE_MS = 100;
 
 /** A server's periodic message to all others. */
@@ -11,7 +11,7 @@ export interface Announcement {
   readonly time: number;
 }
 
-/** The server that takes part in the checkpoint. */
+/** The methods that the checkpoint protocol calls on its local server. */
 export interface CheckpointHost {
   announce(): Announcement;
   advanceClock(time: number): void;
@@ -22,7 +22,10 @@ export interface CheckpointHost {
  * It is the minimum of the oldest pending versions of all servers.
  */
 export class Checkpoint {
-  /** The checkpoint of `delayMs` ago. No get transaction needs dependencies below it. */
+  /**
+   * The checkpoint as it was `delayMs` ago. No get transaction needs dependencies on lower
+   * versions.
+   */
   stableBelow: number = 0;
 
   constructor(env: Env, servers: readonly string[], delayMs: number, host: CheckpointHost) {

@@ -4,15 +4,19 @@ import { retryUntilReply } from '../parts/retry.ts';
 import { type CopsClient, type CopsConfig, serverOf } from './contract.ts';
 import type { Dependency, GetReply, PutReply, Write } from './messages.ts';
 
-/** A transaction uses only this part of `transTimeMs`, which leaves a margin for clock drift. */
+/**
+ * The fraction of `transTimeMs` that a get transaction may use. The rest is a margin for clock
+ * drift.
+ */
 const USABLE_TRANS_TIME = 0.9;
 
 export class ClientLibrary implements CopsClient {
   private readonly env: Env;
   private readonly config: CopsConfig;
   /**
-   * The last put, and the versions read since. Two versions of one key are both kept, because the
-   * higher one may be concurrent with the lower one, and then does not imply its dependencies.
+   * The nearest dependencies: this client's last put, and the versions that it has read since. Two
+   * versions of one key are both kept, because the higher one may be concurrent with the lower one,
+   * and then does not imply its dependencies.
    */
   private nearest: Dependency[] = [];
   /** COPS-GT only: the highest version of each key in this client's causal past. */
@@ -60,7 +64,8 @@ export class ClientLibrary implements CopsClient {
         return write;
       });
       const writes = await Promise.all(second);
-      // After the deadline, servers may have discarded versions, and writers their dependencies.
+      // Restart if the deadline has passed, because servers may have discarded old versions by
+      // then, and writers may have dropped their dependencies on those versions.
       if (isComplete && this.env.monotonic() < deadlineMs)
         return writes.map((one) => this.observe(one));
       this.env.probe('a get transaction restarted');

@@ -6,11 +6,14 @@ import type { PutRequest } from './messages.ts';
 import { copsLayers } from './reference.ts';
 
 /**
- * The example of §6.3 keeps a dependency for 6 s, of which 5 s are `trans_time`. The other second
- * is a round trip between the datacenters, plus up to 100 ms until the next announcement.
+ * The one-way latency between the datacenters. The example of §6.3 keeps a dependency for 6 s, of
+ * which 5 s are `trans_time`. The other second is a round trip between the datacenters, plus up to
+ * 100 ms until the next checkpoint announcement.
  */
 const ONE_WAY_MS = 450;
-/** The puts of this interval are measured. Before it, the context is still growing. */
+/**
+ * The time interval in which puts are measured. Before it, the client's context is still growing.
+ */
 const [FROM_MS, UNTIL_MS] = [6500, 7500];
 
 export const dependencies: Scenario = defineScenario({

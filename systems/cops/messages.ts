@@ -1,8 +1,9 @@
 /** The versions and messages of COPS (§4.2 to §4.6). */
 
 /**
- * A version is a Lamport time in the high digits and a server's number in the low digits (§4.4), so
- * versions are unique and their order extends the causal order.
+ * The factor that separates the two parts of a version, which is
+ * `Lamport time * SERVER_NUMBERS + server number` (§4.4). Versions are therefore unique, and their
+ * order extends the causal order.
  */
 export const SERVER_NUMBERS = 100;
 

@@ -33,7 +33,10 @@ export function datacentersOf({ datacenters, servers }: CopsParams): string[][] 
 }
 
 const [US, EU, AP] = [0, 1, 2];
-/** Less than the round trip between any two datacenters, in ms. */
+/**
+ * The latency limit for a local operation, in ms. It is less than the round trip between any two
+ * datacenters.
+ */
 const LOCAL_MS = 80;
 
 // With two servers, server 0 stores `photo`, `acl` and `tag`, and server 1 stores `album`.

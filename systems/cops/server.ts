@@ -28,7 +28,10 @@ interface CommitRecord {
 interface Link {
   readonly stream: Stream<ReplicatedWrite>;
   readonly receiver: StreamReceiver<ReplicatedWrite>;
-  /** The writes that have arrived but are not committed, in order. Only the first is checked. */
+  /**
+   * The writes that have arrived but are not committed, in order. Dependencies are checked only for
+   * the first write in the queue.
+   */
   readonly queue: ReplicatedWrite[];
 }
 
@@ -36,10 +39,15 @@ export class CopsServer {
   protected readonly env: Env;
   protected readonly config: CopsConfig;
   protected readonly store: VersionStore;
-  /** All servers. A server's position is its number in versions. */
+  /**
+   * The servers of all datacenters. A server's index is the low part of the versions it assigns.
+   */
   private readonly servers: readonly string[];
   private readonly links = new Map<string, Link>();
-  /** The last committed write of this server and of each equivalent one. */
+  /**
+   * The last committed write from each origin: this server, and the servers that store the same
+   * keys in the other datacenters.
+   */
   private readonly lastFrom = new Map<string, ReplicatedWrite>();
   /** The last put of each client, so that a retry gets the same version. */
   private readonly lastPuts = new Map<string, { number: number; version: number }>();
@@ -110,7 +118,10 @@ export class CopsServer {
     return version <= (this.lastFrom.get(this.originOf(version))?.version ?? 0);
   }
 
-  /** Returns how long a dependency outlives its commit everywhere: as long as any transaction. */
+  /**
+   * Returns how long a dependency is retained after all datacenters have committed it. This is the
+   * maximum duration of a get transaction.
+   */
   protected checkpointDelayMs(): number {
     return this.config.transTimeMs;
   }
@@ -176,7 +187,10 @@ export class CopsServer {
     this.env.show({ held: queued.map(({ key }) => key) });
   }
 
-  /** Acknowledges only committed writes, because a crash loses the queue. */
+  /**
+   * Acknowledges the last write from `peer` that is committed here. Queued writes are not
+   * acknowledged, because a crash loses the queue.
+   */
   private acknowledge(peer: string): void {
     this.env.send(peer, 'ack', { sn: this.lastFrom.get(peer)?.sn ?? 0 });
   }

@@ -46,7 +46,7 @@ export interface Capacity {
   readonly mode: Mode;
   readonly table: number;
   readonly partitions: number;
-  /** The limit of the machine that hosts a partition. */
+  /** The request limit of the machine that hosts a partition. */
   readonly machine: number;
 }
 
@@ -104,7 +104,10 @@ export class RouterTokens {
     this.server = server;
   }
 
-  /** Takes a token, and fetches more if necessary. `done` receives false if the table has none. */
+  /**
+   * Takes a token for one request, and fetches a new batch if necessary. `done` receives false if
+   * global admission control grants no tokens or does not reply.
+   */
   take(done: (isAdmitted: boolean) => void): void {
     if (this.env.monotonic() >= this.fetchedAt + TOKEN_LIFETIME_MS) this.tokens = 0;
     if (this.tokens === 0) {

@@ -5,7 +5,7 @@ import type { RouterTokens } from './admission.ts';
 import { STALLED_MS, type Table } from './contract.ts';
 import type { Found, Operation, ReadResult, Refusal, TransactionResult, Vote } from './messages.ts';
 
-/** A step that may also overwrite its item. */
+/** A transaction step that may also overwrite its item with the value `set`. */
 export interface TableStep extends Step {
   readonly set?: number | undefined;
 }
@@ -18,7 +18,7 @@ export type Refused = (reason: Refusal | 'throttled') => void;
 
 /** The admission control of a client, which also acts as its own request router. */
 export interface Admission {
-  /** Each attempt needs one of these tokens. Default: no limit. */
+  /** The router's admission tokens. Each attempt of a transaction takes one. Default: no limit. */
   readonly tokens?: RouterTokens | undefined;
   /** Called when an attempt is sent to the table. */
   readonly onAdmitted?: () => void;
@@ -36,7 +36,7 @@ export class TableClient {
   private readonly caller: GroupCaller;
   private requests = 0;
 
-  /** @param firstValue the value that a missing item stands for */
+  /** @param firstValue the value that a missing item is treated as having */
   constructor(env: Env, table: Table, firstValue: number, admission: Admission = {}) {
     this.env = env;
     this.table = table;
@@ -64,7 +64,7 @@ export class TableClient {
     start();
   }
 
-  /** Makes one attempt, if admission control allows it. */
+  /** Makes one attempt to execute the steps, if admission control allows it. */
   attempt(name: string, steps: readonly TableStep[], done: Done, refused: Refused): void {
     const { tokens, onAdmitted } = this.admission;
     const send = (): void => {
@@ -143,7 +143,10 @@ export class TableClient {
     for (const key of read) this.get(key, onReply, () => onReply());
   }
 
-  /** Combines the steps on one item, because a transaction may name each item only once. */
+  /**
+   * Combines the steps on one item into a single operation, because a transaction may name each
+   * item only once.
+   */
   private operation(key: string, steps: readonly TableStep[], expected?: number): Operation {
     const condition = expected === undefined ? {} : { expected };
     const writing = steps.filter(writes);
@@ -162,7 +165,10 @@ export class TableClient {
     return this.table.partitions[this.table.partitionOf(key)]!;
   }
 
-  /** Returns the coordinators in random order, because one with a slow clock is often rejected. */
+  /**
+   * Returns the coordinators in random order, because partitions often reject the transactions of a
+   * coordinator whose clock is slow.
+   */
   private coordinators(): readonly string[] {
     return this.env.random.shuffle(this.table.coordinators);
   }

@@ -60,13 +60,13 @@ export class TableObserver {
   private readonly partitions = new Map<string, DynamoPartition>();
   private readonly ledgers = new Map<string, Ledger>();
   /**
-   * The serial order: write transactions by ID and read transactions by their reported `place`, in
-   * the order in which they took effect.
+   * The serial order of the transactions. A write is identified by its ID, and a read transaction
+   * by the name (`place`) that its coordinator reported.
    */
   private readonly order = new Set<string>();
   /**
-   * Maps each read's reported `place` to its client operation, or to undefined if the read was
-   * rejected.
+   * Maps the name (`place`) that a coordinator reported for a read transaction to the client
+   * operation that used the result, or to undefined if no client did.
    */
   private readonly reads = new Map<string, string | undefined>();
   private isOrderComplete = true;
@@ -82,7 +82,10 @@ export class TableObserver {
     serveLedger(env, this.table.ledger, ledger, report);
   }
 
-  /** @param admits returns false to throttle a client's `get` */
+  /**
+   * Starts one replica of a partition on this node.
+   * @param admits returns false to throttle a client's `get`
+   */
   startPartition(
     env: Env,
     layers: TableLayers,

@@ -34,11 +34,11 @@ export interface Stamp {
 export interface PartitionSummary {
   /** The number of requests other than `get` that the partition has executed. */
   readonly lsn: number;
-  /** The items that exist, each with the stamp of its last write. */
+  /** The items that exist, each with the timestamp and the `lsn` of its last write. */
   readonly items: Readonly<Record<string, Stamp & { readonly value: number }>>;
   /** The highest timestamp and the last `lsn` of any delete. */
   readonly deleted: Stamp;
-  /** The last single write of each client, with the reply to it. */
+  /** Each client's last write outside a transaction, with the reply to that write. */
   readonly written: Readonly<
     Record<string, { readonly id: string; readonly number: number; readonly answer: Vote }>
   >;
@@ -68,8 +68,8 @@ export interface PartitionConfig {
 export type MakeDynamoPartition = (config: PartitionConfig) => DynamoPartition;
 
 /**
- * Reports that a read transaction is between its two rounds, which is its position in the serial
- * order. `place` is a unique name for this read.
+ * Reports that a read transaction has finished its first round of gets and not yet started its
+ * second. That moment is its position in the serial order. `place` is a unique name for this read.
  */
 export interface ReadingEvent {
   readonly type: 'reading';

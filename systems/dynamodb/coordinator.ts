@@ -18,13 +18,19 @@ import type {
 
 /** The protocol rules from the paper. Tests override one of them to inject a bug. */
 export const coordinatorRules = {
-  /** Records a decision in the ledger, and then sends the ledger's version to partitions (§3.3). */
+  /**
+   * Records a proposed decision in the ledger, and then sends the partitions the decision that the
+   * ledger returns, which may be another coordinator's (§3.3).
+   */
   decide: (
     _proposed: Entry,
     record: (done: (entry: Entry) => void) => void,
     notify: (entry: Entry) => void,
   ): void => record(notify),
-  /** Returns true if a read transaction's two rounds saw no pending item and no change (§3.4). */
+  /**
+   * Returns true if a read transaction's two rounds of gets saw no pending item, and the same
+   * version of every item (§3.4).
+   */
   isUnchanged: (first: readonly Found[], second: readonly Found[]): boolean =>
     [...first, ...second].every(({ isPending }) => !isPending) &&
     first.every(({ lsn }, i) => lsn === second[i]!.lsn),

@@ -38,7 +38,10 @@ function observingRequests(env: Env, onRequest: () => void): Env {
   return Object.create(env, { serve: { value: serve } }) as Env;
 }
 
-/** Each request to the ledger or a partition is one replicated step. Parallel ones count once. */
+/**
+ * Counts the replicated steps of a transaction. Each request to the ledger or a partition is one
+ * step, and parallel requests count as one.
+ */
 export const steps: Scenario = defineScenario({
   name: 'dynamodb/steps',
   description: 'counts the consecutive replicated steps until a client gets its reply',
@@ -215,7 +218,8 @@ export const admission: Figure = {
   curves: [
     {
       name: 'global admission control, load 2,000',
-      // Without the check, a bug shows as a deviation instead of ending the run.
+      // Disable the capacity check, so that a bug appears as a deviation from the curve instead of
+      // ending the run.
       set: { mode: 'global', load: 2000, measureMs: 5000, checksCapacity: false },
       tolerance: 0.01,
       points: HOT_SHARES.map((hot) => [hot, 50]),

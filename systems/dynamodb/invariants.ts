@@ -21,7 +21,10 @@ export const ledgerDecides: Invariant = {
     },
 };
 
-/** The values with which a partition recognizes late requests never decrease (§3.2). */
+/**
+ * Checks that the timestamps and sequence numbers with which a partition recognizes late requests
+ * never decrease (§3.2).
+ */
 export const timestampsGrow: Invariant = {
   name: 'time stamps only grow',
   needs: ['summary'],
@@ -94,7 +97,10 @@ export function capacityCheck(
   };
 }
 
-/** Global admission control limits the whole table (2022, §4). It assumes accurate clocks. */
+/**
+ * Checks that global admission control keeps the whole table within its capacity (USENIX ATC 2022,
+ * §4). The check assumes accurate clocks.
+ */
 export const withinCapacity: Invariant<{ readonly capacity: number }> = {
   name: CAPACITY_CHECK,
   needs: [],

@@ -31,7 +31,10 @@ export interface TransactionRequest {
 }
 export type TransactionResult = 'committed' | Refusal;
 
-/** The result of a read transaction. `place` repeats the name from its `reading` event, if any. */
+/**
+ * The result of a read transaction. `place` is the name that the coordinator gave this read in its
+ * `reading` event, if it reported one.
+ */
 export type ReadResult =
   { readonly items: readonly Found[]; readonly place?: string | undefined } | 'conflict';
 

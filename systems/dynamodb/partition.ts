@@ -15,7 +15,10 @@ import type {
   WriteRequest,
 } from './messages.ts';
 
-/** The state is replaced on each change and never modified, so it can serve as the summary. */
+/**
+ * A partition's full state. It is replaced on each change and never modified, so it can also serve
+ * as the `PartitionSummary`.
+ */
 export interface PartitionState extends PartitionSummary {
   /** The prepared transaction that writes or checks each key. */
   readonly pending: Readonly<Record<string, PrepareRequest>>;
@@ -80,7 +83,10 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     return 'yes';
   }
 
-  /** Reserves items, even those that are only checked, so that conditions hold until commit. */
+  /**
+   * Reserves items for a prepared transaction. Items that are only checked are reserved too, so
+   * that the transaction's conditions hold until it commits.
+   */
   protected markPending(operations: readonly Operation[], request: PrepareRequest): void {
     const marks = Object.fromEntries(operations.map(({ key }) => [key, request]));
     this.update({ pending: { ...this.state.pending, ...marks } });
@@ -117,7 +123,10 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     }
   }
 
-  /** Executes a single write, with a timestamp just above that of the item's last write. */
+  /**
+   * Executes a write outside any transaction, with a timestamp just above that of the item's last
+   * write.
+   */
   private write({ id, client, number, operation }: WriteRequest): Vote {
     const { written } = this.state;
     const last = written[client];

@@ -130,7 +130,8 @@ const comeAndGo: TableScenario = {
     const far = coordinators[0]!;
     const late = { kind: 'delay', atMs: 0, extraMs: [0, 40] } as const;
     return {
-      // The delays separate the reads of the two accounts, and the two rounds.
+      // The delays spread out the reads of the two accounts, and the two rounds of gets in a read
+      // transaction, so that a write can commit in between.
       faults: [
         { ...late, id: 'there', from: far, to: nodesOf('k1', params) },
         { ...late, id: 'back', from: partitions.flat(), to: far },
@@ -229,7 +230,8 @@ const crashTable: TableScenario = {
 };
 
 /**
- * A get ignores pending transactions, so it can return a value that a commit is about to replace.
+ * Shows that single gets are not serializable. A get ignores pending transactions, so it can return
+ * a value that a commit is about to replace.
  */
 const singleGets: TableScenario = {
   name: 'dynamodb/single-gets',

@@ -22,7 +22,10 @@ export interface StorageConfig {
   readonly admits?: (() => boolean) | undefined;
 }
 
-/** The name of the probe for a request that finds its item pending. */
+/**
+ * The name of the probe for a request that finds an item whose prepared transaction has been
+ * pending for at least `STALLED_MS`.
+ */
 export const FOUND_PENDING = 'somebody asked for an item that was pending for long';
 
 export function servePartition(env: Env, partition: DynamoPartition, config: StorageConfig): void {
@@ -73,7 +76,10 @@ export function servePartition(env: Env, partition: DynamoPartition, config: Sto
   });
 }
 
-/** Returns a function that asks a coordinator to recover transactions stalled on keys (§3.5). */
+/**
+ * Returns a function to call with the keys of each request. If a transaction has been pending on
+ * one of those keys for `STALLED_MS`, the function asks a coordinator to recover it (§3.5).
+ */
 function stallDetector(
   env: Env,
   partition: DynamoPartition,

@@ -54,7 +54,8 @@ export const tableWorkload: Workload<ClientLoad, Transact> = {
       return { ...client, intents };
     }),
   async audit(t, connect) {
-    // A late prepare may still mark an item. The audit's read then triggers its recovery.
+    // Wait, because a late prepare may still mark an item as pending. The audit's read then
+    // triggers the recovery of that transaction.
     await t.sleep(STALLED_MS);
     await bank.audit(t, connect);
   },
