@@ -4,12 +4,14 @@ import type { Configuration } from './contract.ts';
 
 /** The content of a log entry. */
 export type Entry =
-  /** The entry with which a new leader commits something in its own term. */
+  /** A no-op that a new leader appends in order to commit an entry of its own term. */
   | { readonly kind: 'empty' }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
   | { readonly kind: 'command'; readonly command: unknown };
 
-/** The content of a snapshot. It includes the last configuration that it covers. */
+/**
+ * The content of a snapshot, including the last configuration in the log prefix that it replaces.
+ */
 export interface Snapshot {
   readonly configuration: Configuration;
   /** The service's own snapshot. */

@@ -13,7 +13,7 @@ export interface NodeContext {
   readonly rules: ExtensionRules;
   /** Calls another node. `done` is called only if a reply arrives. */
   call<Reply>(to: string, method: string, args: object, done: (reply: Reply) => void): void;
-  /** Sends a round of heartbeats for a group soon, without waiting for the timer. */
+  /** Schedules a round of heartbeats for a group, without waiting for the periodic timer. */
   requestRound(group: number): void;
 }
 
@@ -34,7 +34,7 @@ export interface ReplicaContext {
   matchIndexOf(server: string): number;
   /** Appends an entry to a leader's log, and returns its index. */
   append(entry: Entry): number;
-  /** Runs one step of the core. */
+  /** Passes one input to the Raft core, and performs the resulting effects. */
   step(input: Input): unknown;
   /** Becomes a follower if `term` is higher than the current term. */
   observeTerm(term: number): void;

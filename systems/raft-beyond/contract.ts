@@ -11,7 +11,9 @@ export interface Configuration {
   readonly learners: readonly string[];
 }
 
-/** How a leader proves that it still leads before a read: by heartbeats, or by its lease. */
+/**
+ * How a leader verifies its leadership before a read: by a round of heartbeats, or by its lease.
+ */
 export type ReadMode = 'round' | 'lease';
 
 /** The arguments of the RPC `read`. Any member of the group may serve it. */
@@ -37,7 +39,7 @@ export interface AdminRequest {
   readonly server: string;
 }
 
-/** The reply to any of the three RPCs. */
+/** The reply to the RPCs `read`, `append` and `admin`. */
 export type Outcome =
   /** `value` is the result of a read, and is otherwise empty. */
   | { readonly status: 'ok'; readonly value: string }
@@ -46,7 +48,7 @@ export type Outcome =
   /** The leader will not perform this administrative request. */
   | { readonly status: 'rejected'; readonly reason: string };
 
-/** The events that a node may report: all of them, or none. */
+/** The events that a node may report. An implementation reports either all event types or none. */
 export type RaftEvent =
   /** The node won an election. `lastIndex` and `lastTerm` describe its log at that moment. */
   | {
@@ -80,7 +82,10 @@ export interface ReplicaStatus extends Configuration {
 export interface RaftNodeConfig {
   /** All nodes, including those that are in no group yet. */
   readonly nodes: readonly string[];
-  /** The first voters of each group. The first voter should campaign when the cluster starts. */
+  /**
+   * The initial voters of each group. The first voter in each list should campaign when the cluster
+   * starts.
+   */
   readonly groups: readonly (readonly string[])[];
   /** The shortest election timeout. The longest is twice as long. */
   readonly electionMs: number;

@@ -12,8 +12,8 @@ export class Elections {
   private heardLeaderAt = -Infinity;
   private timerStartedAt = 0;
   /**
-   * The length of the current election timeout. It is drawn lazily, once the minimum timeout has
-   * passed.
+   * The length of the current election timeout. It is drawn at random once the minimum timeout has
+   * passed, and is undefined until then.
    */
   private timeoutMs: number | undefined;
   /** The servers that have granted the current pre-vote. Undefined if none is in progress. */
@@ -44,7 +44,7 @@ export class Elections {
     this.heardLeaderAt = this.timerStartedAt;
   }
 
-  /** Called periodically on a replica that is not the leader. */
+  /** Starts a pre-vote if the election timer has expired. Called periodically on non-leaders. */
   tick(nowMs: number): void {
     const { env, config } = this.replica.node;
     const elapsedMs = nowMs - this.timerStartedAt;
@@ -53,7 +53,10 @@ export class Elections {
     if (elapsedMs >= this.timeoutMs) this.startPreVote();
   }
 
-  /** Asks whether an election could be won. A server that cannot win never raises its term. */
+  /**
+   * Starts a pre-vote, which asks the voters whether this replica could win an election. A server
+   * that cannot win therefore never raises its term.
+   */
   startPreVote(): void {
     this.restartTimer();
     if (!this.mayCampaign) return;
@@ -94,12 +97,18 @@ export class Elections {
     this.replica.step({ type: 'ElectionTimeout' });
   }
 
-  /** Returns true if this election has the leader's consent, so that voters must not ignore it. */
+  /**
+   * Returns true if the election for `term` is part of a leadership transfer. Voters must not
+   * ignore such an election.
+   */
   isTransferElection(term: number): boolean {
     return term === this.transferTerm;
   }
 
-  /** True if a leader may exist whose lease depends on this replica not voting. */
+  /**
+   * True if this replica must ignore candidates, because a leader may exist whose lease depends on
+   * this replica not voting.
+   */
   get ignoresCandidates(): boolean {
     const { env, config, rules } = this.replica.node;
     if (this.replica.state.role === 'leader') return true;
@@ -108,7 +117,10 @@ export class Elections {
     return rules.ignoresCandidates(sinceLeaderMs, now - this.restartedAt, config.electionMs);
   }
 
-  /** A removed server may still be needed as the leader until its removal is committed (§4.2.2). */
+  /**
+   * True if this replica may start an election. Voters may, and so may a removed server until its
+   * removal is committed, because it may still be needed as the leader (§4.2.2).
+   */
   private get mayCampaign(): boolean {
     const { id, configuration, state } = this.replica;
     if (configuration.voters.includes(id)) return true;

@@ -130,7 +130,7 @@ export const learners: Figure = {
   ],
 };
 
-/** Asserts the two properties that the figures plot, so that `grade` checks them too. */
+/** Scenarios that assert the two properties that the figures plot, so that `grade` checks them. */
 export const costs: readonly RaftScenario[] = [
   {
     name: 'raft-beyond/idle-cost',
@@ -143,7 +143,7 @@ export const costs: readonly RaftScenario[] = [
       await t.sleep(5 * SETTLED_MS);
       const before = counters.messages;
       await t.sleep(10 * heartbeatMs);
-      // An implementation may send its replies as separate messages.
+      // The factor 2 allows an implementation to send its replies as separate messages.
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
       t.expectWithin('groups share their heartbeats', sent <= limit, () => {

@@ -4,10 +4,10 @@ import type { NodeContext } from './context.ts';
 import type { Leadership, Round } from './leadership.ts';
 import type { Replica } from './replica.ts';
 
-/** One group's part of a heartbeat. The reply lists the follower's term for each of them. */
+/** One group's part of a heartbeat message. The reply has the follower's term for each beat. */
 export type Beat = readonly [group: number, term: number, commitIndex: number];
 
-/** A heartbeat to one node, and what the leaders need to handle its reply. */
+/** A heartbeat message to one node, with the leader state that is needed to handle its reply. */
 interface Batch {
   readonly to: string;
   readonly beats: Beat[];

@@ -2,7 +2,7 @@ import type { EventInvariant } from '../../harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { RaftEvent, RaftNode, ReplicaStatus } from './contract.ts';
 
-/** The nodes of one run, as the contract exposes them. */
+/** Tracks the nodes of one run and counts their events, using only what the contract exposes. */
 export class RaftObserver {
   /** The number of elections that have been won. */
   elections = 0;

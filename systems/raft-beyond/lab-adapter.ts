@@ -13,10 +13,16 @@ import { extensionRules } from './rules.ts';
 /** The service's snapshot, and the number of commands that it covers. */
 type CountedSnapshot = readonly [commands: number, data: string];
 
-/** The lab's timing: at most ten heartbeats per second, and a leader within five seconds. */
+/**
+ * Settings that meet the lab's limits: at most ten heartbeats per second, and a new leader within
+ * five seconds.
+ */
 const SETTINGS = { electionMs: 400, heartbeatMs: 100, sharesHeartbeats: true, usesLearners: true };
 
-/** Creates a server with pre-vote, check-quorum and protected leaders. Its members are fixed. */
+/**
+ * Creates a Raft server with pre-vote, check-quorum and leader protection (§4.2.3). The membership
+ * of its group is fixed.
+ */
 export const makeProductionRaft: MakeRaft = Object.assign<MakeRaft, object>(
   (env, peers, _me, persister, apply) => {
     const nodes = peers.map(({ id }) => id);
@@ -61,7 +67,7 @@ class LabService implements Service {
     const pending = unapplied.filter((entry) => (entry.command as Entry).kind === 'command');
     const index = this.commands + pending.length + 1;
     const isLeader = leadership !== undefined;
-    // The copy keeps the service from changing the log by mutating the command later.
+    // Append a copy, so that the service cannot change the log by mutating the command later.
     if (isLeader) this.replica.append({ kind: 'command', command: pack(command).value });
     return { index, term: state.currentTerm, isLeader };
   }
@@ -93,8 +99,9 @@ class LabService implements Service {
 }
 
 /**
- * A service reads its snapshot directly from the persister. The adapter's own part of the snapshot
- * is therefore stored as the first line of the state.
+ * Adapts the lab's persister to the storage interface of a replica. A service reads its snapshot
+ * directly from the persister, so the adapter's own part of the snapshot is stored as the first
+ * line of the Raft state.
  */
 function storageOn(persister: Persister): Storage {
   const splitState = (): [header: string, state: string] => {

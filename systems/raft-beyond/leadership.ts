@@ -1,31 +1,37 @@
-/** A leader's term of office: heartbeats, check-quorum (§6.2), and reads without the log (§6.4). */
+/**
+ * The state of a leader during one term: heartbeats, check-quorum (§6.2), and reads that bypass the
+ * log (§6.4).
+ */
 import { isMajority, membersOf } from './configuration.ts';
 import { MAX_DRIFT } from './contract.ts';
 import { MembershipChanges } from './membership.ts';
 import type { ReplicaContext } from './context.ts';
 import { Transfer } from './transfer.ts';
 
-/** A round of heartbeats. The leader keeps it, and looks it up when a reply arrives. */
+/** One round of heartbeats to all followers. The leader matches each reply to its round. */
 export interface Round {
   readonly number: number;
   readonly sentAt: number;
 }
 
-/** What the leader knows from one follower's replies to heartbeats. */
+/** The leader's record of one follower's replies to heartbeats. */
 interface Contact {
   round: number;
-  /** When the newest heartbeat that the follower has acknowledged was sent. */
+  /** The send time of the newest heartbeat that the follower has acknowledged. */
   sentAt: number;
-  /** When the last reply arrived. */
+  /** The arrival time of the follower's last reply. */
   heardAt: number;
 }
 
-/** Receives the index that a read must wait for, or undefined if the leader cannot provide one. */
+/**
+ * A callback that receives the log index that must be applied before a read is served, or undefined
+ * if the leader cannot provide one.
+ */
 export type OnReadIndex = (index: number | undefined) => void;
 
 interface PendingRead {
   readonly index: number;
-  /** The first round that was sent after the read arrived. */
+  /** The number of the first heartbeat round that starts after the read arrives. */
   readonly round: number;
   readonly done: OnReadIndex;
 }
@@ -46,7 +52,10 @@ export class Leadership {
     this.transfer = new Transfer(replica);
   }
 
-  /** Called once per heartbeat interval. */
+  /**
+   * Steps down if no majority is reachable. Otherwise checks the timeouts of transfers and
+   * membership changes, and retransmits missing entries. Called once per heartbeat interval.
+   */
   tick(nowMs: number): void {
     const { replica } = this;
     const { configuration, state, node } = replica;
@@ -59,13 +68,16 @@ export class Leadership {
     if (membersOf(configuration).some(isBehind)) replica.step({ type: 'HeartbeatTimeout' });
   }
 
-  /** Called after each step of the core, which may have advanced a matchIndex or commitIndex. */
+  /**
+   * Continues any leadership transfer or membership change. Called after each step of the Raft
+   * core, which may have advanced a matchIndex or commitIndex.
+   */
   onProgress(): void {
     this.transfer.onProgress();
     this.changes.onProgress();
   }
 
-  /** Fails everything that was waiting, because the replica is no longer the leader. */
+  /** Fails all pending reads, transfers and membership changes when the replica stops leading. */
   end(): void {
     for (const { done } of this.reads.splice(0)) done(undefined);
     this.transfer.end();
@@ -97,8 +109,9 @@ export class Leadership {
   }
 
   /**
-   * Finds an index that includes every write that completed before this call. That is commitIndex,
-   * provided that no newer leader exists. The lease or a round of heartbeats proves that.
+   * Passes `done` a log index that covers every write that completed before this call. That index
+   * is commitIndex, provided that no newer leader exists, which the leader verifies with its lease
+   * or with a round of heartbeats.
    */
   readIndex(mayUseLease: boolean, done: OnReadIndex): void {
     const { replica } = this;
@@ -110,7 +123,7 @@ export class Leadership {
     }
     this.reads.push({ index: state.commitIndex, round: this.round + 1, done });
     node.requestRound(group);
-    // A single voter is a majority by itself.
+    // If the leader is the only voter, it is a majority and needs no heartbeat replies.
     this.releaseReads();
   }
 

@@ -3,16 +3,16 @@ import { isMajority, membersOf } from './configuration.ts';
 import type { Configuration, Outcome } from './contract.ts';
 import { rejected, type ReplicaContext } from './context.ts';
 
-/** A new server gets this many rounds to catch up (§4.2.1). */
+/** The maximum number of replication rounds in which a new server must catch up (§4.2.1). */
 const MAX_ROUNDS = 10;
 
-/** The change in progress. */
+/** A membership change that is in progress. */
 interface Change {
   readonly server: string;
   readonly done: (outcome: Outcome) => void;
   /**
-   * Set while a learner is catching up. A round ends when the learner has all entries that the log
-   * had at the start of the round.
+   * The current replication round, which is set only while a learner is catching up. A round ends
+   * when the learner has all entries that the log had at the start of the round.
    */
   round?: { readonly number: number; readonly lastIndex: number; readonly startedAt: number };
 }
@@ -36,7 +36,7 @@ export class MembershipChanges {
     this.leader = leader;
   }
 
-  /** Adds a voter. It first catches up as a learner, so that commits never wait for it. */
+  /** Adds a voter. The server first catches up as a learner, so that it cannot delay commits. */
   add(server: string, done: Change['done']): void {
     const { configuration, node } = this.replica;
     const { voters, learners } = configuration;
@@ -66,7 +66,10 @@ export class MembershipChanges {
     this.append({ voters, learners: configuration.learners.filter((one) => one !== server) });
   }
 
-  /** Gives up on a learner whose round does not end. It remains a learner. */
+  /**
+   * Rejects the pending addition if the learner's catch-up round has taken too long. The server
+   * remains a learner.
+   */
   tick(nowMs: number): void {
     const { server, round } = this.change ?? {};
     const limitMs = MAX_ROUNDS * this.replica.node.config.electionMs;
@@ -74,7 +77,7 @@ export class MembershipChanges {
     this.finish(rejected(`${server} did not catch up within ${limitMs} ms`));
   }
 
-  /** Continues the change, once the latest configuration is committed. */
+  /** Continues the pending membership change once the latest configuration is committed. */
   onProgress(): void {
     const { replica, change } = this;
     const { configuration, state, node } = replica;
@@ -84,18 +87,20 @@ export class MembershipChanges {
       node.env.point('leader:configuration-committed');
       this.finish(OK);
     }
-    // A leader that removes itself leads until that is committed, without counting itself (§4.2.2).
+    // A leader that removes itself steps down only once the removal is committed. Until then, it
+    // leads without counting itself in majorities (§4.2.2).
     if (!configuration.voters.includes(replica.id)) replica.stepDown();
   }
 
   /**
-   * Ends the pending change with an unknown outcome, because the next leader may still commit it.
+   * Ends the pending membership change when the replica stops leading. The outcome is `retry`,
+   * because the next leader may still commit the change.
    */
   end(): void {
     this.finish({ status: 'retry' });
   }
 
-  /** Returns why no change can start now, or undefined if one can. */
+  /** Returns the reply for a membership change that cannot start now, or undefined if it can. */
   private obstacleTo(server: string): Outcome | undefined {
     const { configuration, state, node, hasCommittedInTerm } = this.replica;
     if (this.change !== undefined && this.change.server !== server) {

@@ -20,7 +20,7 @@ interface ForGroup {
 /** Returns the storage and the state machine of one group's replica. */
 export type OpenGroup = (group: number) => { readonly storage: Storage; readonly service: Service };
 
-/** Calls time out after this many election timeouts. Retransmission does not wait for that. */
+/** The RPC timeout, as a multiple of the election timeout. Retransmissions do not wait for it. */
 const CALL_TIMEOUTS = 4;
 
 export class MultiRaft implements NodeContext {
@@ -28,7 +28,7 @@ export class MultiRaft implements NodeContext {
   readonly config: RaftNodeConfig;
   readonly rules: ExtensionRules;
   readonly replicas: readonly Replica[];
-  /** The leaders that want a round of heartbeats before the next tick. */
+  /** The leader replicas that have requested a round of heartbeats before the next tick. */
   private readonly urgent = new Set<Replica>();
 
   constructor(env: Env, config: RaftNodeConfig, rules: ExtensionRules, open: OpenGroup) {
@@ -76,7 +76,7 @@ export class MultiRaft implements NodeContext {
     };
   }
 
-  /** Finds the index that a read must wait for. A follower asks its leader (§6.4). */
+  /** Finds the log index that must be applied before a read. A follower asks its leader (§6.4). */
   readIndex(group: number, mode: ReadMode, done: OnReadIndex): void {
     const { leadership, leader } = this.replicas[group]!;
     if (leadership !== undefined) return leadership.readIndex(mode === 'lease', done);
@@ -124,7 +124,10 @@ export class MultiRaft implements NodeContext {
     sendHeartbeats(this, replicas);
   }
 
-  /** The first voter of each group campaigns at once, which spreads the leaders over the nodes. */
+  /**
+   * Starts a pre-vote in each new group whose first voter is this node. This spreads the initial
+   * leaders over the nodes.
+   */
   private campaignInNewGroups(): void {
     for (const { configuration, state, elections } of this.replicas) {
       if (state.currentTerm === 0 && configuration.voters[0] === this.env.id) {

@@ -25,7 +25,7 @@ const RETRY: Outcome = { status: 'retry' };
 export class StoreNode implements RaftNode {
   protected readonly raft: MultiRaft;
   private readonly stores: readonly Store[];
-  /** The replies to appends that are not applied yet, by client. */
+  /** The reply callback of each client's append that has not been applied yet, by client. */
   private readonly waiting = new Map<string, { readonly number: number; readonly reply: Reply }>();
 
   constructor(env: Env, config: RaftNodeConfig, rules: ExtensionRules) {
@@ -105,7 +105,7 @@ export class StoreNode implements RaftNode {
     }
     if (index % SNAPSHOT_ENTRIES !== 0) return;
     const snapshot = store.snapshot();
-    // The replica is in the middle of a step, so the next step waits for a new event.
+    // Compact the log in a later event, because the replica is in the middle of a core step.
     this.raft.env.setTimer(0, () => this.raft.replicas[group]!.compact(index, snapshot));
   }
 }

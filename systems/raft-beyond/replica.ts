@@ -24,7 +24,7 @@ import type { Configuration } from './contract.ts';
 import { Elections } from './elections.ts';
 import { Leadership } from './leadership.ts';
 
-/** The state machine that a replica feeds. */
+/** The state machine to which a replica delivers its committed entries. */
 export interface Service {
   /** Called for every committed entry, in order. */
   apply(index: number, entry: Entry): void;
@@ -40,7 +40,10 @@ export class Replica implements ReplicaContext {
   configuration: LoggedConfiguration;
   /** The leader's state for the current term. Undefined unless this replica leads. */
   leadership: Leadership | undefined;
-  /** The last index that the service has received. It can lag while the log is being written. */
+  /**
+   * The last log index that the service has received. It can lag behind the Raft core's
+   * `lastApplied` while the log is being written to disk.
+   */
   delivered: number;
   private readonly core: Core;
   private readonly storage: Storage;
@@ -124,7 +127,7 @@ export class Replica implements ReplicaContext {
   }
 
   /**
-   * Runs one step of the core.
+   * Passes one input to the Raft core, and performs the resulting effects.
    * @param onDurable receives the effects once the state that they depend on is on disk
    */
   step(input: Input, onDurable?: (effects: Effects) => void): Effects {
@@ -191,8 +194,8 @@ export class Replica implements ReplicaContext {
   }
 
   /**
-   * Sends a request of the core, which addresses every node. Vote requests go only to voters, and
-   * log entries only to members.
+   * Sends an RPC that the Raft core has requested. The core addresses every node, so this method
+   * drops vote requests to non-voters and log entries to non-members.
    */
   private send({ to: index, method, args }: Request): void {
     const { node, group, configuration, elections } = this;

@@ -6,28 +6,41 @@ import type { Configuration } from './contract.ts';
  */
 export interface ExtensionRules {
   /**
-   * Returns true if a leader may append a configuration (§4.1). Without an entry of its own term, a
-   * configuration from an earlier term could still be committed, and have a disjoint majority.
+   * Returns true if a leader may append a configuration (§4.1). Until the leader has committed an
+   * entry of its own term, a configuration from an earlier term could still be committed, and the
+   * two configurations could have disjoint majorities.
    */
   mayChange(isConfigurationCommitted: boolean, hasCommittedInTerm: boolean): boolean;
-  /** Returns true if a write from this index on removes the latest configuration's entry (§4.1). */
+  /**
+   * Returns true if overwriting the log from `fromIndex` on removes the entry of the latest
+   * configuration (§4.1).
+   */
   truncatesConfiguration(fromIndex: number, configurationIndex: number): boolean;
-  /** Returns the configuration to store in a snapshot. The latest one may still be truncated. */
+  /**
+   * Returns the configuration to store in a snapshot. It must be the one at the snapshot's index,
+   * because the entry of the latest configuration may still be truncated.
+   */
   snapshotConfiguration(atSnapshotIndex: Configuration, latest: Configuration): Configuration;
   /** Returns true if a leader's commitIndex is known to include every committed entry (§6.4). */
   knowsCommitIndex(hasCommittedInTerm: boolean): boolean;
-  /** Returns the round of heartbeats that a reply confirms: the one that it replies to (§6.4). */
+  /**
+   * Returns the number of the heartbeat round that a reply confirms. A reply confirms only the
+   * round that it replies to (§6.4).
+   */
   confirmedRound(repliedTo: number, latest: number): number;
   /**
-   * Returns true if a follower ignores candidates (§4.2.3). After a restart it does not know when
-   * it last heard a leader, whose lease may depend on it.
+   * Returns true if a follower ignores candidates (§4.2.3). A follower also does so just after a
+   * restart, because it may have acknowledged a heartbeat on which a leader's lease depends.
    */
   ignoresCandidates(sinceLeaderMs: number, sinceRestartMs: number, electionMs: number): boolean;
-  /** Returns true if a leader may use its lease. `TimeoutNow` overrides the followers' promises. */
+  /**
+   * Returns true if a leader may serve reads from its lease. Sending `TimeoutNow` ends the lease,
+   * because followers vote in the resulting election even though they have a leader.
+   */
   mayUseLease(hasSentTimeoutNow: boolean): boolean;
   /**
-   * Returns the commit index to send in a heartbeat. Heartbeats have no consistency check, so it
-   * must not exceed what the follower is known to have.
+   * Returns the commit index to send in a heartbeat. Heartbeats have no log consistency check, so
+   * the index must not exceed the follower's matchIndex.
    */
   heartbeatCommitIndex(commitIndex: number, matchIndex: number): number;
   /**

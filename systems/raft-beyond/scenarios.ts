@@ -49,7 +49,7 @@ function lateWriter(id: string, atMs: number): ClientPlan {
   return { id, settings: {}, intents };
 }
 
-/** Draws c0, which keeps reading, and c1, which keeps appending. */
+/** Generates the plans of two clients: c0 keeps reading, and c1 keeps appending. */
 function readerAndWriter(stream: DrawStream, reads: number = 250): ClientPlan[] {
   return drawClients(stream, 2, (random, i) => {
     const work = { keys: 1, operations: i === 0 ? reads : 40, thinkMs: i === 0 ? 10 : 40 };
@@ -57,7 +57,7 @@ function readerAndWriter(stream: DrawStream, reads: number = 250): ClientPlan[] 
   });
 }
 
-/** Separates s0 and the reader from the other servers and the writer. */
+/** Returns a partition that separates s0 and the reader from the other servers and the writer. */
 function cutOffLeader(atMs: number): FaultAction {
   const groups = [
     ['s0', 'c0'],
@@ -69,8 +69,9 @@ function cutOffLeader(atMs: number): FaultAction {
 const healAt2s: RaftScenario['run'] = (_, cluster) => cluster.healAndFinish(2000);
 
 /**
- * s0 adds s4, and only s4 hears of it. s1 is elected without that entry, and removes s0, which only
- * s2 hears of. Now {s0, s3, s4} and {s1, s2} are both majorities, of different configurations.
+ * s0 adds s4, and only s4 receives that entry. s1 is elected without the entry and removes s0, and
+ * only s2 receives that removal. Now {s0, s3, s4} and {s1, s2} are both majorities, of different
+ * configurations.
  */
 const disjointMajorities: RaftScenario = {
   name: 'raft-beyond/disjoint-majorities',
@@ -112,7 +113,7 @@ const disjointMajorities: RaftScenario = {
   run: (_, cluster) => cluster.healAndFinish(3600),
 };
 
-/** More writes than the reference implementation applies between two snapshots. */
+/** The number of writes in a burst. It exceeds the reference implementation's snapshot interval. */
 const BURST = 35;
 
 /**
@@ -162,7 +163,8 @@ const truncatedChange: RaftScenario = {
   }),
   async run(t, cluster) {
     await t.sleep(1600);
-    // Once the faults end, the administrator repeats the change, which would hide a difference.
+    // Check before the faults end. After that, the administrator repeats the membership change,
+    // which would hide a disagreement about the configuration.
     await expectGroupsSettle(t, cluster.observer);
     await cluster.healAndFinish(t.world.now());
   },
@@ -276,7 +278,7 @@ const partialPartition: RaftScenario = {
     clients: [lateWriter('c0', START_MS + 10)],
     faults: [{ id: 'links', kind: 'cut', atMs: START_MS, between: ['s0', ['s1', 's3']] }],
   }),
-  // The time allows for check-quorum, and for a few elections with split votes.
+  // The deadline leaves time for check-quorum, and for a few elections with split votes.
   run: expectWriteBy(({ electionMs }) => START_MS + 10 * electionMs),
 };
 

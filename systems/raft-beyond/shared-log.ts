@@ -4,7 +4,9 @@ import { recordOf, replayRecords, type Storage, wholeRecord } from '../../raft/s
 import type { Env } from '../../sim/index.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 
-/** A change of one group's state. A record with a snapshot replaces all earlier ones. */
+/**
+ * A change to one group's state. A record with a snapshot replaces that group's earlier records.
+ */
 interface GroupRecord {
   readonly group: number;
   readonly record: StateRecord;
@@ -47,7 +49,7 @@ export class SharedLog {
     };
   }
 
-  /** Starts an fsync after the current event, unless one is running. It serves the whole batch. */
+  /** Schedules an fsync of all batched writes after the current event, unless one is running. */
   private syncSoon(): void {
     if (this.isSyncing || this.batch.length === 0) return;
     this.isSyncing = true;

@@ -3,7 +3,7 @@ import type { AppendRequest } from './contract.ts';
 
 interface StoreState {
   readonly values: Record<string, string>;
-  /** The number of each client's last append, which makes a repeated append harmless. */
+  /** The sequence number of each client's last append, which is used to ignore duplicates. */
   readonly lastNumbers: Record<string, number>;
 }
 

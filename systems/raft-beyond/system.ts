@@ -20,8 +20,9 @@ import { revealReplica, views } from './view.ts';
 import { makeClient, type RaftSettings, raftWorkload } from './workload.ts';
 
 /**
- * Returns the first voters of each group. Group g is led by node g, and every other block of groups
- * takes its followers from the nodes before the leader, so that all pairs of nodes share groups.
+ * Returns the initial voters of each group. Leaders are assigned to the nodes round-robin.
+ * Alternate passes take the followers from the nodes after and before the leader, so that all pairs
+ * of nodes share groups.
  */
 function placeGroups(
   ids: readonly string[],

@@ -9,7 +9,10 @@ interface Attempt {
   isSent: boolean;
 }
 
-/** The transfers of one leader. During a transfer, it accepts no writes and no new changes. */
+/**
+ * Runs one leader's leadership transfers. During a transfer, the leader accepts no writes and no
+ * new membership changes.
+ */
 export class Transfer {
   /**
    * True once `TimeoutNow` has been sent. It stays true for the whole term, because the message may
@@ -38,7 +41,7 @@ export class Transfer {
     this.onProgress();
   }
 
-  /** Tells the target to campaign, once its log is as long as the leader's. */
+  /** Sends `TimeoutNow` to the transfer's target once the target has the leader's whole log. */
   onProgress(): void {
     const { attempt, replica } = this;
     const { node, group, state } = replica;
@@ -58,8 +61,8 @@ export class Transfer {
   }
 
   /**
-   * Ends the transfer when this replica stops leading. It does not know who won, so the caller
-   * finds out by repeating the request.
+   * Ends the transfer when this replica stops leading. The replica does not know which server won
+   * the election, so it replies `retry` and the caller finds out by repeating the request.
    */
   end(): void {
     this.finish({ status: 'retry' });

@@ -32,11 +32,13 @@ export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
 const TIMEOUT_MS = { min: 50, max: 600 };
 const RETRY_MS = 5;
 
-/** Calls one node after the other until one serves the request. */
+/** Sends a request to each node in turn until one serves it. */
 class Router {
   private readonly env: Env;
   private readonly nodes: readonly string[];
-  /** The node to try first, by method and group. At first it is the group's first leader. */
+  /**
+   * The index of the node to try first, by method and group. Default: the group's initial leader.
+   */
   private readonly positions = new Map<string, number>();
   private timeoutMs = TIMEOUT_MS.min;
 
@@ -96,7 +98,7 @@ export function makeClient(env: Env, settings: RaftSettings): TextClerk {
   };
 }
 
-/** An administrator's plan: wait for `thinkMs`, and then make a request. */
+/** The schema of one administrator operation: wait for `thinkMs`, and then send an `admin` RPC. */
 const adminIntent = z.strictObject({
   op: z.enum(['add', 'remove', 'transfer']),
   server: z.string(),

@@ -3,8 +3,8 @@ import { type Address, DRIVER, type Session } from './session.ts';
 import { Worker } from './worker.ts';
 
 /**
- * The design that ownership replaces: one central table, on the driver, owns every future. It is
- * only a baseline for measurements, and needs a network that delivers messages in order.
+ * A worker for the design that ownership replaces, in which one central table on the driver owns
+ * every future. It is only a baseline for measurements, and needs in-order message delivery.
  */
 export class CentralTableWorker extends Worker {
   constructor(session: Session, config: RayConfig) {

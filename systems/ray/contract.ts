@@ -31,7 +31,9 @@ export interface Value {
   readonly data: number;
   /** The futures inside the value. A task that receives the value borrows them. */
   readonly futures: readonly Future[];
-  /** True for 100 KB or more. A large value stays in the store of the worker that computed it. */
+  /**
+   * True if the value is 100 KB or more. It then stays in the store of the worker that computed it.
+   */
   readonly isLarge: boolean;
   readonly error?: string;
 }

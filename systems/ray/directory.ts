@@ -4,14 +4,14 @@ import { type Address, DRIVER, type Envelope, nodeOf, Session, type View } from 
 
 interface Heartbeat {
   readonly incarnation: number;
-  /** The version of the worker's view. */
+  /** The version of the latest membership view that the worker has received. */
   readonly version: number;
 }
 
 export class Directory {
   /** The driver's own session. */
   readonly session: Session;
-  /** The number of sessions that have been declared dead. */
+  /** The number of worker sessions that the directory has declared dead. */
   deaths = 0;
   private view: View = { version: 0, members: [DRIVER] };
   private readonly live = new Map<string, { readonly address: Address; heardMs: number }>();

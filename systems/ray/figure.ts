@@ -104,7 +104,8 @@ const loadFigure: Figure = {
       name: 'ownership',
       set: { table: 'ownership' },
       tolerance: 0,
-      // A worker executes its parent task, and handles an execute, a locate and a release per call.
+      // Each worker handles one execute request for its parent task, plus an execute, a locate and
+      // a release request per child task.
       points: WORKERS.map((workers) => [workers, 3 * CALLS_PER_WORKER + 1] as const),
     },
     {

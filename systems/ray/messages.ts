@@ -2,7 +2,7 @@
 import type { Future, TaskSpec, Value } from './contract.ts';
 import type { Address, Session } from './session.ts';
 
-/** The location of a large value. Each attempt stores its result under a new key. */
+/** The location of a large value. Each attempt to run a task stores its result under a new key. */
 export interface Place {
   readonly worker: Address;
   readonly key: string;
@@ -19,7 +19,7 @@ export interface ResultReply {
 
 export interface Locate {
   readonly id: string;
-  /** A place at which the sender did not find the value. */
+  /** The location at which the sender failed to fetch the value, if any. */
   readonly lost?: Place | undefined;
 }
 
@@ -68,7 +68,7 @@ export class References {
     else this.held.push(future);
   }
 
-  /** Registers with the futures' owners. `done` receives false if one of them has died. */
+  /** Registers a reference with each future's owner. `done` receives false if an owner has died. */
   borrow(futures: readonly Future[], done: (areAlive: boolean) => void): void {
     const register = (future: Future, registered: (isAlive: boolean) => void): void =>
       this.session.request(future.owner, 'hold', { id: future.id }, (reply) => {

@@ -10,7 +10,7 @@ import type {
 import type { Directory } from './directory.ts';
 import { type Machine, runTask } from './programs.ts';
 
-/** Runs the users' functions for all workers, and checks what it sees through the contract. */
+/** Runs the users' functions for all workers, and checks the task executions that it observes. */
 export class RayObserver extends TaskMonitor {
   /** The latest session of each node, with its worker. */
   readonly nodes: Map<string, { session: Session; worker: RayWorker }> = new Map();
@@ -60,7 +60,10 @@ export class RayObserver extends TaskMonitor {
     };
   }
 
-  /** Without a failure, a task runs again only if its value was removed while it was in use. */
+  /**
+   * Asserts that no task runs twice unless a worker has died. Without a failure, a second execution
+   * means that the task's value was removed while it was in use.
+   */
   private expectNecessary(name: string, { isLarge }: Value): void {
     const isRepeated = this.nodesByTask.has(name);
     if (isRepeated && isLarge) this.tester.count('rebuilt objects');

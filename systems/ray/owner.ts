@@ -14,15 +14,18 @@ import type { Address, Session } from './session.ts';
 /** The pause before a task is tried again, in ms. */
 export const RETRY_MS = 20;
 
-/** A row of the table. It outlives its value, because `spec` is the lineage of later values. */
+/**
+ * An entry of the ownership table. It is kept after its value is dropped, because `spec` is needed
+ * to reconstruct the values that depend on it.
+ */
 export interface Entry {
   readonly id: string;
   spec: TaskSpec;
   isRunning: boolean;
   result: Result | undefined;
-  /** The references of the value to the futures inside it. */
+  /** The references that the value holds to the futures nested inside it. */
   inner: References | undefined;
-  /** One element per reference to this future. */
+  /** The addresses that hold a reference to this future, with one element per reference. */
   holders: Address[];
   readonly waiters: ((reply: ResultReply) => void)[];
 }
@@ -70,7 +73,7 @@ export class Owner {
     this.start(entry);
   }
 
-  /** Handles the report that a value is not at its place. */
+  /** Handles a worker's report that it could not fetch a large value from its recorded location. */
   protected onLost(entry: Entry, _lost: Place): void {
     this.dropValue(entry);
   }
@@ -87,7 +90,7 @@ export class Owner {
     inner.borrow(futures, done);
   }
 
-  /** Stores the outcome of a task. It has no result if the owner of an argument has died. */
+  /** Stores the outcome of a task. `result` is undefined if the owner of an argument has died. */
   protected finish(entry: Entry, result: Result | undefined): void {
     entry.isRunning = false;
     entry.result = result;
@@ -127,7 +130,7 @@ export class Owner {
     inner.release();
   }
 
-  /** Holds the task's arguments, and tries the task until it has an outcome. */
+  /** Borrows the task's arguments, and then runs the task, retrying until it has an outcome. */
   private start(entry: Entry): void {
     entry.isRunning = true;
     const args = new References(this.session);

@@ -11,7 +11,10 @@ interface Call {
   readonly call: (label: string, fn: string, params: number[], args?: Future[]) => Future;
 }
 
-/** A running function. It yields a future to get its value, or a number to work for so many ms. */
+/**
+ * A running user function. It yields a future to get the future's value, or a number to spend that
+ * many ms on computation.
+ */
 type Steps = Generator<Future | number, Value, Value>;
 
 /** Lets a running task spend virtual time on computation and draw random numbers. */
@@ -52,7 +55,10 @@ function produceAndConsume({ params: [seed], call }: Call): Steps {
   return getAll([call('consume', 'consume', [], [call('produce', 'produce', [seed!])])]);
 }
 
-/** The main functions. They run on the driver, which has no caller and therefore never borrows. */
+/**
+ * The main functions of the jobs. They run on the driver, and never borrow futures because they
+ * have no caller.
+ */
 const mains: Readonly<Record<string, (call: Call) => Steps>> = {
   reuse: (call) => sumTwice(call, 'load'),
   tree: ({ params: [seed], call }) => getAll([call('node1', 'node', [seed!, 1])]),
@@ -65,7 +71,7 @@ const mains: Readonly<Record<string, (call: Call) => Steps>> = {
   unserializable: (call) => sumTwice(call, 'loadFunction'),
 };
 
-/** The tasks. One that calls no others returns its value directly. */
+/** The task functions, by name. A task that calls no other tasks returns its value directly. */
 const tasks: Readonly<Record<string, (call: Call) => Steps | Value>> = {
   load: ({ params }) => large(params[0]! * 7),
   map: ({ args }) => large(combine(args)),

@@ -54,12 +54,13 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     atLeast: { crashes: 1, 'repeated tasks': 2, 'rebuilt objects': 1 },
     plan(stream, { workers }) {
       const nodes = fleet('w', workers);
-      // There is only one crash, because a second could erase a value that the first has leaked.
+      // Crash only once, because a second crash could erase a value that the first one leaked.
       const atMs = stream('restart').between(800, 950);
       return {
         profile: 'steady',
         faults: [
-          // The driver's links stay fast, so the news of the crash overtakes the workers' replies.
+          // The driver's links stay fast, so its new membership view overtakes the workers'
+          // replies.
           { id: 'slow', kind: 'delay', atMs: 0, from: nodes, to: nodes, extraMs: [70, 80] },
           { id: 'restart', kind: 'crash', node: 'w0', atMs, untilMs: atMs + 5 },
         ],

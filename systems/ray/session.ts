@@ -3,11 +3,12 @@ import type { Env } from '../../sim/index.ts';
 
 /**
  * The name of one session of a node, such as `w0#3`. A worker gets a new address after a crash, and
- * after the directory has declared it dead. The number is the view in which the session started.
+ * after the directory has declared it dead. The number is the version of the membership view in
+ * which the session started.
  */
 export type Address = string;
 
-/** The sessions that are alive. */
+/** A membership view: the directory's versioned list of the live sessions. */
 export interface View {
   readonly version: number;
   readonly members: readonly Address[];
@@ -33,11 +34,14 @@ export function nodeOf(address: Address): string {
   return address.slice(0, address.indexOf('#'));
 }
 
-/** One session of a node. Once it has ended, none of its callbacks is called again. */
+/**
+ * A node's RPC endpoint, which lasts until the node crashes or is declared dead. Once a session has
+ * ended, none of its callbacks is called again.
+ */
 export class Session {
   readonly env: Env;
   readonly address: Address;
-  /** The number of distinct requests that this session has handled, including its own. */
+  /** The number of distinct requests that this session has handled, including those from itself. */
   handled = 0;
   private view: View = { version: 0, members: [DRIVER] };
   private isOver = false;
@@ -45,7 +49,7 @@ export class Session {
   private readonly handlers = new Map<string, Handler>();
   private readonly listeners: (() => void)[] = [];
   private readonly pending = new Map<number, { to: Address; done(body?: object): void }>();
-  /** The reply to each request that has arrived. It is undefined while the handler is working. */
+  /** The cached reply to each received request, or undefined while its handler has not replied. */
   private readonly replies = new Map<string, Envelope | undefined>();
 
   constructor(env: Env, address: Address) {
@@ -58,7 +62,9 @@ export class Session {
     return this.view.members.slice(1);
   }
 
-  /** Returns true if this node knows that the session has ended. A session never comes back. */
+  /**
+   * Returns true if this node knows that the session at `address` has ended, which is permanent.
+   */
   isDead(address: Address): boolean {
     const { version, members } = this.view;
     return !members.includes(address) && Number(address.split('#')[1]) <= version;
@@ -102,7 +108,7 @@ export class Session {
     transmit();
   }
 
-  /** Handles a message from the network. Only the directory's client calls this. */
+  /** Handles a message from the network. Only the code in directory.ts calls this. */
   deliver(envelope: Envelope): void {
     const { from, to, number, method, isReply, body } = envelope;
     if (to !== this.address || this.isDead(from)) return;
@@ -126,7 +132,7 @@ export class Session {
     handler(body as never, reply, from);
   }
 
-  /** Installs a newer view. Only the directory and its client call this. */
+  /** Installs a newer membership view. Only the code in directory.ts calls this. */
   adopt(view: View): void {
     this.view = view;
     this.isOver = !view.members.includes(this.address);

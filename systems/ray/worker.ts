@@ -70,19 +70,25 @@ export class Worker implements RayWorker {
     return this.session.address;
   }
 
-  /** Fails a task that needs the future of a dead owner. The task's own owner runs it again. */
+  /** Fails a task that needs a future whose owner has died. The task's owner then runs it again. */
   protected onOwnerDied(execution: Execution): void {
     if (!this.executions.has(execution.key)) return;
     this.end(execution.key);
     execution.reply({});
   }
 
-  /** Returns true if a finished task must keep its references until its owner has confirmed. */
+  /**
+   * Returns true if a finished task must keep its references until the task's owner confirms that
+   * it has borrowed the futures inside the result.
+   */
   protected awaitsConfirmation(value: Value): boolean {
     return value.futures.length > 0;
   }
 
-  /** Returns the references of a new execution. They are released when the execution ends. */
+  /**
+   * Creates an empty collection for the references to futures that one task execution holds. The
+   * references are released when the execution ends.
+   */
   protected makeReferences(): References {
     return new References(this.session);
   }
@@ -132,7 +138,7 @@ export class Worker implements RayWorker {
     execution?.references.release();
   }
 
-  /** Asks the owner for a value. The owner replies when the value exists. */
+  /** Gets a future's value by asking its owner, which replies once the value exists. */
   private get(
     execution: Execution,
     future: Future,

@@ -6,7 +6,7 @@ import type { SpannerRules } from './rules.ts';
 import { TrueTime } from './true-time.ts';
 
 export interface CommittedTransaction {
-  /** The value that each step read. */
+  /** The value that each step of the transaction read. */
   readonly values: readonly number[];
   /** The commit timestamp, or the timestamp of a read-only transaction's snapshot. */
   readonly ts: number;
@@ -21,7 +21,10 @@ interface Attempt {
   /** The current value of each key that has been read. Writes stay here until the commit. */
   readonly buffer: Map<string, number>;
   readonly written: Set<string>;
-  /** The ticket of each group, in the order of first use. The first group coordinates. */
+  /**
+   * The ticket from each group's last read reply (see `ReadRequest`), in the order in which the
+   * groups were first used. The first group is the coordinator.
+   */
   readonly tickets: Map<string, string>;
   readonly done: (result: CommittedTransaction) => void;
   isOver: boolean;
@@ -107,7 +110,10 @@ export class SpannerClient {
     });
   }
 
-  /** Executes the next step. Reads lock their keys at the leaders, and writes are buffered. */
+  /**
+   * Executes the transaction's next step. Reads lock their keys at the leaders, and writes are
+   * buffered.
+   */
   private executeStep(attempt: Attempt): void {
     const { tid, age, steps, values, buffer, written, tickets } = attempt;
     const step = steps[values.length];
@@ -130,7 +136,10 @@ export class SpannerClient {
     });
   }
 
-  /** Starts two-phase commit. The client sends the writes, so they cross the network only once. */
+  /**
+   * Starts two-phase commit. The client sends the writes directly to each group, so that they cross
+   * the network only once.
+   */
   private commit(attempt: Attempt): void {
     const { tid, values, buffer, written, tickets, done } = attempt;
     const [coordinator = '', ...participants] = tickets.keys();
@@ -147,7 +156,10 @@ export class SpannerClient {
     }
   }
 
-  /** Starts a new attempt with the same age, so that the transaction cannot starve. */
+  /**
+   * Abandons an attempt and schedules a new one. The new attempt keeps the transaction's age, which
+   * is its wound-wait priority, so that the transaction cannot starve.
+   */
   private retry(attempt: Attempt): void {
     const { env, universe } = this;
     const { tid, age, steps, tickets, done } = attempt;

@@ -61,7 +61,10 @@ export function startReplica(
  */
 const READ_BACK_MS = 300;
 
-/** Creates a client that reports its timestamps to the observer, and reads its commits back. */
+/**
+ * Creates a client that reports its timestamps to the observer, and verifies each commit with a
+ * later read at the commit timestamp.
+ */
 export function connect(
   env: Env,
   t: Pick<Tester<unknown, SpannerLayers>, 'layers' | 'expect'>,
@@ -81,7 +84,7 @@ export function connect(
     });
 }
 
-/** Asserts that a snapshot at a transaction's timestamp shows the values that it left behind. */
+/** Asserts that a snapshot read at a transaction's commit timestamp returns its final values. */
 function readBack(
   t: Pick<Tester<unknown, unknown>, 'expect'>,
   client: SpannerClient,

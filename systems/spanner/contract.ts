@@ -29,8 +29,8 @@ export interface ReadRequest {
   readonly age: Age;
   readonly key: string;
   /**
-   * The ticket of this group's previous reply, or undefined in the first request. A leader uses it
-   * to verify that the transaction has held its locks without interruption.
+   * The opaque token from this group's previous `read` reply, or undefined in the first request. A
+   * leader uses it to verify that the transaction has held its locks without interruption.
    */
   readonly ticket?: string | undefined;
 }
@@ -93,9 +93,11 @@ export interface SpannerReplicaConfig extends Universe {
   readonly report: (event: SpannerEvent) => void;
 }
 
-/** What scenarios need to know about a replica. The methods must not call `env`. */
+/** The replica state that scenarios inspect. The methods must not call `env`. */
 export interface SpannerReplica {
-  /** Returns the end of the lease if this replica believes that it holds it, and else undefined. */
+  /**
+   * Returns the lease's expiry time if this replica believes that it holds it, or else undefined.
+   */
   leaseEnd(): number | undefined;
   /** Returns the keys that are locked at this replica. */
   lockedKeys(): readonly string[];

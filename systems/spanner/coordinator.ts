@@ -84,7 +84,10 @@ export class Coordinator {
     });
   }
 
-  /** Logs the abort before announcing it, so that every later leader gives the same outcome. */
+  /**
+   * Aborts a transaction. The abort is logged before it is announced, so that every later leader
+   * reports the same outcome.
+   */
   private abort(tid: string, replies: Replies): void {
     this.log.append({ op: 'abort', tid }, () => this.announce('ABORTED', replies));
   }

@@ -59,7 +59,10 @@ export const leaderHard: Scenario = defineScenario({
   },
 });
 
-/** §5.2 says that the leases expire evenly over the 10 seconds after the kill. */
+/**
+ * Figure 5 of the paper. According to §5.2, the leases expire evenly over the 10 seconds after the
+ * leaders are killed.
+ */
 export const figure5: Figure = {
   name: '5',
   title: 'Time until groups have new leaders after their leaders were killed (leader-hard)',

@@ -33,7 +33,7 @@ export class LeaderLog {
 
   constructor(replica: ReplicaParts) {
     this.replica = replica;
-    // Leases are disjoint, so the start of this one exceeds all timestamps of earlier leaders.
+    // Leases are disjoint, so the start of this lease exceeds all timestamps of earlier leaders.
     this.sMax = replica.tablet.state.lease.from;
   }
 

@@ -66,7 +66,7 @@ export class Leader {
     return reply;
   }
 
-  /** Releases the locks of an attempt that its client has given up. */
+  /** Releases the locks of a transaction attempt that its client has abandoned. */
   onAbandon(tid: string): void {
     const transaction = this.transactions.get(tid);
     if (transaction !== undefined) this.transactions.wound(transaction);

@@ -11,7 +11,7 @@ export interface LeaseInterval extends LoggedLease {
 
 export type HeldLocks = readonly (readonly [key: string, mode: LockMode])[];
 
-/** Everything that a participant's next leader needs to finish a transaction. */
+/** The state of a prepared transaction, from which a participant's next leader can finish it. */
 export interface PreparedTransaction {
   readonly tid: string;
   readonly age: Age;
@@ -27,10 +27,10 @@ export type LogRecord =
   | { readonly op: 'lease'; readonly lease: LeaseInterval }
   /** Advances the safe time of an idle group. */
   | { readonly op: 'tick'; readonly ts: number }
-  /** The records of a coordinator. */
+  /** The `commit` and `abort` records are written by a coordinator. */
   | { readonly op: 'commit'; readonly ts: number; readonly tid: string; readonly writes: Writes }
   | { readonly op: 'abort'; readonly tid: string }
-  /** The records of a participant. */
+  /** The `prepare` and `outcome` records are written by a participant. */
   | { readonly op: 'prepare'; readonly ts: number; readonly prepared: PreparedTransaction }
   | {
       readonly op: 'outcome';

@@ -27,7 +27,7 @@ export class SpannerObserver {
   readonly clients: SpannerClient[] = [];
   private readonly t: Run;
   private readonly replicas = new Map<string, SpannerReplica>();
-  /** The outcome of each attempt that a coordinator has decided. */
+  /** The outcome of each transaction attempt that a coordinator has decided, by `tid`. */
   private readonly outcomes = new Map<string, Outcome>();
   /** The timestamps of the transactions that have returned to their clients. */
   private readonly returned: Witnessed[] = [];
@@ -88,8 +88,8 @@ export class SpannerObserver {
   }
 
   /**
-   * Returns all transactions with their timestamps. Returns undefined if a transaction has not
-   * returned and no outcomes were reported, because it is then unknown whether that one committed.
+   * Returns all transactions with their timestamps. Returns undefined if a transaction is still
+   * pending and no outcomes were reported, because it is then unknown whether it committed.
    */
   timestampOrder(): Witnessed[] | undefined {
     const isPending = this.t.history.lines.some(({ status }) => status !== 'ok');

@@ -7,7 +7,7 @@ import type { LeaderLog, ReplicaParts } from './leader-log.ts';
 import type { PreparedTransaction } from './log-records.ts';
 import type { Transaction, TransactionTable } from './transaction-table.ts';
 
-/** The name of a coverage probe. */
+/** The name of the coverage probe that fires when a prepared transaction waits for its outcome. */
 export const BLOCKED = 'a prepared transaction waited for its coordinator';
 
 export class Participant {
@@ -36,7 +36,8 @@ export class Participant {
   }
 
   /**
-   * Votes against a transaction that has lost its locks. An earlier leader may have voted for it.
+   * Votes to abort a transaction that has lost its locks, and forwards the coordinator's outcome.
+   * The outcome may still be a commit, because an earlier leader may have voted for it.
    */
   onLocksLost({ tid, coordinator }: CommitRequest, replies: readonly LaterReply<Outcome>[]): void {
     this.sendVote(coordinator, { tid, group: this.replica.config.group }, (outcome) => {

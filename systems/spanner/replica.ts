@@ -63,7 +63,10 @@ export class Replica implements SpannerReplica, ReplicaParts {
 
   // --- The leader lease (§4.1.1, Appendix A) ----------------------------------------------------
 
-  /** Returns the leader if its lease is valid. Otherwise the caller gets no result and retries. */
+  /**
+   * Returns this replica's leader state if it holds a valid lease. Otherwise returns undefined, so
+   * that the RPC has no result and its sender retries.
+   */
   private activeLeader(): Leader | undefined {
     return this.leader?.log.hasLease() === true ? this.leader : undefined;
   }
@@ -83,7 +86,10 @@ export class Replica implements SpannerReplica, ReplicaParts {
     this.env.setTimer(periodMs, () => this.maintainLease());
   }
 
-  /** Called when the lease or the safe time may have changed. */
+  /**
+   * Starts or stops leading, reports the safe time, and retries the waiting snapshot reads. Called
+   * when the lease or the safe time may have changed.
+   */
   private onChange(): void {
     if (this.lease.isHeld()) this.leader ??= new Leader(this);
     else if (this.leader !== undefined) {
@@ -122,7 +128,7 @@ export class Replica implements SpannerReplica, ReplicaParts {
     return reply;
   }
 
-  /** Asks the leader for a log record, because the safe time of an idle group does not advance. */
+  /** Asks the leader to log a `tick` record, which advances an idle group's safe time to `ts`. */
   private requestTick(ts: number): void {
     if (this.tablet.state.last >= ts) return;
     const { groups, group, repeatMs } = this.config;

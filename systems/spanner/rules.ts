@@ -9,11 +9,14 @@ export interface SpannerRules {
   acceptsLease(current: LeaseInterval, next: LeaseInterval): boolean;
   /** Returns `t_safe`, up to which a replica's versions can no longer change (§4.1.3). */
   safeTime(lastApplied: number, prepared: readonly PreparedTransaction[]): number;
-  /** Returns true if an older transaction, or a timeout, may abort this one (§4.2.1). */
+  /** Returns true if an older transaction, or a timeout, may abort `transaction` (§4.2.1). */
   mayWound(transaction: { readonly isPrepared: boolean }): boolean;
   /** Returns the locks of a prepared transaction that a new leader acquires again (§4.2.1). */
   locksAfterFailover(locks: HeldLocks): HeldLocks;
-  /** Returns the arrival time of a commit request. The timestamp is greater (§4.1.2, Start). */
+  /**
+   * Returns the arrival time of a commit request, which the commit timestamp must exceed (§4.1.2,
+   * the Start rule).
+   */
   receivedAt(env: Env, tt: TrueTime): number;
   /** Calls `done` when a commit at `ts` may become visible (§4.1.2, Commit Wait). */
   commitWait(tt: TrueTime, ts: number, done: () => void): void;

@@ -157,7 +157,7 @@ export const scenarios: readonly SpannerScenario[] = [
         return failoverWhilePrepared(params, episode, leader, random.between(0, 100));
       });
       const clients = drawSpannerClients(stream, { ...params, operations: 15, thinkMs: 20 });
-      // These clients need only one group, so nothing but locks holds them up.
+      // Each of these clients uses only one group, so only locks can delay it.
       const local = accounts(params.keys).map((key) =>
         clientOf(`only ${key}`, 100, () => withdrawal(key, random.between(0, 100))),
       );

@@ -18,7 +18,7 @@ interface TabletState {
 
 /** The replicated state of a group (§2.1). Every replica builds it from the log. */
 export class Tablet extends JsonMachine<TabletState> {
-  /** Called after every change of the state. */
+  /** Called after every change to the tablet's state. */
   onChange: () => void = () => {};
   private readonly config: SpannerReplicaConfig;
   private readonly rules: SpannerRules;

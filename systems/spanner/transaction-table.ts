@@ -9,14 +9,20 @@ import type { SpannerRules } from './rules.ts';
 export class Transaction {
   readonly tid: string;
   readonly age: Age;
-  /** Distinguishes this object from a later one that a delayed `read` creates for the same ID. */
+  /**
+   * A token that distinguishes this object from a later one that a delayed `read` creates for the
+   * same `tid`.
+   */
   readonly ticket: string;
   /** The client's commit request. Undefined while the transaction is still reading. */
   request: CommitRequest | undefined;
   /** `TT.now().latest` when the commit request arrived. */
   receivedAt = 0;
   hasWriteLocks = false;
-  /** True once its prepare or commit record has been issued. It can then no longer be wounded. */
+  /**
+   * True once the prepare or commit record has been issued. The transaction can then no longer be
+   * wounded (aborted by an older one).
+   */
   isPrepared = false;
   /** At the coordinator, the prepare timestamp of each participant that has voted. */
   readonly votes: Map<string, number> = new Map();
@@ -36,7 +42,10 @@ export class TransactionTable {
   private readonly rules: SpannerRules;
   private readonly onWounded: (transaction: Transaction) => void;
 
-  /** @param onWounded called after a transaction has been aborted and has lost its locks */
+  /**
+   * Creates an empty table.
+   * @param onWounded called after a transaction has been aborted and has lost its locks
+   */
   constructor(rules: SpannerRules, onWounded: (transaction: Transaction) => void) {
     this.rules = rules;
     this.onWounded = onWounded;

@@ -11,8 +11,8 @@ import {
 } from '../../harness/index.ts';
 
 /**
- * Draws bank clients, and appends a read of a random account to half of their transactions. That
- * often adds a participant at which the transaction holds only a read lock.
+ * Generates plans for bank clients, and appends a read of a random account to half of their
+ * transactions. That often adds a participant at which the transaction holds only a read lock.
  */
 export function drawSpannerClients(
   stream: DrawStream,

@@ -38,7 +38,9 @@ export interface SparkConfig {
   readonly capacity: number;
   /** A worker that is silent for this many ms counts as lost. */
   readonly timeoutMs: number;
-  /** A task that has run for this many ms may get a second attempt. */
+  /**
+   * A task that has run for this many ms counts as a straggler, and may be started a second time.
+   */
   readonly stragglerMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The scheduler (§5.1). It runs the tasks whose results are missing, and nothing else. */
+/** The scheduler (§5.1). It runs only the tasks whose results are missing. */
 import type { Env } from '../../sim/index.ts';
 import type { Pair, Rdd, Records, SparkConfig, SparkDriver } from './contract.ts';
 import {
@@ -19,7 +19,7 @@ export interface Stage {
   readonly outputs: Location[];
   /** The records of an action, by partition. */
   readonly results: (readonly Pair[])[];
-  /** The attempts in progress, by partition. */
+  /** The task attempts in progress, by partition. */
   readonly attempts: Map<number, Attempt[]>;
   /** The error of a user's function. It fails every action that needs this stage. */
   error: string | undefined;
@@ -42,7 +42,9 @@ interface LiveWorker {
 export interface ReadyTask {
   readonly stage: Stage;
   readonly partition: number;
-  /** The worker that has an input in memory. The task waits for that worker. */
+  /**
+   * The worker that has one of the task's inputs in memory, if any. The task waits for that worker.
+   */
   readonly preferred: LiveWorker | undefined;
   readonly parents: readonly Stage[];
 }
@@ -74,7 +76,9 @@ export class Driver implements SparkDriver {
     this.scheduleSoon();
   }
 
-  /** Keeps the first result of a partition. A second attempt computes the same records. */
+  /**
+   * Records a partition's first result. Later attempts compute the same records, and are ignored.
+   */
   protected recordResult(stage: Stage, partition: number, records: readonly Pair[]): void {
     if (stage.missing.delete(partition)) stage.results[partition] = records;
   }
@@ -159,7 +163,7 @@ export class Driver implements SparkDriver {
     this.scheduleSoon();
   }
 
-  /** Schedules once for all events of the next millisecond. */
+  /** Runs the scheduler in 1 ms, so that one pass covers all events that arrive until then. */
   private scheduleSoon(): void {
     if (this.isSchedulePending || this.actions.size === 0) return;
     this.isSchedulePending = true;
@@ -200,8 +204,8 @@ export class Driver implements SparkDriver {
   }
 
   /**
-   * Walks back from an action's stage as far as results are missing, and adds the tasks that can
-   * run now to `ready`. Returns the error of a failed stage, if there is one.
+   * Walks the lineage back from an action's stage through all stages with missing results, and adds
+   * the tasks that can run now to `ready`. Returns the error of a failed stage, if there is one.
    */
   private findReadyTasks(last: Stage, ready: ReadyTask[]): string | undefined {
     const stragglerStartMs = this.env.monotonic() - this.config.stragglerMs;

@@ -4,12 +4,15 @@ import type { Rdd, SparkDriver } from './contract.ts';
 import { computePartition, regression, runProgram } from './programs.ts';
 import { sparkLayers } from './reference.ts';
 
-/** An iteration takes two rounds of tasks: 57.5 s from memory, and 119 s from the store (§6.3). */
+/**
+ * The CPU time of one task. An iteration takes two waves of tasks, and lasts 57.5 s with its input
+ * in memory or 119 s with its input in stable storage (§6.3).
+ */
 const COMPUTE_MS = 57_500 / 2;
 const READ_MS = 119_000 / 2 - COMPUTE_MS;
 const FAILED_ITERATION = 6;
 
-/** The duration of one iteration of a job that loses a machine. */
+/** Measures the duration of one iteration of a job that loses a machine. */
 export const recovery: Scenario = defineScenario({
   name: 'spark/recovery',
   description: 'measures an iteration of a job that loses a machine in the sixth, as in Figure 11',

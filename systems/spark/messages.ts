@@ -16,7 +16,10 @@ export interface Task {
   readonly location: Location;
   readonly rdd: Rdd;
   readonly partition: number;
-  /** Set if the task writes a map output. Otherwise it returns its records to the driver. */
+  /**
+   * The shuffle for which the task writes a map output. Undefined if the task returns its records
+   * to the driver.
+   */
   readonly shuffle: Shuffle | undefined;
   /** The locations of all map outputs that the task reads, by the shuffle's ID. */
   readonly sources: Readonly<Record<string, readonly Location[]>>;
@@ -38,7 +41,10 @@ export interface TaskResult {
 
 export interface Heartbeat {
   readonly incarnation: number;
-  /** The attempts in progress. The driver sends all others that it is waiting for again. */
+  /**
+   * The IDs of the task attempts in progress. The driver resends every other task that it has
+   * assigned to this worker.
+   */
   readonly running: readonly number[];
 }
 

@@ -2,8 +2,9 @@ import type { Pair } from './contract.ts';
 import { partitionName } from './messages.ts';
 
 /**
- * A worker's memory (§5.3). If it is full, the least recently used RDD loses a partition. An RDD
- * never evicts its own partitions, because a scan would then evict each one just before its use.
+ * A worker's in-memory cache (§5.3). If it is full, a partition of the least recently used RDD is
+ * evicted. An RDD never evicts its own partitions, because a scan would then evict each partition
+ * just before its use.
  */
 export class PartitionCache {
   /** The partitions of each RDD. The least recently used RDD comes first. */

@@ -16,7 +16,7 @@ interface Call {
 
 const RECORDS_PER_PARTITION = 3;
 
-/** Stands for the stable store: returns the input records of a partition, given their keys. */
+/** Simulates a read from stable storage by generating a partition's records deterministically. */
 function readInput(call: Call, valueOf: (draw: (n: number) => number) => number[]): Pair[] {
   return Array.from({ length: RECORDS_PER_PARTITION }, (_, i) => {
     const key = i * call.partitions + call.partition;
@@ -25,7 +25,10 @@ function readInput(call: Call, valueOf: (draw: (n: number) => number) => number[
   });
 }
 
-/** Approximates the logistic function with arithmetic only, because engines round `exp` apart. */
+/**
+ * Approximates the logistic function with basic arithmetic, because JavaScript engines round
+ * `Math.exp` differently.
+ */
 function sigmoid(x: number): number {
   let exponential = 1 - x / 1024;
   for (let i = 0; i < 10; i++) exponential *= exponential;
@@ -63,7 +66,8 @@ const functions: Readonly<Record<string, (call: Call) => Pair[]>> = {
   contributions({ inputs: [links, ranks] }) {
     const rankOf = new Map(ranks);
     return links!.flatMap(([page, targets]): Pair[] => {
-      // Every page starts with a rank of 1. The zero keeps pages without incoming links ranked.
+      // Every page starts with a rank of 1. A page also contributes 0 to itself, so that it gets a
+      // rank even if it has no incoming links.
       const share = (ranks === undefined ? 1 : (rankOf.get(page)?.[0] ?? 0)) / targets.length;
       return [[page, [0]], ...targets.map((target): Pair => [target, [share]])];
     });
@@ -109,7 +113,7 @@ function makeRdd(job: Job, label: string, name: string, parents: Rdd[], captured
     partitions: job.width,
     parents,
     isWide: false,
-    // By default, the programs persist the RDDs that they read from the store.
+    // By default, the programs persist the RDDs that they read from stable storage.
     isPersisted: parents.length === 0,
     closure: { name, captured: [...captured] },
   };

@@ -21,7 +21,7 @@ import { sparkLayers } from './reference.ts';
 import { scenarios, type SparkParams } from './scenarios.ts';
 import { views } from './view.ts';
 
-/** The CPU time for a partition that is read from the store, and for any other partition. */
+/** The CPU time of a partition: `READ_MS` if it is read from stable storage, else `COMPUTE_MS`. */
 const READ_MS = 60;
 const COMPUTE_MS = 20;
 

@@ -22,7 +22,9 @@ export class Worker {
   /** The map outputs. Each has one piece per partition of the wide RDD. */
   private readonly outputs = new Map<string, Map<number, Pair[]>>();
   private readonly running = new Set<number>();
-  /** The outcome of each finished attempt, in case the driver did not receive it. */
+  /**
+   * The outcome of each finished task attempt, which is sent again if the driver resends the task.
+   */
   private readonly outcomes = new Map<number, Outcome>();
 
   constructor(env: Env, config: SparkWorkerConfig) {
@@ -43,7 +45,10 @@ export class Worker {
     return partitionName(shuffle, mapPartition);
   }
 
-  /** Fetches a piece. `done` receives undefined if the piece is gone or its worker is silent. */
+  /**
+   * Fetches one piece of a map output. `done` receives undefined if the output is gone or its
+   * worker does not reply in time.
+   */
   protected fetch(source: Location, request: Fetch, done: (records?: Pair[]) => void): void {
     const { env, config } = this;
     let isOver = false;
@@ -57,7 +62,7 @@ export class Worker {
     retryUntilReply(env, [source.worker], 'fetch', request, finish, options);
   }
 
-  /** Computes the task's partition of `rdd` from memory if possible, and else from its parents. */
+  /** Returns the task's partition of `rdd` from the cache, or else computes it from its parents. */
   protected evaluate(rdd: Rdd, execution: Execution): Outcome {
     const { task, fetched, computed } = execution;
     const stored = this.cache.get(rdd.id, task.partition) ?? computed.get(rdd.id);

@@ -17,19 +17,25 @@ import {
 
 type Table = Readonly<Record<string, string>>;
 
-/** The client's persistent state. Structures are identified by the user's own version number. */
+/** The client's persistent state. It identifies each version structure by the user's own number. */
 export interface Versions {
-  /** The last structure that is known to be committed, or 0. */
+  /** The number of the user's last version structure that is known to be committed, or 0. */
   readonly committed: number;
-  /** A structure that was sent but not acknowledged, so that the server may or may not have it. */
+  /**
+   * The number of a version structure that was sent but not acknowledged. The server may or may not
+   * have that structure.
+   */
   readonly pending?: number | undefined;
-  /** The highest number that this user has ever signed. */
+  /** The highest version number that this user has ever signed. */
   readonly highest: number;
 }
 
 /** The client's protocol rules. Tests override one of them to inject a bug. */
 export interface SundrRules {
-  /** Returns true if the user's own entry in the list is one that an honest server could have. */
+  /**
+   * Returns true if an honest server could have `number` as the user's own version number in the
+   * version structure list.
+   */
   isOwnEntryCurrent(number: number, versions: Versions): boolean;
   /**
    * Returns the version number of the user's next version structure. The paper adds one to the
@@ -37,7 +43,9 @@ export interface SundrRules {
    * number.
    */
   nextNumber(ownEntry: number, versions: Versions): number;
-  /** Returns true if the vectors of the list and the new one describe a single history. */
+  /**
+   * Returns true if the version vectors in `list` and the new vector `next` are totally ordered.
+   */
   isOneHistory(list: readonly VersionVector[], next: VersionVector): boolean;
   /** Returns true if a block from the server is the one that was requested. */
   isAuthentic(actualHash: string, requestedHash: string): boolean;
@@ -84,7 +92,10 @@ export class Client implements SundrClient {
     }
   }
 
-  /** A repeated attempt writes the same content, and only this user writes the file. */
+  /**
+   * Replaces the content of one of this user's files. Retrying is safe, because each attempt writes
+   * the same content and only this user writes the file.
+   */
   async modify(name: string, content: string): Promise<void> {
     const { hash } = this.config;
     for (;;) {
@@ -96,7 +107,10 @@ export class Client implements SundrClient {
     }
   }
 
-  /** A fetch is signed too. That commits the user to what the server has shown so far (§3.1). */
+  /**
+   * Signs and commits a version structure for a fetch. The signature binds the user to the history
+   * that the server has shown so far (§3.1).
+   */
   protected commitFetch(grant: Grant, vector: VersionVector): Promise<boolean> {
     return this.commit(grant, entryOf(this.env.id, grant)?.content.handle ?? '', vector);
   }
@@ -109,7 +123,9 @@ export class Client implements SundrClient {
     }
   }
 
-  /** Checks the list (§3.3.2), and returns the vector of this operation. */
+  /**
+   * Validates the version structure list (§3.3.2), and returns the new operation's version vector.
+   */
   private nextVector(grant: Grant): VersionVector {
     const { env, config, rules, versions } = this;
     const forged = grant.list.find((structure) => !config.verify(structure));
@@ -126,7 +142,8 @@ export class Client implements SundrClient {
     if (!rules.isOneHistory(vectors, next)) {
       throw new ServerMisbehaved('the version vectors are not totally ordered');
     }
-    // The new number skips those of rejected commits, so the order does not reveal this lie.
+    // Check that no other user has seen a version of this user that the list lacks. The ordering
+    // check can miss this, because the new version number skips those of rejected commits.
     if (vectors.some((vector) => (vector[env.id] ?? 0) > own)) {
       throw new ServerMisbehaved(`another user has seen a later version of mine than ${own}`);
     }
@@ -148,7 +165,8 @@ export class Client implements SundrClient {
   }
 
   /**
-   * Returns false if the structure may not have been installed. The operation then starts again.
+   * Signs a version structure and sends it to the server. Returns false if the server may not have
+   * installed it, in which case the caller restarts the operation.
    */
   private async commit({ lock }: Grant, handle: string, vector: VersionVector): Promise<boolean> {
     const { env, config } = this;

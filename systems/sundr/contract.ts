@@ -10,7 +10,7 @@ export type VersionVector = Readonly<Record<string, number>>;
 
 /** The content of a version structure (§3.3). Its signer is the user. */
 export interface Version {
-  /** The hash of the user's table, or `''` if the user has no files. The paper's i-handle. */
+  /** The hash of the user's file table (the paper's i-handle), or `''` if the user has no files. */
   readonly handle: string;
   readonly vector: VersionVector;
 }
@@ -22,7 +22,7 @@ export type Block = string | Readonly<Record<string, string>>;
 
 /** The reply to `lock`. */
 export interface Grant {
-  /** The number of the lock, which `commit` must present. */
+  /** The number of this grant of the lock. The client must pass it to `commit`. */
   readonly lock: number;
   /** The version structure list: the latest structure of each user who has one. */
   readonly list: readonly VersionStructure[];
@@ -30,9 +30,14 @@ export interface Grant {
 
 /** The RPCs of the server. */
 export interface SundrServer {
-  /** Returns the global lock with the list, or null while another user holds the lock. */
+  /**
+   * Acquires the global lock, and returns the version structure list. Returns null while another
+   * user holds the lock.
+   */
   lock(request: object): Grant | null;
-  /** Installs a structure and releases the lock. Returns false if the lock has been taken away. */
+  /**
+   * Installs a version structure and releases the lock. Returns false if the lock has been lost.
+   */
   commit(request: { readonly lock: number; readonly structure: VersionStructure }): boolean;
   store(request: { readonly blocks: readonly Block[] }): boolean;
   /** Returns the block with this hash, or null if the server has none. */
@@ -45,13 +50,16 @@ export interface SundrClientConfig {
   /** The time after which the server may give the lock to another user. */
   readonly lockMs: number;
   readonly hash: (block: Block) => string;
-  /** Signs in the name of this client's user. */
+  /** Signs a version structure with the key of this client's user. */
   readonly sign: (version: Version) => VersionStructure;
   /** Returns true if `structure.by` has really signed the structure. */
   readonly verify: (structure: VersionStructure) => boolean;
 }
 
-/** A client throws this once it has proof that the server misbehaves. It is not called again. */
+/**
+ * The error that a client throws once it has proof that the server misbehaves. The client is not
+ * called again after that.
+ */
 export class ServerMisbehaved extends Error {
   override readonly name = 'ServerMisbehaved';
 }

@@ -4,14 +4,17 @@ import { type Figure, settableMs } from '../../harness/index.ts';
 import type { SundrScenario } from './scenarios.ts';
 import { makeApplication, type SundrParams } from './workload.ts';
 
-/** The time that the box's write and the victim's next fetch may take together. */
+/** The time allowed for one write by the timestamp box plus the victim's next fetch. */
 const OPERATION_MS = 100;
-/** The measurement ends after this many periods. */
+/** The measurement ends after this many write intervals of the timestamp box. */
 const MAX_PERIODS = 4;
 
 type BoxParams = SundrParams & { readonly boxMs?: number; readonly rejoins?: boolean };
 
-/** u0 is the box, and u1 is the victim. The fork starts just after the box has written. */
+/**
+ * Measures the time until a fork is detected. u0 is the timestamp box, which periodically writes
+ * the time, and u1 is the victim. The fork starts just after u0 has written.
+ */
 export const box: SundrScenario<BoxParams> = {
   name: 'sundr/box',
   description: 'measures the time from a fork until a user notices it, with a time stamp box',

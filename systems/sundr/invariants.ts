@@ -1,4 +1,4 @@
-/** The checks. They use what the server sent and received, so a client needs to report nothing. */
+/** The checks of SUNDR. They use what the server sent and received, so clients report nothing. */
 import {
   type Check,
   type Cluster,
@@ -11,7 +11,10 @@ import { Signatures } from '../parts/signatures.ts';
 import type { Block, Grant, VersionStructure } from './contract.ts';
 import type { SundrEvent } from './server.ts';
 
-/** One attempt at an operation: a grant of the lock. Sets of attempts are bit sets. */
+/**
+ * One attempt at an operation, which starts when the server grants the lock. A set of attempts is
+ * represented as a bit set.
+ */
 interface Attempt {
   readonly bit: bigint;
   readonly user: string;
@@ -21,33 +24,37 @@ interface Attempt {
    * granted, and recursively those that they had seen.
    */
   readonly seen: bigint;
-  /** The attempts whose structures the server had received when it made this grant. */
+  /** The attempts whose version structures the server had received when it granted this lock. */
   readonly earlier: bigint;
   /**
-   * The attempts in `seen`, plus the user's own completed operations and all attempts that those
-   * knew of.
+   * The attempts in `seen`, plus the user's own completed operations, and recursively the attempts
+   * that any of these knew of.
    */
   readonly known: bigint;
-  /** True if the list lacks an operation that had already completed. */
+  /** True if the granted version structure list omits an operation that had already completed. */
   readonly isForked: boolean;
   isSigned: boolean;
-  /** The first attempt that signed the same structure, which may be this one. */
+  /** The first attempt that signed an identical version structure, which may be this attempt. */
   original?: Attempt;
 }
 
-/** The cryptography of one run, and what the server has shown to each user. */
+/**
+ * Holds one run's simulated hashes and signatures, and records what the server showed each user.
+ */
 export class SundrObserver {
   readonly hash: IdealHash = new IdealHash();
   readonly signatures: Signatures = new Signatures();
   hasLied = false;
-  /** The users who have detected a lie. */
+  /** The users who have detected that the server misbehaves. */
   readonly alarms: Set<string> = new Set();
-  /** The users who have completed an operation from which a completed operation was hidden. */
+  /** The users who completed an operation while the server was hiding an earlier completed one. */
   readonly forked: Set<string> = new Set();
   readonly attempts: Attempt[] = [];
   private readonly blocks = new Map<string, Block>();
   private readonly bySignature = new Map<number, Attempt>();
-  /** The handles as their users signed them, by signature. The server may show other ones. */
+  /**
+   * The i-handles as their users signed them, by signature. A lying server may show other handles.
+   */
   private readonly handles = new Map<number, string>();
   /** The first attempt that signed each structure, by the structure's content and history. */
   private readonly byContent = new Map<string, Attempt>();
@@ -83,7 +90,9 @@ export class SundrObserver {
     return last?.original ?? last;
   }
 
-  /** Returns the content of a file according to what the users in a list have signed. */
+  /**
+   * Returns a file's content according to the version structures in a grant, as they were signed.
+   */
   contentIn({ list }: Grant, owner: string, name: string): Block {
     const handle = this.handles.get(list.find(({ by }) => by === owner)?.signature ?? -1) ?? '';
     const table = (this.blocks.get(handle) ?? {}) as Readonly<Record<string, string>>;
@@ -130,9 +139,9 @@ export class SundrObserver {
 type SundrInvariant = EventInvariant<SundrEvent, SundrObserver>;
 
 /**
- * Checks fork consistency. If a completed operation knows of two others, the later of those must
- * have seen the earlier one. Otherwise the server has hidden an operation, and then joined the two
- * histories unnoticed.
+ * Checks fork consistency. If a completed operation's history contains two operations, the later
+ * one must have seen the earlier one. Otherwise the server has hidden an operation, and then joined
+ * the two histories unnoticed.
  */
 const forkConsistency: SundrInvariant = {
   name: 'fork consistency',
@@ -193,7 +202,7 @@ export const invariants: readonly SundrInvariant[] = [
   noFalseAlarm,
 ];
 
-/** A lying server can always break linearizability, so this check applies only to an honest one. */
+/** Checks linearizability in runs with an honest server. A lying server can always violate it. */
 export const linearizableIfHonest: Check<Cluster<SundrObserver>> = {
   name: textsAreLinearizable.name,
   description: 'if the server does not lie, the fetches and modifications are linearizable',

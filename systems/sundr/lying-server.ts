@@ -17,9 +17,9 @@ export const LIES = ['fork', 'reveal', 'rollback', 'swallow', 'alter', 'forge', 
 export type Lie = (typeof LIES)[number];
 
 export class LyingServer extends Server {
-  /** The private lists of the forked users. All other users share the honest list. */
+  /** The private version structure list of each forked user. All other users share one list. */
   private readonly forks = new Map<string, VersionList>();
-  /** Each user's list before that user's last commit. */
+  /** The version structure list that each user had before that user's last commit. */
   private readonly before = new Map<string, VersionList>();
   private readonly swallowed = new Set<string>();
   private isAltering = false;

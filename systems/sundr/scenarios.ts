@@ -75,8 +75,9 @@ const swallowScript = scripted(
 );
 
 /**
- * Restarts u0 as soon as the server has its rejected commit. Otherwise u0 would repeat the same
- * modification, and it is harmless to sign an identical structure twice.
+ * A variant of `swallowScript` that restarts u0 as soon as the server has received the commit that
+ * it rejects. Otherwise u0 would retry the same modification, and signing an identical version
+ * structure twice is harmless.
  */
 const swallow: SundrScenario = {
   ...swallowScript,

@@ -2,7 +2,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { Block, Grant, VersionStructure } from './contract.ts';
 
-/** The latest structure of each user. */
+/** The latest version structure of each user. */
 export type VersionList = Readonly<Record<string, VersionStructure>>;
 
 /** The events that Faultlab's server and user machines report. A client reports nothing itself. */
@@ -50,8 +50,8 @@ export class Server {
       lock: (_: object, user) => this.lock(user),
       commit: ({ lock, structure }: { lock: number; structure: VersionStructure }, user) => {
         config.report({ type: 'received', lock, structure });
-        // Reject a commit whose lock has expired. It must not replace what a later holder has been
-        // shown.
+        // Reject a commit whose lock has been lost, because a later lock holder may already have
+        // received the version structure list.
         if (lock !== this.state.lock || this.holder?.user !== user) return false;
         this.holder = undefined;
         return this.install(user, structure);

@@ -9,7 +9,10 @@ export type FileRequest = { readonly number: number } & (
   | { readonly op: 'modify'; readonly content: string }
 );
 
-/** `unknown` means that the machine crashed during the operation, which may have taken effect. */
+/**
+ * The result of a request. The status `unknown` means that the machine crashed during the
+ * operation, which may have taken effect. `alarm` means that the server was caught lying.
+ */
 export type FileResult =
   { readonly status: 'ok'; readonly content: string } | { readonly status: 'unknown' | 'alarm' };
 

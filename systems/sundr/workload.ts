@@ -1,4 +1,4 @@
-/** Applications that fetch and modify files. Their plans may also tell the server to lie. */
+/** The workload: applications that fetch and modify files, and may also make the server lie. */
 import { z } from 'zod';
 import { NO_ANSWER } from '../../harness/define/history.ts';
 import {
@@ -57,7 +57,7 @@ export function drawFileOperation(random: Random, users: number, thinkMs: number
 
 export const fileWorkload: Workload<ClientLoad, Application> = {
   params: workFields,
-  // The system checks linearizability itself, because that applies only to an honest server.
+  // The system defines its own linearizability check, which applies only to an honest server.
   checks: [],
   drawClients: (stream, params: SundrParams, needs) =>
     drawClients(stream, params.clients, (random, i) => {
@@ -92,7 +92,8 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
     this.addClient(t, { id: 'auditor', settings: {}, intents }, connect);
     await t.clientsDone();
   },
-  // Require fewer operations than are planned, because one whose machine crashes has no result.
+  // Require only half of the planned operations, because an operation has no result if its machine
+  // crashes.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };
 

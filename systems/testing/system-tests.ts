@@ -8,13 +8,13 @@ import { measureFigure } from './measure-figure.ts';
 export interface SystemTestOptions {
   /** The number of seeds per scenario. Default: 2. */
   readonly seeds?: number;
-  /** The first seed to try for a bug, by its ID. Default: 1. */
+  /** The first seed to try for each known bug, by the bug's ID. Default: 1. */
   readonly firstSeeds?: Readonly<Record<string, number>>;
   /** Scenarios, bugs and figures that are slow, by name or ID. Only the deep tests run them. */
   readonly slow?: readonly string[];
 }
 
-/** Each scenario of a bug must catch it within this many seeds. */
+/** Each scenario that a known bug lists must catch that bug within this many seeds. */
 export const MAX_BUG_SEEDS = 60;
 
 /**
@@ -67,7 +67,10 @@ export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void
   );
 }
 
-/** Splits a figure into the smallest figures that can be measured alone: points, or else curves. */
+/**
+ * Splits a figure into the smallest figures that can be measured alone: one per point if the figure
+ * varies a parameter, and otherwise one per curve.
+ */
 function partsOf(figure: Figure): Figure[] {
   const pointsOf = (curve: FigureCurve): FigureCurve[] =>
     curve.points

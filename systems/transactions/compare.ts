@@ -29,10 +29,10 @@ import { twoPhaseCommit } from '../two-phase-commit/system.ts';
 interface ComparedSystem {
   readonly name: string;
   readonly pack: Pack;
-  /** The parameters that differ from the defaults of that scenario. */
+  /** Overrides for the default parameters of the system's chaos scenario. */
   readonly params: object;
   /**
-   * Returns the number of attempts that were aborted or rejected. It gets the system's observer.
+   * Returns the number of aborted or rejected transaction attempts, given the system's observer.
    */
   readonly countFailures: (observer: never) => number;
 }
@@ -86,7 +86,7 @@ const COMMIT_VARIANTS = {
 /** A system that has been added to the world. */
 interface RunningSystem {
   readonly cluster: Cluster;
-  /** Returns the number of requests and one-way messages that its nodes have sent. */
+  /** Returns the number of requests and one-way messages that the system's nodes have sent. */
   countMessages(): number;
 }
 

@@ -9,7 +9,10 @@ export class TransactionClient {
   private readonly coordinator: readonly string[];
   private nextNumber = 0;
 
-  /** @param coordinator the nodes that replicate the coordinator */
+  /**
+   * Creates a client.
+   * @param coordinator the nodes that replicate the coordinator
+   */
   constructor(env: Env, coordinator: readonly string[], repeatMs: number) {
     this.caller = new GroupCaller(env, repeatMs);
     this.coordinator = coordinator;

@@ -11,7 +11,7 @@ export interface ClusterParams {
   readonly workers: number;
   readonly coordinators: number;
   readonly replicas: number;
-  /** Only the scenarios of Paxos Commit have this parameter. */
+  /** True to use Paxos Commit. Only the scenarios for Paxos Commit have this parameter. */
   readonly isPaxosCommit?: boolean | undefined;
 }
 

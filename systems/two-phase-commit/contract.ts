@@ -13,7 +13,7 @@ export type Outcome = 'COMMITTED' | 'ABORTED';
  * the step's key just before that step.
  */
 export interface TransactionRequest {
-  /** Counts the client's transactions from 0. A retransmitted request has the same number. */
+  /** The client's transaction number, from 0. A retransmitted request has the same number. */
   readonly number: number;
   readonly steps: readonly Step[];
 }
@@ -50,7 +50,7 @@ export type CommitEvent =
 export interface CommitConfig {
   /** The time after which a message without a reply should be sent again, in ms. */
   readonly repeatMs: number;
-  /** The time after which an attempt that has not been prepared should be aborted, in ms. */
+  /** The time after which a transaction attempt that is not prepared should be aborted, in ms. */
   readonly giveUpMs: number;
   /** Reports an event to the checks. Report it before you send a message that reveals it. */
   readonly report: (event: CommitEvent) => void;

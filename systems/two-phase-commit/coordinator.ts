@@ -13,9 +13,9 @@ import { type CommitRecord, Outcomes } from './outcomes.ts';
 
 /** The protocol rules of a coordinator. Tests override one of them to inject a bug. */
 export interface CoordinatorRules {
-  /** Orders the two actions of a commit: storing the record, and announcing the outcome. */
+  /** Performs the two actions of a commit in order: store the record, then announce the outcome. */
   decide(store: (done: () => void) => void, announce: () => void): void;
-  /** Returns the reply to a worker that asks about a transaction without a record. */
+  /** Returns the reply to a worker that asks about a transaction with no COMMITTED record. */
   presume(isRunning: boolean): Outcome | undefined;
 }
 
@@ -24,19 +24,19 @@ export const coordinatorRules: CoordinatorRules = {
   presume: (isRunning) => (isRunning ? undefined : 'ABORTED'),
 };
 
-/** A client's request. It is attempted again and again until it commits. */
+/** A client's transaction request. The coordinator retries it until it commits. */
 interface PendingRequest extends TransactionRequest {
   readonly age: Age;
   readonly reply: LaterReply;
 }
 
-/** One attempt to execute a request. */
+/** One attempt to execute a client's transaction request. */
 export interface Attempt {
   readonly tid: string;
   readonly request: PendingRequest;
-  /** The values that the steps have read so far. */
+  /** The values that the transaction's steps have read so far. */
   readonly values: number[];
-  /** The ticket of each worker that was contacted. Undefined until the worker has replied. */
+  /** The ticket (see `DoRequest`) of each contacted worker, or undefined until it has replied. */
   readonly tickets: Map<string, string | undefined>;
   /** True once the COMMITTED record is being stored. The attempt can then no longer abort. */
   isDecided: boolean;
@@ -46,7 +46,7 @@ export class Coordinator {
   protected readonly replica: ServiceReplica;
   /** The term in which this node acts as the coordinator, or 0 while it does not. */
   protected term = 0;
-  /** The attempts that have no outcome yet, by ID. */
+  /** The transaction attempts that have no outcome yet, by `tid`. */
   protected readonly running: Map<string, Attempt> = new Map();
   /** Committed transactions that all workers have acknowledged, and whose records still exist. */
   protected finished: string[] = [];
@@ -105,7 +105,10 @@ export class Coordinator {
     this.executeStep(attempt, 0);
   }
 
-  /** Executes the steps in order, so that a transaction waits for only one lock at a time. */
+  /**
+   * Executes step `k` of a transaction, and then the following steps. Steps run one at a time, so
+   * that a transaction waits for at most one lock.
+   */
   private executeStep(attempt: Attempt, k: number): void {
     const { tid, tickets, values } = attempt;
     const { steps, age, number } = attempt.request;
@@ -116,7 +119,7 @@ export class Coordinator {
     }
     const worker = this.config.workerOf(step.key);
     const ticket = tickets.get(worker);
-    // The worker must be notified of an abort even if its reply never arrives.
+    // Record the worker now, so that it is notified of an abort even if its reply never arrives.
     tickets.set(worker, ticket);
     const request: DoRequest = { tid, coordinator: this.config.group, age, k, step, ticket };
     this.callWorker(attempt, worker, 'do', request, (result: StepResult) => {
@@ -146,7 +149,8 @@ export class Coordinator {
   // --- Phase one --------------------------------------------------------------------------------
 
   /**
-   * Collects the votes. A worker that was only read votes too, because it may have lost its locks.
+   * Sends PREPARE to all workers, and commits once all have voted. A worker at which the
+   * transaction only read must vote too, because it may have lost its locks.
    */
   protected prepare(attempt: Attempt): void {
     const { tid, tickets } = attempt;
@@ -163,7 +167,10 @@ export class Coordinator {
     this.abort(attempt);
   }
 
-  /** Aborts an attempt and schedules the next. ABORT is sent once, because workers also poll. */
+  /**
+   * Aborts a transaction attempt and schedules a retry. ABORT is sent only once, because workers
+   * also poll for the outcome.
+   */
   protected abort({ tid, tickets, request, isDecided }: Attempt): void {
     const { env, term } = this;
     if (isDecided || !this.running.delete(tid)) return;
@@ -185,7 +192,7 @@ export class Coordinator {
     const store = (done: () => void): void =>
       this.replica.submit({ op: 'commit', life: term, record, finished }, (isCommitted) => {
         if (isCommitted === true) done();
-        // Another node has taken over. It finds out from the log whether the record was stored.
+        // Another node has taken over, and will learn from the log whether the record was stored.
         else if (term === this.term) this.stepDown();
       });
     this.rules.decide(store, () => {
@@ -237,7 +244,8 @@ export class Coordinator {
 
   private watchLeadership(): void {
     if (!this.replica.isLeader()) this.stepDown();
-    // The log may contain a later term, even one that this node requested but got no reply for.
+    // Take over again if the log has a later term. This node may have started that term itself,
+    // with a request whose reply was lost.
     else if (this.term === 0 || this.term < this.outcomes.state.life) this.takeOver();
     this.env.setTimer(this.config.repeatMs, () => this.watchLeadership());
   }

@@ -146,7 +146,7 @@ export const messages: Figure = {
       (n) => 4 * n,
     ),
     curveOverWorkers('forced writes, 2N+1', { counted: 'forced writes' }, (n) => 2 * n + 1),
-    // This curve is an upper bound, because the worker that aborts forces nothing.
+    // This curve is an upper bound, because the worker that aborts makes no forced write.
     curveOverWorkers(
       'forced writes of an abort, at most N',
       { counted: 'forced writes', abort: true },
@@ -171,7 +171,7 @@ export const blocking: Figure = {
     {
       name: 'two workers',
       set: {},
-      // A worker asks for the outcome every 100 ms, so it notices the restart that much later.
+      // Workers poll for the outcome every 100 ms, so they notice the restart up to 100 ms late.
       tolerance: [0, 0.15],
       points: [1000, 2000, 4000, 8000, 16_000, 32_000].map((ms) => [ms, ms] as const),
     },

@@ -21,14 +21,16 @@ const BLOCKED_MS = 100;
  * so it works with any implementation.
  */
 export class CommitObserver {
-  /** The first outcome that was reported for each attempt, and the node that reported it. */
+  /** The first reported outcome of each transaction attempt, and the node that reported it. */
   readonly outcomes: Map<string, { readonly outcome: Outcome; readonly node: string }> = new Map();
   private readonly t: Pick<Tester<unknown, unknown>, 'world' | 'history'>;
   private readonly coordinators: readonly string[];
-  /** The incarnation in which each coordinator node became a leader, until it steps down. */
+  /** The incarnation in which each coordinator node became a leader. Deleted when it steps down. */
   private readonly leaders = new Map<string, number>();
   private readonly workers = new Map<string, { incarnation: number; worker: CommitWorker }>();
-  /** The attempts that have reached their lock points, by ID. */
+  /**
+   * The transaction attempts that have reached their lock points (hold all their locks), by `tid`.
+   */
   private readonly lockPoints = new Map<string, Witnessed>();
   /** The time of each vote whose worker is waiting for the outcome, by worker and attempt. */
   private readonly votedAt = new Map<string, number>();
@@ -83,7 +85,7 @@ export class CommitObserver {
     return this.t.world.machine(node).life?.incarnation === incarnation;
   }
 
-  /** Returns the number of attempts for whose outcome a prepared worker had to wait. */
+  /** Returns the number of transaction attempts that blocked a prepared worker for `BLOCKED_MS`. */
   countBlocked(): number {
     return this.blocked.size;
   }

@@ -24,7 +24,7 @@ export interface CommitLayers {
     options: ReferenceOptions<CoordinatorRules>,
   ) => object;
   readonly worker: WorkerRules & {
-    /** Returns true to run the worker of the known bug TP5. */
+    /** Returns true if the worker releases each read lock right after the read (known bug TP5). */
     releasesAfterRead(): boolean;
   };
   readonly coordinator: CoordinatorRules;

@@ -9,7 +9,7 @@ export interface TransactionInfo {
   readonly age: Age;
 }
 
-/** Asks a worker to execute one step. */
+/** A request to a worker to execute one step of a transaction. */
 export interface DoRequest extends TransactionInfo {
   /** The index of the step in its transaction. */
   readonly k: number;
@@ -26,7 +26,7 @@ export interface DoRequest extends TransactionInfo {
 
 export interface StepResult {
   readonly ticket: string;
-  /** The key's value before the step. */
+  /** The key's value before the transaction step was executed. */
   readonly value: number;
 }
 

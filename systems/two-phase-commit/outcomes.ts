@@ -10,7 +10,7 @@ export interface CommitRecord {
   readonly workers: readonly string[];
   readonly client: string;
   readonly number: number;
-  /** The value that each step read. */
+  /** The value that each step of the transaction read. */
   readonly values: readonly number[];
 }
 

@@ -18,7 +18,7 @@ import {
 } from './outcomes.ts';
 import { type Subtransaction, Worker } from './worker.ts';
 
-/** A vote for PREPARED. It carries the record that is stored once all workers have voted. */
+/** A worker's PREPARED vote. It carries the commit record to store once all workers have voted. */
 type Ballot = Pick<CommitCommand, 'life' | 'record'>;
 
 interface PaxosPrepareRequest extends PrepareRequest {
@@ -29,19 +29,23 @@ interface VoteCommand extends CommitCommand {
   readonly worker: string;
 }
 
-/** Chooses ABORTED for all instances of a transaction that have no value yet. */
+/** A command that chooses ABORTED for all of a transaction's undecided consensus instances. */
 interface GiveUpCommand {
   readonly op: 'give up';
   readonly tid: string;
 }
 
 interface VoteState extends OutcomeState {
-  /** The workers that have voted, by transaction of this term. Null if it was given up. */
+  /**
+   * The workers that have voted, for each transaction of this term. Null if the coordinator has
+   * timed out and aborted the transaction.
+   */
   readonly votes?: Readonly<Record<string, readonly string[] | null>>;
 }
 
 /**
- * The chosen votes. A command returns true if committed, false if aborted, and null if undecided.
+ * The replicated state machine that holds the chosen votes. A vote or `give up` command returns
+ * true if the transaction has committed, false if it has aborted, and null if it is undecided.
  */
 export class ChosenVotes extends Outcomes {
   declare state: VoteState;
@@ -56,9 +60,9 @@ export class ChosenVotes extends Outcomes {
   protected override decide({ life, record, worker }: VoteCommand): boolean | null {
     const { tid, workers } = record;
     const before = this.state.votes?.[tid];
-    // The votes outlive the record, which is deleted once all workers have acknowledged it.
+    // Check the votes too, because the commit record is deleted once all workers acknowledge it.
     if (before?.length === workers.length || this.hasRecord(tid)) return true;
-    // A new term chooses ABORTED for all open instances of earlier terms.
+    // A new term chooses ABORTED for all undecided consensus instances of earlier terms.
     if (life !== this.state.life || before === null) return false;
     const voters = [...new Set([...(before ?? []), worker])];
     this.setVotes(tid, voters);
@@ -73,7 +77,7 @@ export class ChosenVotes extends Outcomes {
 }
 
 export class PaxosCommitWorker extends Worker {
-  /** Also sends the vote to the coordinator's group, which replies with the outcome. */
+  /** Replies PREPARED, and sends the vote to the coordinator's group, which returns the outcome. */
   protected override sendVote(sub: Subtransaction, request: PaxosPrepareRequest): void {
     super.sendVote(sub, request);
     const { coordinator, tid } = sub.info;
@@ -92,7 +96,7 @@ export class PaxosCommitCoordinator extends Coordinator {
     return { ...super.handlers(), vote: (vote: Ballot, worker) => this.onVote(vote, worker) };
   }
 
-  /** Asks the workers to vote. A PREPARED reply is ignored, because only chosen votes count. */
+  /** Asks the workers to vote. A PREPARED reply is ignored, because only votes in the log count. */
   protected override prepare(attempt: Attempt): void {
     const vote: Ballot = { life: this.term, record: this.recordOf(attempt) };
     for (const [worker, ticket] of attempt.tickets) {
@@ -100,7 +104,10 @@ export class PaxosCommitCoordinator extends Coordinator {
     }
   }
 
-  /** Proposes a vote. If other votes are missing, there is no reply, and COMMIT follows later. */
+  /**
+   * Submits a worker's vote to the log. If other votes are still missing, the worker gets no reply,
+   * and learns the outcome later.
+   */
   private onVote(vote: Ballot, worker: string): LaterReply {
     const reply = new LaterReply();
     const finished = this.finished.splice(0);
@@ -112,13 +119,16 @@ export class PaxosCommitCoordinator extends Coordinator {
         reply.answer('COMMITTED');
       }
       if (isCommitted === false) reply.answer('ABORTED');
-      // This node is not the leader, so the worker should try the next one.
+      // This node is not the leader, so the worker should try the next coordinator node.
       if (isCommitted === undefined) reply.answer(undefined);
     });
     return reply;
   }
 
-  /** The last vote may be in flight, so the order of the log decides whether it is in time. */
+  /**
+   * Submits a `give up` command for an attempt that has timed out. The last vote may still be in
+   * flight, so the order of the log decides whether the transaction commits or aborts.
+   */
   protected override onTimeout(attempt: Attempt): void {
     const { tid } = attempt;
     if (!this.running.has(tid)) return;

@@ -43,7 +43,7 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
-  // Use more clients, because a link that holds back its messages soon blocks each of them.
+  // Use more clients, because each client soon blocks on a link that delays its messages.
   { name: '2pc/near-timeouts', defaults: { clients: 8, operations: 60 } },
   {
     name: '2pc/crash-points',

@@ -20,7 +20,7 @@ import { commitLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 
-/** The time that the last outcomes get to reach the workers: ten retransmissions. */
+/** The time allowed for the last outcomes to reach the workers: ten retransmission intervals. */
 const SETTLE_MS = 10 * TIMEOUTS.repeatMs;
 
 /** Returns the time in ms for which the copies of duplicated messages may still arrive. */

@@ -22,7 +22,9 @@ type LogRecord = PreparedRecord | { readonly is: Outcome; readonly tid: string }
 
 /** The protocol rules of a worker. Tests override one of them to inject a bug. */
 export interface WorkerRules {
-  /** Returns true if a transaction may wait for these conflicting ones. Otherwise it aborts. */
+  /**
+   * Returns true if a transaction may wait for conflicting ones of these ages. If not, it aborts.
+   */
   mayWait(age: Age, conflicting: readonly Age[]): boolean;
   /** Logs the PREPARED record, and calls `vote` when the vote may be sent. */
   promise(log: WriteAheadLog<LogRecord>, record: PreparedRecord, vote: () => void): void;
@@ -44,7 +46,7 @@ export const workerRules: WorkerRules = {
 export class Subtransaction {
   readonly info: TransactionInfo;
   readonly ticket: string;
-  /** The reply to each step, by index, so that a retransmitted request is not executed again. */
+  /** The reply to each transaction step, by index, so that a retransmitted step runs only once. */
   readonly replies: Map<number, LaterReply> = new Map();
   /** The new values. They are installed when the transaction commits, so no undo log is needed. */
   readonly writes: Map<string, number>;
@@ -127,7 +129,9 @@ export class Worker implements CommitWorker {
     return sub;
   }
 
-  /** Executes a step whose lock is held. The lock stays held until the transaction ends. */
+  /**
+   * Executes a transaction step whose lock is held. The lock is held until the transaction ends.
+   */
   protected execute({ ticket, writes }: Subtransaction, { key, add }: Step): DoReply {
     const value = writes.get(key) ?? this.values.get(key) ?? this.config.initialValue;
     if (add !== undefined) writes.set(key, value + add);
@@ -167,8 +171,8 @@ export class Worker implements CommitWorker {
   }
 
   /**
-   * Asks the coordinator for the outcome until the transaction has ended. A prepared transaction
-   * can do nothing else, so its keys are blocked while the coordinator is unreachable.
+   * Polls the coordinator for the outcome until the transaction has ended. A prepared transaction
+   * cannot end in any other way, so its keys stay locked while the coordinator is unreachable.
    */
   private pollOutcome(sub: Subtransaction): void {
     const { coordinator, tid } = sub.info;
@@ -185,13 +189,19 @@ export class Worker implements CommitWorker {
 
   // --- Phase two (§9.6.3) -----------------------------------------------------------------------
 
-  /** @param outcome undefined if the request failed, or if the coordinator has not decided yet */
+  /**
+   * Commits or aborts a transaction according to the coordinator's reply.
+   * @param outcome undefined if the request failed, or if the coordinator has not decided yet
+   */
   protected onOutcome(tid: string, outcome: Outcome | undefined): void {
     if (outcome === 'COMMITTED') this.onCommit(tid);
     if (outcome === 'ABORTED') this.onAbort(tid);
   }
 
-  /** Acknowledges only once the commit is on disk, because the coordinator may then forget it. */
+  /**
+   * Commits a transaction. The acknowledgement waits until the COMMITTED record is on disk, because
+   * the coordinator may then forget the transaction.
+   */
   protected onCommit(tid: string): LaterReply | 'DONE' {
     const sub = this.active.get(tid);
     if (sub?.isPrepared !== true) {
@@ -214,7 +224,8 @@ export class Worker implements CommitWorker {
   private onAbort(tid: string): void {
     const sub = this.active.get(tid);
     if (sub === undefined) return;
-    // The record is not forced. If a crash loses it, the worker asks and is told ABORTED again.
+    // The ABORTED record is not forced. If a crash loses it, the worker polls the coordinator and
+    // gets ABORTED again.
     if (sub.isPrepared) this.log.write({ is: 'ABORTED', tid });
     this.end(sub, 'ABORTED');
   }

@@ -3,11 +3,11 @@ import { StreamReceiver } from '../parts/stream.ts';
 import type { Devices, Interrupt } from './guest.ts';
 import type { Entry, RoleContext } from './log.ts';
 
-/** The backup's side of a host, for one generation. */
+/** A host's backup role, which lasts for one generation (one primary-backup pair). */
 export class Backup implements Devices {
   protected readonly context: RoleContext;
   protected readonly channel: StreamReceiver<Entry>;
-  /** The entries that have been received, but not replayed. */
+  /** The log entries that have been received, but not yet replayed. */
   protected readonly log: Entry[] = [];
 
   constructor(context: RoleContext) {
@@ -30,14 +30,14 @@ export class Backup implements Devices {
     this.acknowledge();
   }
 
-  /** Acknowledges the entries that have arrived. They need not have been replayed. */
+  /** Acknowledges the log entries that have arrived, whether or not they have been replayed. */
   acknowledge(): void {
     this.context.sendToPeer('received', { sn: this.channel.delivered });
   }
 
   /**
-   * Replays for one time slice. The guest never runs past the last received entry, because the next
-   * entry may be an interrupt at any later step.
+   * Replays the log for one time slice. The guest never runs past the last received entry, because
+   * the next entry may be an interrupt at any later instruction.
    */
   runSlice(): void {
     const { guest, config } = this.context;
@@ -52,7 +52,9 @@ export class Backup implements Devices {
     }
   }
 
-  /** Returns true if the guest has reached the step at which the primary took an interrupt. */
+  /**
+   * Returns true if the guest has reached instruction `ic`, at which the primary took an interrupt.
+   */
   protected isDue(ic: number): boolean {
     return this.context.guest.ic >= ic;
   }

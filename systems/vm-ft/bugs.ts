@@ -45,7 +45,7 @@ class BackupWithLateInterrupts extends Backup {
   }
 }
 
-/** Logs that a packet arrived, but not its content. */
+/** A buggy primary that logs the arrival of a packet, but not its content. */
 class PrimaryWithoutPacketData extends Primary {
   protected override log<T>(kind: EntryKind, data: T): T {
     const isPacket = kind === 'interrupt' && (data as Interrupt).kind === 'packet';

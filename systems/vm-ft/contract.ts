@@ -9,16 +9,16 @@ export { type Devices, Guest, type Interrupt, type Packet, type Reply } from './
 /** A spare host has no guest. It waits to become a backup. */
 export type HostRole = 'primary' | 'backup' | 'spare';
 
-/** A host's place in the system. Scenarios use it to avoid crashing the last copy of the guest. */
+/** A host's role and pairing. Scenarios use it to avoid crashing the last copy of the guest. */
 export interface HostStatus {
   readonly role: HostRole;
   /** The number of the primary-backup pair. It starts at 1, and grows with each new backup. */
   readonly generation: number;
-  /** True if the host has a peer, and has not won the right to go live without it. */
+  /** True if the host has a peer, and has not won the test-and-set to go live without that peer. */
   readonly isPaired: boolean;
 }
 
-/** The events that a host may report: all of them, or none. */
+/** The events that a host may report. An implementation reports either all event types or none. */
 export type HostEvent =
   /** The primary logged an entry, or the backup replayed it. `guest` is `guest.summary()`. */
   | {
@@ -27,24 +27,26 @@ export type HostEvent =
       readonly sn: number;
       readonly guest: string;
     }
-  /** The backup has the log, or a copy of the guest, up to step `ic`. */
+  /** The backup has received the log, or a copy of the guest, up to instruction `ic`. */
   | { readonly type: 'received'; readonly generation: number; readonly ic: number }
   /** The primary learned that the backup has the entries up to `sn`. */
   | { readonly type: 'acknowledged'; readonly generation: number; readonly sn: number }
-  /** A paired primary released an output that its guest produced at step `ic`. */
+  /** A paired primary released an output that its guest produced at instruction `ic`. */
   | { readonly type: 'output'; readonly generation: number; readonly ic: number }
   /** The host went live without its peer. */
   | { readonly type: 'live'; readonly generation: number };
 
 /** The settings of a host. */
 export interface HostConfig {
-  /** All hosts. In their first incarnations, the first is the primary and the second its backup. */
+  /**
+   * The names of all hosts. Initially, the first host is the primary and the second is its backup.
+   */
   readonly hosts: readonly string[];
   /** A peer that is silent for this long may have failed. */
   readonly timeoutMs: number;
   /** The primary's guest must stop while this many entries are unacknowledged (§3.2). */
   readonly buffer: number;
-  /** The number of steps that the backup runs for every four steps of the primary. */
+  /** The number of guest instructions that the backup runs for every four that the primary runs. */
   readonly replaySteps: number;
   /** Reports an event to the invariants. Report it before you send a message that reveals it. */
   readonly report: (event: HostEvent) => void;

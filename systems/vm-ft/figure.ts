@@ -8,11 +8,11 @@ import { hostLayers } from './reference.ts';
 const HOSTS = ['h0', 'h1'];
 const REQUESTS = 20;
 
-/** Measures the primary's messages. It sees only what crosses the network. */
+/** Measures log traffic and output delays by observing the messages that the primary sends. */
 class LogMeter {
   /** The total size of all log entries. */
   bytes = 0;
-  /** For each reply, the time since the entry of that output was sent. */
+  /** The delay of each reply to a client, measured from when its output log entry was sent. */
   readonly delaysMs: number[] = [];
   private lastOutputEntryMs = 0;
 
@@ -29,7 +29,7 @@ class LogMeter {
   }
 }
 
-/** One client sends one request at a time, and nothing fails. */
+/** Measures logging costs while one client sends one request at a time, and nothing fails. */
 export const logging: Scenario = defineScenario({
   name: 'vm-ft/logging',
   description: 'measures how long outputs wait, and how much data crosses the logging channel',

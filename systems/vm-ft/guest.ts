@@ -21,18 +21,18 @@ export interface Reply {
   readonly value: string;
 }
 
-/** An event that the host delivers between two steps. */
+/** An event that the host delivers to the guest between two instructions. */
 export type Interrupt =
   | { readonly kind: 'packet'; readonly packet: Packet }
   | { readonly kind: 'timer' }
-  /** The last disk write has completed. */
+  /** The guest's pending disk write has completed. */
   | { readonly kind: 'written' };
 
 /** The virtual devices that the host provides to the guest. */
 export interface Devices {
   clock(): number;
   random(): number;
-  /** Returns a block, or undefined if the disk is unavailable. The guest then tries again. */
+  /** Returns a disk block, or undefined if the disk is unavailable. The guest then tries again. */
   read(block: string): string | undefined;
   /** Starts a write. The guest waits for a `written` interrupt. */
   write(block: string, content: string): void;
@@ -44,25 +44,25 @@ interface Task {
   readonly packet: Packet;
   /** The next instruction. */
   next: 'read' | 'random' | 'clock' | 'write' | 'wait' | 'answer';
-  /** The guest only computes until this step. */
+  /** The instruction count at which `next` runs. Until then, the guest simulates computation. */
   until: number;
   token: string;
 }
 
 interface State {
-  /** The instruction counter: the number of steps so far. */
+  /** The instruction counter: the number of instructions (steps) executed so far. */
   ic: number;
-  /** A hash of the steps at which timer interrupts arrived. */
+  /** A hash of the instruction counts at which timer interrupts arrived. */
   ticks: number;
   task: Task | null;
-  /** The cached copy of the last block that was used. */
+  /** The cached copy of the last disk block that was used. */
   block: { readonly key: string; text: string } | null;
   readonly packets: Packet[];
   readonly tokens: [key: string, token: string][];
   readonly replies: [client: string, reply: Reply][];
 }
 
-/** The number of steps of computation between an input and the output that depends on it. */
+/** The number of instructions between an input and the output that depends on it. */
 const WORK = 6;
 
 /** One copy of the virtual machine. */
@@ -70,14 +70,17 @@ export class Guest {
   private readonly state: State;
   private readonly devices: Devices;
 
-  /** @param copy the result of another guest's {@link copy}. Default: a machine that just booted */
+  /**
+   * Creates a guest.
+   * @param copy the result of another guest's {@link copy}. Default: a machine that just booted
+   */
   constructor(devices: Devices, copy?: string) {
     this.devices = devices;
     const empty = { task: null, block: null, packets: [], tokens: [], replies: [] };
     this.state = copy === undefined ? { ic: 0, ticks: 0, ...empty } : (JSON.parse(copy) as State);
   }
 
-  /** The number of steps that the guest has executed. */
+  /** The number of instructions (steps) that the guest has executed. */
   get ic(): number {
     return this.state.ic;
   }
@@ -95,7 +98,7 @@ export class Guest {
     return `${ic} ${ticks} ${at} ${block?.text.length} ${packets.length} ${last}`;
   }
 
-  /** Delivers an interrupt before the next step. */
+  /** Delivers an interrupt before the guest's next instruction. */
   interrupt(interrupt: Interrupt): void {
     const { state } = this;
     const { task, ic } = state;

@@ -11,12 +11,14 @@ import { type Entry, type HostRules, RETRY_MS, type RoleContext } from './log.ts
 import { Primary } from './primary.ts';
 import { fence, testAndSet } from './shared-disk.ts';
 
-/** A message between the hosts of a pair. Late ones from earlier pairs are ignored. */
+/** A message between a primary and its backup. Messages from earlier generations are ignored. */
 export interface InGeneration {
   readonly generation: number;
 }
 
-/** A copy of the guest. Only the incarnation that requested it (`life`) may use it. */
+/**
+ * A copy of the guest for a new backup. Only the incarnation that requested it (`life`) may use it.
+ */
 interface GuestCopy extends InGeneration {
   readonly life: number;
   readonly guest: string;
@@ -36,9 +38,9 @@ export class Host implements FtHost {
   private generation = 0;
   private peer: string | undefined;
   private heardAt = 0;
-  /** True from winning the test-and-set until going live. */
+  /** True if this host has won the test-and-set, but has not gone live yet. */
   private hasWon = false;
-  /** The copy for a new backup, until the backup has acknowledged it. */
+  /** The copy of the guest for a new backup. It is kept until the backup acknowledges it. */
   private copyForPeer: string | undefined;
 
   constructor(env: Env, config: HostConfig, rules: HostRules) {
@@ -83,7 +85,10 @@ export class Host implements FtHost {
     return new Backup(context);
   }
 
-  /** Returns devices that belong to the host's current role, so the guest survives a change. */
+  /**
+   * Returns the guest's virtual devices. Each call is forwarded to the host's current role (primary
+   * or backup), so that the guest can keep the same devices when the role changes.
+   */
   protected devices(): Devices {
     const current = (): Devices => this.primary ?? this.backup!;
     return {
@@ -203,7 +208,8 @@ export class Host implements FtHost {
   private onCopy({ generation, life, guest }: GuestCopy, from: string): void {
     if (this.role !== 'spare' || generation <= this.generation) return;
     if (life !== this.env.incarnation) return;
-    // The primary has fenced the disk. Without the same epoch, the test-and-set would be rejected.
+    // Adopt the epoch with which the primary fenced the disk. Otherwise the disk would reject this
+    // host's test-and-set.
     if (!fence(this.env, generation - 1)) return;
     this.guest = new Guest(this.devices(), guest);
     this.backup = this.createBackup(this.enterGeneration(generation, from));

@@ -2,7 +2,7 @@ import type { EventInvariant } from '../../harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { FtHost, HostEvent, HostRole } from './contract.ts';
 
-/** The hosts of one run, for faults that must spare the last copy of the guest. */
+/** Tracks the hosts of one run, so that faults can avoid destroying the last copy of the guest. */
 export class HostObserver {
   private readonly world: World;
   private readonly hosts = new Map<string, { readonly env: Env; readonly host: FtHost }>();
@@ -15,10 +15,14 @@ export class HostObserver {
     this.hosts.set(env.id, { env, host });
   }
 
-  /** Returns the host with this role in the newest pair, or undefined if there is no whole pair. */
+  /**
+   * Returns the host with this role in the newest primary-backup pair. Returns undefined unless
+   * both hosts of the pair are running, because a crash could then destroy the last guest.
+   */
   expendable(role: HostRole): string | undefined {
     const paired = [...this.hosts.values()]
-      // A host that restarts while it is paused has lost its guest, but is not replaced here yet.
+      // Skip outdated entries. A host that restarts while it is paused has lost its guest, but its
+      // new incarnation has not registered yet.
       .filter(({ env }) => this.world.machine(env.id).life?.incarnation === env.incarnation)
       .map(({ env, host }) => ({ id: env.id, ...host.status() }))
       .filter(({ isPaired }) => isPaired);
@@ -60,10 +64,10 @@ const boundedBuffer: HostInvariant = {
       const { type, generation } = event;
       const upTo = acknowledged.get(generation) ?? 0;
       if (type === 'acknowledged') acknowledged.set(generation, Math.max(upTo, event.sn));
-      // Only the primary reports an entry for the first time.
+      // The first report of a log entry comes from the primary, so skip repeated reports.
       if (type !== 'entry' || event.sn <= (logged.get(generation) ?? 0)) return undefined;
       logged.set(generation, event.sn);
-      // One step can log both an interrupt and an input or output.
+      // Allow one extra entry, because one guest step can log an interrupt and an input or output.
       if (event.sn - upTo <= buffer + 1) return undefined;
       return `${node} has ${event.sn - upTo} unacknowledged entries, but the limit is ${buffer}`;
     };
@@ -103,8 +107,8 @@ const outputRule: HostInvariant = {
 };
 
 /**
- * All invariants except the Output Rule. Without that one, a run with a bug continues until a
- * client sees the effect.
+ * All invariants except the Output Rule. Without the Output Rule check, a run with a bug continues
+ * until a client sees the effect.
  */
 export const stateInvariants: readonly HostInvariant[] = [sameState, boundedBuffer, oneLiveHost];
 

@@ -3,14 +3,14 @@ import type { Env } from '../../sim/index.ts';
 import type { HostConfig } from './contract.ts';
 import type { Guest } from './guest.ts';
 
-/** An entry records an interrupt, the result of a device, or that the guest produced an output. */
+/** The kind of a log entry: an interrupt, the result of a device call, or a guest output. */
 export type EntryKind = 'interrupt' | 'clock' | 'random' | 'read' | 'output';
 
 /** An entry of the log. */
 export interface Entry {
   /** The entry's position in the log of its generation, from 1. */
   readonly sn: number;
-  /** The step of the guest at which the event happened. */
+  /** The guest's instruction count when the event happened. */
   readonly ic: number;
   readonly kind: EntryKind;
   readonly data?: unknown;
@@ -43,5 +43,5 @@ export interface RoleContext {
   readonly sendToPeer: (type: string, message?: object) => void;
 }
 
-/** Entries, disk writes and requests to join are repeated after this many ms. */
+/** The retry interval for log entries, disk writes and a spare host's requests to join, in ms. */
 export const RETRY_MS = 40;

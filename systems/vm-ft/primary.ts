@@ -4,20 +4,20 @@ import type { Devices, Interrupt, Packet } from './guest.ts';
 import { type Entry, type EntryKind, RETRY_MS, type RoleContext } from './log.ts';
 import { tryDisk } from './shared-disk.ts';
 
-/** An output that must not be visible yet. */
+/** A guest output that is held until the backup acknowledges its log entry. */
 interface HeldOutput {
   /** The number of the output's log entry. */
   readonly sn: number;
-  /** The step that produced the output. */
+  /** The guest's instruction count when it produced the output. */
   readonly ic: number;
   readonly release: () => void;
 }
 
-/** The guest runs this many steps per time slice. */
+/** The number of instructions that the primary's guest runs per time slice. */
 const STEPS_PER_SLICE = 4;
 const TIMER_INTERRUPT_MS = 6;
 
-/** The primary's side of a host. It outlasts its backups, and has one logging channel for each. */
+/** A host's primary role. It can outlast several backups, and opens a logging channel for each. */
 export class Primary implements Devices {
   protected context: RoleContext;
   /** The logging channel. Undefined while the primary runs without a backup. */
@@ -130,7 +130,9 @@ export class Primary implements Devices {
     this.holdOutput(() => this.context.env.send(client, 'reply', reply));
   }
 
-  /** A write to the shared disk is an output too, because the backup can see it (§4.1). */
+  /**
+   * Holds a disk write under the Output Rule, because the backup can read the shared disk (§4.1).
+   */
   write(block: string, content: string): void {
     this.holdOutput(() => this.writeToDisk(block, content));
   }

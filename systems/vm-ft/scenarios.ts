@@ -25,7 +25,7 @@ export type HostParams = SystemParams<
 
 type HostScenario = SystemScenario<HostParams, HostLayers, HostObserver, HostEvent>;
 
-/** With this many keys, many replies reveal a token for the first time. */
+/** A key count that is high enough for many replies to reveal a key's token for the first time. */
 const MANY_KEYS = 40;
 
 const chaos: HostScenario = {
@@ -43,7 +43,8 @@ const chaos: HostScenario = {
         { ...aimed, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
       ],
     });
-    // The crash that comes with a disk error could hit the only copy of the guest.
+    // Drop the crash that accompanies a disk error, because it could hit the only copy of the
+    // guest.
     const isTolerated = ({ id }: FaultAction): boolean =>
       !id.startsWith('disk-error') || !id.endsWith('crash');
     return { ...decisions, faults: faults.filter(isTolerated) };
@@ -51,7 +52,10 @@ const chaos: HostScenario = {
   run: healToLan,
 };
 
-/** In half of the runs the log is cut just before the crash, so no output may leave either. */
+/**
+ * Crashes the primary around an output. In half of the runs, the logging channel is cut just before
+ * the crash, so the primary must not release any further output.
+ */
 const takeover: HostScenario = {
   name: 'vm-ft/takeover',
   description: 'the primary crashes just before or after an output, and its backup takes over',
@@ -80,7 +84,8 @@ const takeover: HostScenario = {
 };
 
 /**
- * The primary reaches the disk first. If the backup won and then crashed, the guest would be lost.
+ * Crashes the backup at the test-and-set, after the primary has won it. If the backup won and then
+ * crashed, the guest would be lost.
  */
 const backupFails: HostScenario = {
   name: 'vm-ft/backup-fails',

@@ -1,7 +1,7 @@
 /** Operations on the shared disk. The disk may be unreachable, or may have fenced this host off. */
 import { DiskError, type Env } from '../../sim/index.ts';
 
-/** Runs a disk operation. Returns undefined if the disk fails it. */
+/** Runs a disk operation, and returns its result. Returns undefined if it throws a `DiskError`. */
 export function tryDisk<T>(operation: () => T): T | undefined {
   try {
     return operation();

@@ -33,7 +33,7 @@ export interface ClientListener {
 export class ZooKeeper {
   /** The session's ID, or 0 while the client has none. */
   session = 0;
-  /** The last zxid that the client has seen. */
+  /** The last zxid (position in the replicated log) that the client has seen. */
   zxid = 0;
   private readonly env: Env;
   private readonly servers: readonly string[];
@@ -126,7 +126,10 @@ export class ZooKeeper {
     }
   }
 
-  /** Fails the pending requests, and triggers all watches so that the application reads again. */
+  /**
+   * Closes the connection and schedules a new one. Fails the pending requests, and triggers all
+   * watches so that the application reads again.
+   */
   private reconnect(): void {
     if (this.link !== undefined) this.connections.close(this.link);
     this.link = undefined;
@@ -140,7 +143,10 @@ export class ZooKeeper {
     this.env.setTimer(this.sessionMs / 50, () => this.connect());
   }
 
-  /** Pings after a third of the session timeout, and changes server after two thirds (§4.4). */
+  /**
+   * Sends a ping after a third of the session timeout without a request, and switches to another
+   * server after two thirds without a message from the server (§4.4).
+   */
   private checkConnection(): void {
     const { env, sessionMs, link } = this;
     const now = env.monotonic();

@@ -51,7 +51,7 @@ export interface ZooKeeperConfig {
 /** Creates a server without any clients. It is called when a node starts, and after each crash. */
 export type MakeZooKeeperServer = (env: Env, config: ZooKeeperConfig) => ZooKeeperServer;
 
-/** The crash points of a server. Faultlab's own code reaches the first, before `onApplied`. */
+/** The crash points of a server. Faultlab itself triggers the first one, before `onApplied`. */
 export const crashPoints: readonly string[] = [
   'server:applied-before-reply',
   'server:event-before-reply',

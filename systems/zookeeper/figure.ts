@@ -66,7 +66,7 @@ function withCpuCosts(
   };
 }
 
-/** The throughput of a saturated ensemble. */
+/** Measures the throughput of a saturated ensemble. */
 export const throughput: Scenario = defineScenario({
   name: 'zookeeper/throughput',
   description: 'measures the operations per second of a saturated ensemble, as in Figure 5',

@@ -1,4 +1,4 @@
-/** The record of the replicated tree, and the invariants on it. */
+/** Records the history of the replicated tree, and defines the invariants on it. */
 import type { EventInvariant, Tester } from '../../harness/index.ts';
 import type { Problem } from '../../sim/index.ts';
 import { childrenOf } from './messages.ts';
@@ -6,8 +6,8 @@ import type { AppliedEvent, Replica } from './replica.ts';
 import { childrenIn, type Nodes, parentOf } from './tree.ts';
 
 /**
- * Returns the watches that a change must trigger. It compares the two states instead of trusting
- * the outcome that the tree reported.
+ * Returns the names of the watches that a change to the tree must trigger. It compares the two
+ * states instead of trusting the outcome that the tree reported.
  */
 function differences(before: Nodes, after: Nodes): string[] {
   return Object.keys({ ...before, ...after }).flatMap((path) => {
@@ -26,7 +26,7 @@ export class ZooKeeperObserver {
   holder: string | undefined;
   /** The sequential znodes that clients have created. */
   readonly sequentialNodes: { readonly zxid: number; readonly path: string }[] = [];
-  /** True if the last event came from the first server to apply its entry. */
+  /** True if the latest `applied` event was the first one for its log entry. */
   isNewEntry = false;
   private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
   private readonly states = new Map<number, Nodes>();
@@ -66,7 +66,10 @@ export class ZooKeeperObserver {
 
 type Invariant = EventInvariant<AppliedEvent, ZooKeeperObserver>;
 
-/** Servers agree on each outcome, and a session's writes apply in order and before it ends. */
+/**
+ * Checks that all servers get the same outcome for each log entry, and that a session's writes are
+ * applied in order and before the session ends.
+ */
 const sameEntries: Invariant = {
   name: 'all servers carry out the same, as sessions allow',
   needs: [],

@@ -8,7 +8,7 @@ import { type ClientContext, connect } from './session-checker.ts';
 /** The znode whose children hold the lock or wait for it. */
 export const LOCK = '/lock';
 
-/** A node that takes the lock and never releases it. The plan crashes it. */
+/** The name of a node that takes the lock and never releases it. The scenario crashes this node. */
 export const LOSER = 'loser';
 
 /** The time between a client's read and its write, in ms. */
@@ -40,7 +40,7 @@ function serveStore(env: Env, isFenced: boolean): void {
   });
 }
 
-/** Adds the store, and the node that blocks all clients until its session expires. */
+/** Adds the external store, and a node that holds the lock until its session expires. */
 export function addLockNodes(context: ClientContext, isFenced: boolean): void {
   const { t, observer } = context;
   t.addNode('store', (env) => serveStore(env, isFenced));

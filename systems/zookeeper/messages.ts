@@ -13,7 +13,7 @@ export interface Connect {
   readonly op: 'connect';
   /** The session to continue, or 0 to start a new one. */
   readonly session: number;
-  /** The client's count of its connections, including this one. */
+  /** The number of connections that the client has opened, including this one. */
   readonly connection: number;
   /** The last zxid that the client has seen (§4.4). */
   readonly zxid: number;

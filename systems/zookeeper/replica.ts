@@ -85,7 +85,10 @@ export class Replica implements StateMachine {
 
   // --- the atomic broadcast ---------------------------------------------------------------------
 
-  /** Sends a message to the leader. A connection keeps each client's writes in order. */
+  /**
+   * Sends a message to the leader over an ordered connection, which keeps each client's writes in
+   * order.
+   */
   private send(message: ToLeader): void {
     const leader = this.log.leader();
     if (leader === this.env.id) return this.onForwarded(message);
@@ -101,7 +104,10 @@ export class Replica implements StateMachine {
     this.toLeader = leader === undefined ? undefined : this.connections.connect(leader, receiver);
   }
 
-  /** A former leader drops the message. The tree then rejects that connection's later writes. */
+  /**
+   * Handles a message for the leader. A server that no longer leads drops it, and the tree then
+   * rejects the later writes of that client connection.
+   */
   private onForwarded(message: ToLeader): void {
     if (!this.isLeader) return;
     const heard = 'entry' in message ? [message.entry.session] : message.heard;
@@ -113,7 +119,10 @@ export class Replica implements StateMachine {
     this.log.submit(entry, () => {});
   }
 
-  /** Reports the live sessions to the leader. The leader also ends the silent ones. */
+  /**
+   * Periodically reports the live sessions to the leader. On the leader, also expires the sessions
+   * that have been silent for too long.
+   */
   private tick(): void {
     const { env, config, sessions } = this;
     env.show({ role: this.isLeader ? 'leader' : 'follower' });

@@ -62,7 +62,10 @@ const lockingClients: ZooKeeperScenario['clientSide'] = {
   client: (env, context) => new LockingClient(env, context),
 };
 
-/** Crashes the node that never releases its lock. Only the expiry of its session frees the lock. */
+/**
+ * Returns a fault that crashes the node that never releases its lock. The lock is then freed only
+ * when that node's session expires.
+ */
 function crashLoser(atMs: number): FaultAction {
   return { id: 'lost client', kind: 'crash', node: LOSER, atMs };
 }
@@ -77,7 +80,8 @@ const trees: ZooKeeperScenario = {
   defaults: { operations: 60 },
   clientSide: { workload: treeWorkload, client: connect },
   plan(stream, params) {
-    // A server that leads again must not expire sessions based on its previous term.
+    // Depose leaders repeatedly, to test that a re-elected leader does not expire sessions based on
+    // the times that it recorded in an earlier term.
     const deposals = [900, 1900, 2900].map((atMs): FaultAction => {
       const between = [{ select: 'leader' }] as const;
       return { id: `deposed ${atMs}`, kind: 'cut', between, atMs, untilMs: atMs + 400 };
@@ -100,7 +104,8 @@ const locks: ZooKeeperScenario = {
     const atMs = stream('pause').between(600, 1200);
     const untilMs = atMs + 2 * params.sessionMs;
     const pause = { id: 'long pause', kind: 'pause', node: 'c0', atMs, untilMs } as const;
-    // After these crashes, a client does not know whether it has joined the queue.
+    // Crash servers between applying a write and replying, so that a client does not know whether
+    // it has joined the lock's queue.
     const crashes = [700, 1000].map((fromMs): FaultAction => {
       const where = { node: fleet('s', params.servers), point: 'server:applied-before-reply' };
       return {
@@ -128,7 +133,7 @@ const configuration: ZooKeeperScenario = {
       const node = { select: 'leader' };
       return { id: `leader at ${fromMs}`, kind: 'crash', node, atMs, untilMs: atMs + 200 };
     });
-    // Forwarded writes reach the leader after their client has moved to another server.
+    // Delay forwarded writes, so that they reach the leader after their client has changed server.
     for (const from of servers) {
       const atMs = stream(`late from ${from}`).between(500, 3000);
       const to = servers.filter((other) => other !== from);

@@ -1,4 +1,4 @@
-/** Scripted clients, each of which tests one statement of the paper. */
+/** Scripted clients, each of which tests one guarantee from the paper. */
 import { fleet } from '../../harness/index.ts';
 import type { Result } from './client.ts';
 import { LOCK } from './lock-workload.ts';

@@ -64,7 +64,10 @@ export class Server implements ZooKeeperServer {
     else this.submitWrite(client, request);
   }
 
-  /** A known session may read at once, even if this server is cut off from the others. */
+  /**
+   * Handles a `connect` request. A session that the local tree knows is accepted at once, so that
+   * its client can read even if this server is cut off from the others.
+   */
   private connect(client: Client, request: Request & Connect): void {
     const { tree, submit } = this.config;
     const { id, session } = request;
@@ -80,7 +83,9 @@ export class Server implements ZooKeeperServer {
     this.config.submit({ ...originOf(client), op: 'write', number: client.writes++, write });
   }
 
-  /** Executes the reads that no longer wait for an earlier request: FIFO client order (§2.3). */
+  /**
+   * Executes the reads at the head of a client's queue, which preserves FIFO client order (§2.3).
+   */
   private executeReads(client: Client): void {
     for (;;) {
       const next = client.pending[0]?.request;
@@ -120,7 +125,10 @@ export class Server implements ZooKeeperServer {
     if (changed.length > 0) this.env.point('server:event-before-reply');
   }
 
-  /** Replies to the request behind an entry, if its client is connected to this server. */
+  /**
+   * Replies to the request that produced a log entry, if its client is connected to this server.
+   * Also closes the connections whose session the entry has ended or moved.
+   */
   private complete(entry: Entry, outcome: Outcome, zxid: number): void {
     if (entry.op === 'lead') return;
     for (const client of this.clients.values()) {
@@ -154,7 +162,10 @@ export class Server implements ZooKeeperServer {
     this.executeReads(client);
   }
 
-  /** A snapshot hides which changes happened, so no watch or pending request can be completed. */
+  /**
+   * Disconnects all clients after a snapshot has replaced the tree. The snapshot does not show
+   * which changes happened, so watches and pending requests cannot be completed.
+   */
   onRestored(): void {
     for (const client of this.clients.values()) this.disconnect(client);
   }

@@ -104,14 +104,14 @@ class SessionChecker implements ClientListener {
   }
 
   /**
-   * Checks that a session did not expire too early. Each write passes through the leader, so a
-   * session cannot expire soon after one.
+   * Checks that a session did not expire too early. Each write passes through the leader, which
+   * renews the session, so a session cannot expire soon after a write.
    */
   private checkExpiry({ op }: Request, { error }: Reply, sentMs: number): void {
     const { t, client } = this;
     if (error === 'session expired') {
       const silentMs = t.world.now() - this.wroteMs;
-      // The leader's clock may run up to 30% fast.
+      // Require only 75% of the session timeout, because the leader's clock may run up to 30% fast.
       t.expect('who is there keeps its session', silentMs > 0.75 * t.params.sessionMs, () => {
         return `${client} has lost its session ${silentMs} ms after a write`;
       });

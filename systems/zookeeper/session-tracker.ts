@@ -17,7 +17,10 @@ export class SessionTracker {
     this.heardAt.set(session, this.env.monotonic());
   }
 
-  /** Forgets all times, so that a server gives each session a full timeout when it next leads. */
+  /**
+   * Clears the recorded times, so that each session gets a full timeout when this server next
+   * leads.
+   */
   reset(): void {
     this.heardAt.clear();
   }

@@ -41,7 +41,7 @@ export type Write =
   /** A no-op write. A server that has applied it has applied all earlier writes. */
   | { readonly op: 'sync' };
 
-/** The connection from which an entry came. */
+/** The client connection from which a log entry came. */
 export interface Origin {
   readonly session: number;
   /** The connection's number within the session. */
@@ -55,7 +55,7 @@ export type ClientEntry =
   | (Origin & { readonly op: 'connect' })
   | (Origin & {
       readonly op: 'write';
-      /** The position among the connection's writes, starting at 0. */
+      /** The write's position among the writes of its connection, starting at 0. */
       readonly number: number;
       readonly write: Write & { readonly id: number };
     });
@@ -91,7 +91,7 @@ export const treeRules = {
    */
   isNext: (entry: Entry & { op: 'write' }, { connection, writes }: Session): boolean =>
     entry.connection === connection && entry.number === writes,
-  /** Returns the number of the next sequential child. Deletions never lower it (§2.1). */
+  /** Returns the sequence number for the next sequential child. Deletions never lower it (§2.1). */
   nextSequence: ({ sequence }: Znode, _children: readonly string[]): number => sequence,
 };
 export type TreeRules = typeof treeRules;
@@ -153,7 +153,7 @@ export class Tree extends JsonMachine<TreeState> {
 
   // --- sessions ---------------------------------------------------------------------------------
 
-  /** Starts or moves a session. A new session's ID is the zxid of its entry. */
+  /** Starts a session, or moves it to a new connection. A new session's ID is its entry's zxid. */
   private connect({ session, connection }: Entry & { op: 'connect' }): Outcome {
     const id = session === 0 ? this.zxid : session;
     const before = session === 0 ? { connection: 0 } : this.session(session);

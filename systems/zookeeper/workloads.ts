@@ -49,7 +49,7 @@ export function textClient(zk: ZooKeeper, syncs: boolean): TextClerk {
         continue;
       }
       const written = zk.request({ op: 'setData', path, data: data + text, version: version! });
-      // This read tests that the server keeps it behind the write.
+      // Pipeline a read, to test that the server does not execute it before the write.
       void zk.request({ op: 'getData', path });
       if ((await written).error === undefined) return data;
     }
@@ -108,7 +108,7 @@ async function writeConfiguration(
 ): Promise<void> {
   let isLost = false;
   const send = (write: Write): void => {
-    // The order of writes is guaranteed only within one connection.
+    // Stop after a lost connection, because writes are ordered only within one connection.
     if (isLost) return;
     void zk.request(write).then(({ error }) => (isLost ||= error === 'connection lost'));
   };
