@@ -81,7 +81,9 @@ function classOf({ message, isLost, progress }: Mark): string {
 function Label({ mark, named, onPick }: MarksProps & { readonly mark: Mark }): VNode {
   const { message, label, order, text, width, x, y, isLost } = mark;
   const { from, to, type, n } = message;
-  const name = named(`${label} from ${from} to ${to}${isLost ? ', lost' : ''}`);
+  // The accessible name must contain the visible text, which starts with the arrow's number.
+  const prefix = order === undefined ? '' : `${order}: `;
+  const name = named(`${prefix}${label} from ${from} to ${to}${isLost ? ', lost' : ''}`);
   return (
     <g
       class={`message-mark ${classOf(mark)}`}
@@ -96,15 +98,15 @@ function Label({ mark, named, onPick }: MarksProps & { readonly mark: Mark }): V
       ) : (
         <rect x={-width / 2} y={-PILL_HEIGHT / 2} width={width} height={PILL_HEIGHT} rx={11} />
       )}
-      <text x={order === undefined ? 0 : ORDER_PX / 2} y={4.5}>
-        {text}
-      </text>
       {order !== undefined && (
         <g class="order" transform={`translate(${11 - width / 2} 0)`}>
           <circle r={8.5} />
-          <text y={4}>{order}</text>
+          <text y={4}>{`${order} `}</text>
         </g>
       )}
+      <text x={order === undefined ? 0 : ORDER_PX / 2} y={4.5}>
+        {text}
+      </text>
     </g>
   );
 }
