@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = join(import.meta.dirname, '..');
 const registry = new Registry(packs);
 
 /** Returns the concatenated test files of a folder if `isTest`, or else its other sources. */

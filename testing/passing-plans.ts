@@ -55,7 +55,11 @@ export function passing(
 ): fc.IAsyncProperty<[Plan]> {
   return fc.asyncProperty(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);
-    if (result.verdict !== 'pass') throw new Error(failureLine(result));
+    if (result.verdict !== 'pass') {
+      // Tests match on the check's stored name, which is stable, unlike its title.
+      const name = result.checkTitle === undefined ? '' : ` [${result.check}]`;
+      throw new Error(failureLine(result) + name);
+    }
     seen?.add(plan, result);
   });
 }

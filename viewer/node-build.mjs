@@ -164,10 +164,10 @@ async function writeWorkerScripts() {
   const define = (file) =>
     `factories['./${file}'] = (require, module, exports) => {` +
     `'use strict';${byFile.get(file).code}\n};\n`;
-  // The core also holds the chunks that nearly every system needs, such as the checker.
+  // The core also holds the chunks that the labs and nearly every system need, such as the checker.
   const needed = packs.map(({ name }) => filesOf(name));
   const isCommon = (file) =>
-    needed.filter((files) => files.includes(file)).length > packs.length * 0.8;
+    needed.filter((files) => files.includes(file)).length > packs.length * 0.9;
   const core = [...new Set([...filesOf(CORE_SCRIPT), ...needed.flat().filter(isCommon)])];
   writeCompressed(`scripts/${CORE_SCRIPT}`, LOADER + core.map(define).join(''));
   for (const [i, { name }] of packs.entries()) {

@@ -36,6 +36,7 @@ function toleranceText(figure: Figure, [below, above]: MeasuredCurve['tolerance'
   if (below >= 1 && above === 0) return `at most ${reference}`;
   if (below === 0 && above === Infinity) return `at least ${reference}`;
   if (below === above) return `within ${percent(above)}`;
+  if (below === 0) return `from ${reference} to ${percent(above)} above it`;
   return `within -${percent(below)} to +${percent(above)}`;
 }
 

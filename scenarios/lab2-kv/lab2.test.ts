@@ -38,7 +38,7 @@ test('every scenario of lab 2 has a bound on its activity here', () => {
 
 // The memory scenarios are slow at their full size, so only the deep tests run them that way.
 const quick = names.filter((name) => name !== 'kv/memory-many-clerks-2025');
-const FEWER: Readonly<Record<string, JsonObject>> = { 'kv/memory-many-clerks': { clerks: 3000 } };
+const FEWER: Readonly<Record<string, JsonObject>> = { 'kv/memory-many-clerks': { clerks: 8000 } };
 
 describe.each([
   { whose: 'our own code', impl: undefined, scenarios: quick },

@@ -94,6 +94,13 @@ export const hints: readonly Hint[] = [
     questions: ['Which task delivers a snapshot to the service, and what wakes that task?'],
   },
   {
+    checks: ['Start returns the term of the new entry'],
+    guarantee: 'Start returns the term in which the leader appended the command',
+    source: 'lab 3B',
+    tests: ['TestConcurrentStarts3B'],
+    questions: ['Does Start read the term and append the entry in the same critical section?'],
+  },
+  {
     checks: ['terms begin at 1'],
     guarantee: 'each election starts a new term, so the first term with a leader is at least 1',
     source: 'Raft §5.1, Figure 2 "Rules for Servers, Candidates"',

@@ -56,7 +56,8 @@ export async function stepCommand(what: string, options: ReplayOptions): Promise
     }
     const run = asStepped(report, '');
     validateView(view, run.trace, result.events);
-    print(isAsExpected(result) ? runLine(result) : failureBlock(result, undefined, textWidth()));
+    const width = textWidth();
+    print(isAsExpected(result) ? runLine(result, width) : failureBlock(result, undefined, width));
     for (const text of unmatchedTexts(report)) print(pc.yellow(text));
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     if (drift !== undefined) print(pc.yellow(drift.text));

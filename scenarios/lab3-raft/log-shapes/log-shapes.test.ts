@@ -61,7 +61,7 @@ describe('without access to internal state', () => {
       bug: 'the new entries of a request that starts inside the snapshot are skipped',
       change: ['return first + i > log.snapshotIndex', 'return first > log.snapshotIndex'],
       scenario: 'raft/snapshot-ahead',
-      check: 'a reconnected server catches up',
+      check: 'agreement',
     },
     {
       bug: 'a restarted follower accepts a snapshot that is older than its own',
