@@ -69,7 +69,10 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     id: 'AU2',
     title: 'The VCL is the highest record with four acknowledgements',
     guarantee: DURABLE,
-    lesson: 'Recovery stops at the first gap in the log, and annuls every record above it.',
+    lesson:
+      'Recovery stops at the first gap in the log, and annuls every record above it. The volume ' +
+      'complete LSN (VCL) must therefore not pass a record that has fewer than four ' +
+      'acknowledgements.',
     scenarios: ['aurora/gap'],
     layers: { makeAuroraWriter: (env, config) => new GapSkippingWriter(env, config) },
   },
@@ -98,8 +101,8 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     title: 'The replica applies records above the VDL',
     guarantee: 'a replica shows only committed transactions',
     lesson:
-      'Recovery may annul any record above the VDL. The replica ' +
-      'has then shown a value that never existed.',
+      'Recovery may annul any record above the volume durable LSN (VDL). A replica that has ' +
+      'applied such a record has then returned a value that was never committed.',
     scenarios: ['aurora/gap'],
     layers: { makeReadReplica: (env, config) => new EagerReplica(env, config) },
   },
@@ -120,7 +123,9 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     id: 'AU7',
     title: 'The writer ignores the LSN allocation limit',
     guarantee: 'recovery annuls every record above the VDL',
-    lesson: 'Recovery annuls only up to the limit, and the next writer reuses the LSNs above it.',
+    lesson:
+      'Recovery annuls records only up to the allocation limit. A record above the limit ' +
+      'survives, although the next writer reuses its LSN.',
     scenarios: ['aurora/backlog'],
     layers: { makeAuroraWriter: (env, config) => new UnlimitedWriter(env, config) },
   },
@@ -137,7 +142,9 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     id: 'AU9',
     title: 'A restarted replica serves reads before it has caught up',
     guarantee: 'a replica never shows an older state than it has shown before',
-    lesson: 'A restart erases the pages, so reads must wait until the replica has them again.',
+    lesson:
+      "A restart erases the replica's pages, so reads must wait until the replica has rebuilt " +
+      'them.',
     scenarios: ['aurora/replica-restart'],
     layers: { makeReadReplica: (env, config) => new ForgetfulReplica(env, config) },
   },

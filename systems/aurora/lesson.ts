@@ -3,7 +3,7 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 const DEPOSIT = { op: 'write', steps: [{ key: 'k0', add: 1 }], thinkMs: 0 };
 const PANEL = 'Newest log records';
 
-/** One protection group, and a client that commits the first transaction. */
+/** The lesson's run has one protection group, and a client that commits the first transaction. */
 const run: RunSpec = {
   scenario: 'aurora/quiet',
   seed: '1',

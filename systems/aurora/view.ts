@@ -19,7 +19,10 @@ interface Shown {
 
 const isStorage = (id: string): boolean => id.startsWith('s');
 
-/** Returns the newest records as columns, with the nodes that have each of them. */
+/**
+ * Returns a table with one column for each of the three newest log records. It shows which storage
+ * nodes have the record, and whether the record is durable, waiting or annulled.
+ */
 function recordTable({ servers }: ClusterState<Shown>): DataTable {
   let truncation: Truncation = { epoch: 0, ranges: [] };
   const nodes = servers

@@ -49,7 +49,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'The transactions of abandoned blocks are forgotten',
     guarantee: 'a valid payment that conflicts with no other ends up in the chain',
     class: 'liveness',
-    lesson: 'The winning branch may never have seen the payment. It must return to the pool.',
+    lesson:
+      'A payment in an abandoned block may be missing from the winning branch. It must return to ' +
+      'the pool of unconfirmed transactions, so that it can be mined again.',
     scenarios: ['bitcoin/partition'],
     seam: 'contract',
     layers: nodeOf(ForgetfulNode),
@@ -72,7 +74,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'A block with an unknown parent is dropped',
     guarantee: 'honest nodes agree on all but the last few blocks',
     class: 'liveness',
-    lesson: 'A node that has missed two blocks can then never connect a later one.',
+    lesson:
+      'A node must fetch the missing parent of a block. Otherwise a node that has missed two ' +
+      'blocks can never connect a later block to its chain.',
     scenarios: ['bitcoin/partition', 'bitcoin/isolate-role'],
     seam: 'contract',
     layers: nodeOf(OrphanDroppingNode),
@@ -81,7 +85,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     id: 'BC4',
     title: 'Inputs are checked against the state before the block',
     guarantee: 'no coin is spent twice',
-    lesson: 'Two transactions in the same block can then spend the same coin.',
+    lesson:
+      'Each transaction must be checked against the state after the earlier transactions of its ' +
+      'block. Otherwise two transactions in the same block can spend the same coin.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { spendable: (_, beforeBlock) => beforeBlock } },
   },
@@ -100,7 +106,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'The reward is not checked',
     guarantee: 'a block creates no more money than the subsidy',
     lesson:
-      'A proof of work shows only that a miner made an effort. Every node must check the content.',
+      'A proof of work shows only that a miner made an effort. Every node must also check the ' +
+      'content of the block, including the reward that the miner pays itself.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { isRewardAllowed: () => true } },
   },
@@ -109,8 +116,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'A merchant counts the pool as a confirmation',
     guarantee: 'an accepted payment has z confirmations in the best chain',
     lesson:
-      'Each confirmation makes an attack several times less ' +
-      'likely to succeed, so one less matters.',
+      'A payment in the pool is not in any block yet, so the merchant waits for one block too ' +
+      'few. Each block makes a double spend several times less likely to succeed.',
     scenarios: ['bitcoin/chaos'],
     layers: { rules: { isConfirmed: (confirmations, z) => confirmations + 1 >= z } },
   },
@@ -119,7 +126,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'The difficulty never changes',
     guarantee: 'blocks keep their mean interval when the mining power changes',
     lesson:
-      'More power then means faster blocks, more forks, and less work behind each confirmation.',
+      'With a fixed difficulty, more mining power means faster blocks and more forks, and an ' +
+      'attacker needs less time to redo each confirmation.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { retarget: (difficulty) => difficulty } },
   },
@@ -127,7 +135,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     id: 'BC9',
     title: 'A transaction may list the same input twice',
     guarantee: 'no coin is spent twice',
-    lesson: 'Each input is unspent when it is checked, so the coin counts twice.',
+    lesson:
+      'If a transaction lists a coin twice, both inputs are unspent when they are checked, so ' +
+      'the value of the coin counts twice.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { areDistinct: () => true } },
   },
@@ -135,7 +145,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     id: 'BC10',
     title: "A transaction's outputs may exceed its inputs",
     guarantee: 'a transaction creates no money',
-    lesson: 'A check of the whole block misses this, because fees can cover the difference.',
+    lesson:
+      "Each transaction must be checked separately. A check of the block's totals misses an " +
+      'overspending transaction if the fees of other transactions cover the difference.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { createsMoney: (_, outputs) => outputs.some(({ amount }) => amount < 0) } },
   },
@@ -144,7 +156,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'An output may be negative',
     guarantee: 'a transaction creates no money',
     lesson:
-      'The sums still match, but the payer keeps a large output and abandons the negative one.',
+      'A negative output offsets an output that is larger than the inputs, so the sums still ' +
+      'match. The payer keeps the large output and never spends the negative one.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { createsMoney: (fee) => fee < 0 } },
   },

@@ -24,7 +24,9 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     id: 'BS3',
     title: 'A name node processes blocks at once',
     guarantee: 'a short fork of the chain does not affect the names',
-    lesson: 'The last few blocks are often replaced. Ten confirmations make that very unlikely.',
+    lesson:
+      'The last few blocks of the chain are often replaced by a fork. A name node must wait for ' +
+      'ten confirmations, which make that very unlikely.',
     scenarios: ['blockstack/shallow-forks'],
     layers: { rules: { isSettled: () => true } },
   },
@@ -33,7 +35,8 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     title: "An operation's consensus hash is ignored",
     guarantee: 'an operation that misses its 30 blocks never takes effect',
     lesson:
-      'A signed operation then stays valid forever, and whoever holds it can undo newer ones.',
+      'The consensus hash makes an operation expire. Without it, a signed operation stays valid ' +
+      'forever, and an attacker with a copy can submit it later to undo newer operations.',
     scenarios: ['blockstack/held-update'],
     layers: { rules: { isRecent: () => true } },
   },
@@ -41,7 +44,9 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     id: 'BS5',
     title: "A consensus hash does not cover its block's operations",
     guarantee: 'two nodes with the same consensus hash have the same names',
-    lesson: 'The hash then depends only on the height, and proves nothing about the names.',
+    lesson:
+      'Without the operations, the consensus hash depends only on the block height, and proves ' +
+      'nothing about who owns a name.',
     scenarios: ['blockstack/deep-fork', 'blockstack/lying-node'],
     layers: { rules: { consensusOver: (_, previous) => previous } },
   },
@@ -49,7 +54,9 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     id: 'BS6',
     title: 'A thin client does not hash the operations that it fetches',
     guarantee: 'a thin client accepts no false operation',
-    lesson: 'The skip list authenticates only the hash of the operations.',
+    lesson:
+      "The skip list of consensus hashes authenticates only the hash of a block's operations. A " +
+      'client that does not recompute that hash accepts forged operations.',
     scenarios: ['blockstack/lying-node'],
     layers: { rules: { matchesOperations: () => true } },
   },
@@ -58,7 +65,9 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     title: 'A thin client goes back one block at a time',
     guarantee: 'verification is logarithmic in the age of the block',
     class: 'performance',
-    lesson: 'That is safe, but takes as many requests as reading the chain.',
+    lesson:
+      'Following one block at a time is safe, but takes as many requests as reading the whole ' +
+      'chain. The skip list needs only a logarithmic number.',
     scenarios: ['blockstack/long-walk'],
     layers: { rules: { jump: () => 0 } },
   },
@@ -86,7 +95,9 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
     id: 'BS10',
     title: 'The owner of a revoked name can still change it',
     guarantee: 'a revoked name never changes',
-    lesson: 'An owner revokes a name when its key is stolen. The thief has the same key.',
+    lesson:
+      'An owner revokes a name when its private key is stolen. The thief has the same key, so no ' +
+      'operation signed with that key may change the name afterwards.',
     scenarios: ['blockstack/invalid-operations'],
     layers: { rules: { mayChange: ({ owner }, user) => owner === user } },
   },

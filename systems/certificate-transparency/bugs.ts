@@ -56,7 +56,8 @@ export const bugs: readonly Bug<CtLayers>[] = [
     title: 'A consistency proof is checked against the new root only',
     guarantee: 'a certificate that was in the log stays in the log',
     lesson:
-      'The proof then shows that the new tree has some prefix, but not that it is the old tree.',
+      'A consistency proof must be checked against both roots. The new root alone shows that the ' +
+      'new tree has some prefix, but not that this prefix is the old tree.',
     scenarios: ['ct/replace'],
     layers: { rules: { provesConsistency: (computed, [, newRoot]) => computed?.[1] === newRoot } },
   },
@@ -76,7 +77,8 @@ export const bugs: readonly Bug<CtLayers>[] = [
     title: 'An inclusion proof is not compared with the signed root',
     guarantee: 'the log keeps its promises',
     lesson:
-      'Any path of the right length leads to some root. It proves something only about that root.',
+      'Any path of the right length hashes to some root. It proves that a certificate is in the ' +
+      'log only if that root is the one that the log signed.',
     scenarios: ['ct/forge-proof'],
     layers: { rules: { provesInclusion: (computed) => computed !== undefined } },
   },
@@ -93,7 +95,8 @@ export const bugs: readonly Bug<CtLayers>[] = [
     title: 'The log signs a head before its entries are on disk',
     guarantee: 'an honest log is never accused',
     lesson:
-      'After a crash, the log signs a different tree. Nobody can tell that from a deliberate lie.',
+      'If a crash loses entries, the log later signs a tree that contradicts its earlier head. ' +
+      'Auditors cannot distinguish that from a deliberate lie.',
     scenarios: ['ct/slow-disk'],
     layers: { rules: { signableSize: (_, received) => received } },
   },
@@ -118,7 +121,9 @@ export const bugs: readonly Bug<CtLayers>[] = [
     id: 'CT9',
     title: 'A browser accepts a certificate before it has saved the SCT',
     guarantee: 'the log keeps its promises',
-    lesson: "The SCT is the only evidence of the log's promise, and a crash can erase it.",
+    lesson:
+      'The signed certificate timestamp (SCT) is the only evidence that the log promised to ' +
+      'include the certificate. A crash erases an SCT that has not been saved.',
     scenarios: ['ct/restart'],
     seam: 'contract',
     layers: { makeCtBrowser: (...args) => new ForgetfulBrowser(...args) },

@@ -35,7 +35,10 @@ const challenge: Challenge = {
     'hashes the entries, and finds that they do not lead to the signed root.',
 };
 
-/** The log gives b0 its own tree, while b0 cannot gossip. */
+/**
+ * The moves of a split-view attack: the log shows browser b0 a separate tree while b0 cannot
+ * gossip.
+ */
 const split: readonly Move[] = [
   { do: 'partition', sides: [['b0'], ['b1', 'monitor']], atMs: 290 },
   { do: 'request', intent: { op: 'split' }, atMs: 300 },

@@ -18,7 +18,10 @@ interface ShownFields {
   readonly found: string;
 }
 
-/** The keys of the certificates that the log shows to b0 and to the monitor. */
+/**
+ * The keys of the certificates in the tree that the log shows to each reader (browser b0 and the
+ * monitor), indexed by reader.
+ */
 type ShownTrees = Readonly<Record<string, readonly string[]>>;
 
 /** Records the log's entries for the viewer whenever they change. */

@@ -49,8 +49,8 @@ export const bugs: readonly Bug<ChainLayers>[] = [
     title: 'A new tail replies before the handover',
     guarantee: 'a new tail has every update that the old tail replied to',
     lesson:
-      'The old tail keeps replying after it has sent its copy. The new tail must wait for the ' +
-      'last of those updates.',
+      'The old tail keeps replying to updates after it has sent a copy of its state. The new ' +
+      'tail must receive all of those updates before it replies to any client.',
     scenarios: ['chain/new-tail'],
     layers: { rules: { mayAnswer: ({ member }) => member.lease.isHeld } },
   },
@@ -59,8 +59,8 @@ export const bugs: readonly Bug<ChainLayers>[] = [
     title: 'A query of a dirty object returns its newest version',
     guarantee: 'after a query has returned a value, no later query returns an older one',
     lesson:
-      'Servers near the head receive an update first. A later query at a server near the tail ' +
-      'then returns the older value.',
+      'An object is dirty while its newest version has not reached the tail. If a server near ' +
+      'the head returns that version, a later query near the tail can return an older one.',
     scenarios: ['craq/chaos'],
     layers: { rules: { asksTail: () => false } },
   },

@@ -1,8 +1,8 @@
 import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
 /**
- * A chain of three servers. The plan has one operation, from which client c0 learns which server is
- * the tail.
+ * The lesson's run has a chain of three servers. Client c0 performs one initial operation, from
+ * which it learns which server is the tail.
  */
 const run: RunSpec = {
   scenario: 'chain/quiet',

@@ -10,7 +10,7 @@ import { lastAppend, type Reply, type Request } from '../parts/group-client.ts';
 import type { MembershipRequest, View } from '../parts/membership.ts';
 import type { HistoryPrefix } from './chain.ts';
 
-/** The fields that a server shows. */
+/** The fields that a server publishes for the viewer. */
 interface ShownServer {
   readonly role: 'head' | 'middle' | 'tail' | 'new';
   readonly epoch: number;

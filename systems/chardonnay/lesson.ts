@@ -1,6 +1,9 @@
 import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** Two ranges of one replica each. r0 stores `k0`, and r1 stores `k1`. */
+/**
+ * The lesson's run has two ranges of one replica each. Range r0 stores key `k0`, and range r1
+ * stores `k1`.
+ */
 const run: Lesson['run'] = {
   scenario: 'chardonnay/quiet',
   seed: '1',

@@ -35,7 +35,7 @@ const isReplica = (id: string): boolean => /^r\d+-/.test(id);
 const leadersOf = ({ servers }: ClusterState<Shown>): NodeState<Shown>[] =>
   servers.filter(({ fields }) => fields.role === 'leader');
 
-/** Returns the transaction that each leader has prepared last, with its epoch. */
+/** Returns a table of the latest transaction that each range leader was asked to prepare. */
 function readTransactions(state: ClusterState<Shown>): DataTable {
   const recent = state.messages.slice(-500);
   const rows = leadersOf(state).map(({ id, fields }) => {
@@ -49,7 +49,9 @@ function readTransactions(state: ClusterState<Shown>): DataTable {
   return { columns: ['leader', 'epoch', 'writes', 'state'], rows };
 }
 
-/** Returns the snapshot request that each leader has received last, with its result. */
+/**
+ * Returns a table of each range leader's latest snapshot read, with the first value it returned.
+ */
 function readSnapshots(state: ClusterState<Shown>): DataTable {
   const recent = state.messages.slice(-500);
   const rows = leadersOf(state).map(({ id, fields }) => {

@@ -92,7 +92,9 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
     id: 'CN2',
     title: "A sequential read ignores the client's token",
     guarantee: 'a client never sees an older state than it has seen before',
-    lesson: 'A client that moves may reach a replica that does not have its own write yet.',
+    lesson:
+      "A client that switches replicas may reach one that does not have the client's own write " +
+      'yet. The token tells the replica how much of the log it must apply first.',
     scenarios: ['consistency/sequential'],
     ...replacing('sequential', TokenIgnoringReplica),
   },
@@ -100,7 +102,9 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
     id: 'CN3',
     title: 'A causal replica applies writes when they arrive',
     guarantee: 'a write becomes visible only after the writes that it depends on',
-    lesson: 'Each link is ordered, but an answer can take a faster link than its question.',
+    lesson:
+      'Each link delivers writes in order, but a write can arrive over a fast link before a ' +
+      'write that it depends on arrives over a slow one.',
     scenarios: ['consistency/slow-link'],
     ...replacing('causal', ApplyOnArrivalReplica),
   },
@@ -108,7 +112,9 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
     id: 'CN4',
     title: 'The write that arrives last wins',
     guarantee: 'all replicas choose the same winner among concurrent writes',
-    lesson: 'Concurrent writes arrive in different orders, so the winner must not depend on that.',
+    lesson:
+      'Concurrent writes reach the replicas in different orders. If the order of arrival decides ' +
+      'which write wins, the replicas never converge.',
     scenarios: ['consistency/chaos'],
     ...replacing('causal', LastArrivalReplica),
   },
@@ -116,7 +122,9 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
     id: 'CN5',
     title: 'Received writes do not advance the Lamport clock',
     guarantee: 'a write wins over every write that it depends on',
-    lesson: 'The clock of a quiet replica falls behind, so its new writes lose against old ones.',
+    lesson:
+      'The clock of a replica that rarely writes falls behind, so its new writes get lower ' +
+      'timestamps than older writes and are discarded.',
     scenarios: ['consistency/chaos'],
     ...replacing('causal', LocalClockReplica),
   },

@@ -11,7 +11,7 @@ import type { Numbered } from '../parts/stream.ts';
 import type { QuorumMessage } from './eventual.ts';
 import type { SessionReply, SessionRequest } from './session.ts';
 
-/** The fields that a replica shows. */
+/** The fields that a replica publishes for the viewer. */
 interface ShownReplica {
   readonly stored: { readonly key: string; readonly value: string };
 }

@@ -61,7 +61,9 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     id: 'CO1',
     title: 'A replicated write is committed without dep_check',
     guarantee: VISIBILITY,
-    lesson: 'Different keys travel between different servers, so a write can overtake its cause.',
+    lesson:
+      'Different keys are replicated by different servers, so a write can arrive before a write ' +
+      'that it depends on.',
     scenarios: ['cops/album', 'cops/chaos'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new UncheckedServer(...args) },
@@ -99,7 +101,9 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     id: 'CO5',
     title: 'A get transaction has only one round',
     guarantee: SNAPSHOT,
-    lesson: 'Each get is correct, but the servers execute them at different times.',
+    lesson:
+      'Each get is correct, but the servers execute the gets at different times. One result can ' +
+      'therefore depend on a newer version of another key than the transaction has read.',
     scenarios: ['cops/access-list', 'cops/chaos'],
     seam: 'contract',
     layers: { makeCopsClient: (...args) => new OneRoundClient(...args) },
@@ -117,7 +121,9 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     id: 'CO7',
     title: 'A dependency is forgotten as soon as it is committed everywhere',
     guarantee: SNAPSHOT,
-    lesson: 'A get transaction that is still running may have read the previous version.',
+    lesson:
+      'A get transaction that is still running may have read an older version of the key that a ' +
+      'write depends on. It needs the dependency to detect that, and to read the key again.',
     scenarios: ['cops/access-list'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new EarlyForgettingServer(...args) },

@@ -17,7 +17,7 @@ interface KeyValue {
   readonly value: string;
 }
 
-/** The fields that a server shows. */
+/** The fields that a server publishes for the viewer. */
 interface ShownServer {
   /** The last write that became visible. */
   readonly stored: KeyValue;
@@ -27,7 +27,11 @@ interface ShownServer {
 
 const datacenterOf = (id: string): string => id.slice(0, 2).toUpperCase();
 
-/** Returns a cell for each key of a datacenter, with its visible value and any held write. */
+/**
+ * Returns a table cell for each key of a datacenter, with the value that clients can read. If a
+ * replicated write to the key is still waiting for its dependencies, the cell adds the note "update
+ * waits", but does not show the new value.
+ */
 function cellsOf(servers: readonly NodeState<ShownServer>[]): Map<string, DataCell> {
   const values = new Map<string, string>();
   for (const { changed } of servers.flatMap(({ updates }) => updates)) {

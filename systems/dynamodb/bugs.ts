@@ -23,8 +23,8 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'A partition ignores timestamps when it prepares',
     guarantee: 'a transaction takes effect once',
     lesson:
-      'A late copy of a prepare looks like a new request. Only its timestamp reveals it, because ' +
-      'the item already has that timestamp from the first time.',
+      'A late duplicate of a prepare looks like a new request. Only the timestamp identifies it, ' +
+      'because the item received that same timestamp when the transaction committed.',
     scenarios: ['dynamodb/late-copies'],
     layers: { partition: { isInOrder: () => true } },
   },
@@ -71,8 +71,8 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'The second round of a read ignores pending items',
     guarantee: 'no read sees only a part of a transaction',
     lesson:
-      'A pending item still has its old lsn, although its transaction may already have committed ' +
-      'at another partition, before the first round read there.',
+      'A pending item still has its old log sequence number, so it looks unchanged. But its ' +
+      'transaction may have committed at another partition before the first round read there.',
     scenarios: ['dynamodb/contention'],
     layers: {
       coordinator: {

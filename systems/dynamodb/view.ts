@@ -31,7 +31,7 @@ interface ShownNode {
   readonly state: keyof typeof TONES;
 }
 
-/** The state of a partition, as the observer reveals it. */
+/** A partition's items and the pending transaction on each key, as recorded for the viewer. */
 interface RevealedItems {
   readonly items: PartitionSummary['items'];
   readonly pending: Readonly<Record<string, string>>;

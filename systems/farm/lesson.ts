@@ -1,8 +1,8 @@
 import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
 /**
- * Key `k1` is in region r0 (on s0 and s1), and `k0` is in r1 (on s2 and s3). Application `cN` runs
- * on machine `sN`.
+ * In the lesson's run, key `k1` is in region r0 (on machines s0 and s1), and `k0` is in region r1
+ * (on s2 and s3). Application `cN` runs on machine `sN`.
  */
 const run: Lesson['run'] = {
   scenario: 'farm/quiet',

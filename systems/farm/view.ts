@@ -22,13 +22,13 @@ import { type Configuration, initialReplicasOf, replicasOf } from './manager.ts'
 import type { RecoveryVote } from './recovery.ts';
 import type { RegionState } from './region.ts';
 
-/** The fields that a machine shows. */
+/** The fields that a machine publishes for the viewer. */
 interface Shown {
   readonly is: 'member' | 'recovering' | 'out';
   readonly configuration: number;
 }
 
-/** A record in a log. */
+/** A message that appends a record to the receiving machine's log. */
 interface Logged<Content> {
   readonly content: Content;
 }
@@ -58,8 +58,9 @@ function readRegions({ params, messages }: ClusterState<Shown>): ShardOwners {
 }
 
 /**
- * The records of a commit. Each says whether the commit must wait for the receiver's CPU to process
- * it.
+ * The types of log record that the commit protocol writes. The value is true if the coordinator
+ * waits for the receiver's CPU to process the record, and false if an acknowledgement from the
+ * network card is enough.
  */
 const COMMIT_STEPS = {
   LOCK: true,
@@ -68,7 +69,7 @@ const COMMIT_STEPS = {
   TRUNCATE: false,
 };
 
-/** Returns the machines that have received each record of the latest commit. */
+/** Returns a table of the machines that received each type of log record in the latest commit. */
 function readCommit({ messages }: ClusterState<Shown>): DataTable {
   const recent = messages.slice(-400).filter(({ type }) => type !== 'ask' && type !== 'ask.reply');
   const txOf = (content: unknown) => (content as Logged<TransactionAtRegion>).content.tx;

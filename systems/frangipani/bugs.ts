@@ -74,7 +74,9 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     id: 'FR1',
     title: 'A server releases a lock before it has written the blocks',
     guarantee: COHERENT,
-    lesson: 'The next holder reads the blocks from Petal as soon as it has the lock.',
+    lesson:
+      'The next holder of the lock immediately reads the blocks from Petal, the shared virtual ' +
+      'disk. It gets stale data unless the previous holder has written them.',
     scenarios: ['frangipani/chaos'],
     layers: withCache(EarlyReleaseCache),
   },
@@ -82,7 +84,9 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     id: 'FR2',
     title: 'A server writes blocks before their log record',
     guarantee: 'a metadata operation takes effect completely or not at all',
-    lesson: 'After a crash between two blocks, no record says how to finish the operation.',
+    lesson:
+      'If the server crashes between two block writes, recovery has no log record from which to ' +
+      'finish the operation.',
     scenarios: ['frangipani/crash-at-point'],
     layers: withCache(LateLogCache),
   },

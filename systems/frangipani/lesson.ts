@@ -2,7 +2,7 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
 const TREE = 'Directory tree in Petal';
 
-/** Two idle file servers. */
+/** The lesson's run starts with two idle file servers. */
 const run: RunSpec = {
   scenario: 'frangipani/quiet',
   seed: '1',

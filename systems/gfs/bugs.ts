@@ -134,7 +134,9 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     id: 'GF7',
     title: 'The client sends the data to each replica itself',
     guarantee: "a write crosses the client's network card once",
-    lesson: 'Three copies take three times as long. In a chain, each machine sends the data once.',
+    lesson:
+      "Sending the data to three replicas over the client's link takes three times as long. If " +
+      'the replicas forward it along a chain, each machine sends the data only once.',
     class: 'performance',
     scenarios: ['gfs/pipeline'],
     layers: { makeGfsClient: (...args) => new FanOutClient(...args) },
@@ -144,8 +146,8 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     title: 'A late copy overwrites a replica of the same version',
     guarantee: ON_ALL_REPLICAS,
     lesson:
-      'The master repeats its request, so several copies can be in flight. Mutations start as ' +
-      'soon as the first has arrived, and a later one does not contain them.',
+      'The master repeats its request to copy a chunk, so several copies can be in flight. ' +
+      'Mutations start as soon as the first copy has arrived, and a later copy would erase them.',
     scenarios: ['gfs/slow-copy'],
     layers: { makeGfsChunkserver: (...args) => new LateCopyServer(...args) },
   },

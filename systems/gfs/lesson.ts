@@ -3,7 +3,7 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 const APPEND = { op: 'append', path: '/log0', thinkMs: 0 };
 const PANEL = 'Replicas of the file';
 
-/** Three chunkservers, and a file to which c0 appends the first record. */
+/** The lesson's run has three chunkservers, and client c0 appends the first record to a file. */
 const run: RunSpec = {
   scenario: 'gfs/quiet',
   seed: '1',

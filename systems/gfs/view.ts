@@ -43,7 +43,10 @@ function mingledBlocks({ operations, nowMs }: ClusterState<Shown>): Set<string> 
   return new Set(mingled.flatMap(({ blocks }) => blocks!));
 }
 
-/** Returns one row per replica of the file that changed last, and a row of region states. */
+/**
+ * Returns one row per chunkserver, with its blocks of the file that changed last. A final row marks
+ * each offset of the file as defined, consistent or inconsistent.
+ */
 function rowsOf(state: ClusterState<Shown>): LogRow[] {
   const events = state.node('').revealed<GfsEvent & { node: string }>('replicas');
   const file = events.at(-1)?.chunk.split('.')[0];

@@ -31,8 +31,9 @@ export const bugs: readonly Bug<GroveLayers>[] = [
     title: 'A replica checks its lease against the earliest possible time',
     guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'The service waits until a lease has certainly expired. The holder must therefore stop as ' +
-      'soon as the lease may have expired, which it can tell from the latest possible time.',
+      'The configuration service waits until a lease has certainly expired. The replica must ' +
+      'therefore stop as soon as the lease may have expired, which it detects by comparing the ' +
+      'expiry with the latest possible time.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isHeld: (until, { earliest }) => earliest < until } },
   },
@@ -41,9 +42,8 @@ export const bugs: readonly Bug<GroveLayers>[] = [
     title: 'A new configuration does not wait for the leases to expire',
     guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'A replica that is cut off keeps replying to reads, ' +
-      'and no message can stop it. The service ' +
-      'knows only when its lease expires.',
+      'A replica that is cut off keeps replying to reads, and no message can stop it. The ' +
+      'configuration service must wait until the lease of that replica has expired.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isOver: () => true } },
   },

@@ -13,7 +13,7 @@ import type { Configuration, WriteResult } from './configuration.ts';
 import type { LogPrefix, Operation } from './replica.ts';
 import type { State } from './store.ts';
 
-/** The fields that replicas and the configuration service show. */
+/** The fields that the replicas and the configuration service publish for the viewer. */
 interface ShownFields {
   readonly role: 'primary' | 'backup' | 'sealed';
   readonly epoch: number;

@@ -77,7 +77,9 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     id: 'LB2',
     title: 'A chunk in a retired root counts as uploaded',
     guarantee: "a manifest's root has all of its chunks",
-    lesson: 'Only chunks that have a manifest are copied to the next root. The others are deleted.',
+    lesson:
+      'A root is a generation of stored chunks. Only the chunks that a manifest lists are copied ' +
+      'from a retired root to the next one, and the others are deleted.',
     scenarios: ['lambda/root-change'],
     seam: 'contract',
     layers: { makeLambdaPublisher: (...args) => new RememberingPublisher(...args) },
@@ -87,7 +89,9 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     class: 'performance',
     title: 'A read waits for all five stripes',
     guarantee: 'one slow cache server delays no read',
-    lesson: 'The fifth stripe helps only if the read can finish without any one of the five.',
+    lesson:
+      'Any four of the five erasure-coded stripes restore a chunk. A read that waits for all ' +
+      'five is delayed by any one slow or failed cache.',
     scenarios: ['lambda/slow-cache'],
     layers: { makeZone: (...args) => new WaitingZone(...args) },
   },
@@ -95,7 +99,9 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     id: 'LB4',
     title: 'An alarm does not stop the deletion of a root',
     guarantee: 'a root that is still being read is not deleted',
-    lesson: 'A read of an expired root shows that something still depends on it.',
+    lesson:
+      'A read of an expired root (an old generation of stored chunks) raises an alarm, because ' +
+      'an image still depends on that root. Deleting the root would lose data.',
     scenarios: ['lambda/late-reader'],
     layers: { makeOrigin: (...args) => new AlarmIgnoringOrigin(...args) },
   },
@@ -103,7 +109,9 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     id: 'LB5',
     title: 'The manifest is saved before the chunks',
     guarantee: 'a function that has a manifest can read its whole image',
-    lesson: 'If the publisher crashes in between, the image exists but cannot be read.',
+    lesson:
+      'If the publisher crashes after saving the manifest but before uploading the chunks, the ' +
+      'image exists but cannot be read.',
     scenarios: ['lambda/chaos'],
     seam: 'contract',
     layers: { makeLambdaPublisher: (...args) => new ManifestFirstPublisher(...args) },

@@ -86,7 +86,9 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     id: 'MC1',
     title: 'A set is accepted without a valid token',
     guarantee: NOT_FOREVER,
-    lesson: "A slow reader can set an old value after the write's last delete. Nothing removes it.",
+    lesson:
+      'A slow reader can cache an old value after the last delete that a write causes. Unless ' +
+      'the cache checks the lease token, the old value stays until the next write.',
     scenarios: ['memcache/stale-set'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new TokenIgnoringCache(...args) },
@@ -113,7 +115,9 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     id: 'MC4',
     title: 'The daemon saves its position before the deletes are confirmed',
     guarantee: NOT_FOREVER,
-    lesson: 'Repeating a delete is harmless, but skipping one after a crash is permanent.',
+    lesson:
+      'If the daemon saves its position in the database log and then crashes, it skips the ' +
+      'unconfirmed deletes, and stale values stay cached. Repeating a delete would be harmless.',
     scenarios: ['memcache/daemon-crash'],
     seam: 'contract',
     layers: { makeInvalidationDaemon: (...args) => new EarlySavingDaemon(...args) },
@@ -123,7 +127,8 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     title: 'A write outside the master region sets no marker',
     guarantee: 'a web server reads its own writes',
     lesson:
-      'The write goes to the master, but the next miss reads a replica that does not have it.',
+      'The write goes to the master database, but the next cache miss reads a local replica that ' +
+      'may not have it yet. The marker redirects that read to the master.',
     scenarios: ['memcache/lagging-replica', 'memcache/chaos'],
     seam: 'contract',
     layers: { makeWebServer: (...args) => new UnmarkedWebServer(...args) },
@@ -154,7 +159,9 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     id: 'MC8',
     title: 'Tokens repeat after a restart',
     guarantee: NOT_FOREVER,
-    lesson: 'A set from before the restart can match a new token, and store an old value.',
+    lesson:
+      'A delayed set with a lease token from before the restart can match a newly issued token, ' +
+      'and store an old value.',
     scenarios: ['memcache/old-token'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new RepeatingTokenCache(...args) },
@@ -164,7 +171,9 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     title: 'A restart starts no hold-off',
     guarantee: NOT_FOREVER,
     lesson:
-      'A restarted cache does not know which keys were just deleted, so it must hold off all.',
+      'For a short time after a delete (the hold-off), a cold cache rejects values copied from a ' +
+      'warm cluster. A restarted cache does not know which keys were just deleted, so it must ' +
+      'apply the hold-off to all keys.',
     scenarios: ['memcache/cold-restart'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new NoRestartHoldOffCache(...args) },
@@ -173,7 +182,10 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
     id: 'MC10',
     title: 'The daemon continues after the first confirmed delete',
     guarantee: NOT_FOREVER,
-    lesson: 'The other deletes are repeated only from memory, so a crash of the daemon loses them.',
+    lesson:
+      'The daemon saves its position in the database log too early, while other deletes are ' +
+      'still unconfirmed. It retries those only from memory, so a crash loses them, and stale ' +
+      'values stay cached.',
     scenarios: ['memcache/lost-delete'],
     seam: 'contract',
     layers: { makeInvalidationDaemon: (...args) => new FirstReplyDaemon(...args) },

@@ -33,8 +33,9 @@ export function regionsOf({ regions, clusters, caches }: MemcacheParams): Region
 }
 
 /**
- * Returns the sites at which clients run: one per cluster, plus a final site at which the audit
- * reads the master database.
+ * Returns the sites at which clients run: one per cluster, plus one for the master database. That
+ * last site is used only by the audit, the reads at the end of a run that check whether all sites
+ * return the same values.
  */
 export function sitesOf({ regions, clusters }: MemcacheParams): Site[] {
   const sites = regionNames

@@ -7,7 +7,10 @@ import {
 
 const run: RunSpec = { scenario: 'memcache/stale-set', seed: '1' };
 
-/** c0 in the US writes a key. c1 in Europe reads it before the write has reached its replica. */
+/**
+ * A run in which client c0 in the US writes a key, and client c1 in Europe reads the key before the
+ * write has reached the European database.
+ */
 const laggingReplica: Partial<RunSpec> = {
   scenario: 'memcache/lagging-replica',
   params: { clusters: 1 },

@@ -12,7 +12,7 @@ import {
 import type { GetReply, Item, SetRequest } from './cache-server.ts';
 import type { LogEntry } from './contract.ts';
 
-/** The fields that the caches (`item`) and the databases (`row`) show. */
+/** The fields that the caches (`item`) and the databases (`row`) publish for the viewer. */
 interface Shown {
   readonly item: Item & {
     readonly isCached: boolean;
@@ -36,7 +36,8 @@ function rowOf({ updates }: NodeState<Shown>, key: string): string | null {
 }
 
 /**
- * Returns what a database or cache holds for a key. A value that the master has replaced is red.
+ * Returns a table cell with a key's value in one database or cache. The value is marked as stale if
+ * it differs from the value in the master database.
  */
 function cellOf(node: NodeState<Shown>, key: string, state: ClusterState<Shown>): DataCell {
   const compared = (value: string | null): DataCell =>
@@ -141,7 +142,10 @@ const messageLabels: MessagesView = {
   },
 };
 
-/** The scenario of the lesson has two regions, so its view leaves out the unused spare caches. */
+/**
+ * The view for `memcache/lagging-replica`. It hides the gutter (spare) caches, which that scenario
+ * does not use, to make room for two regions.
+ */
 const withoutGutters: ClusterView = {
   ...regions,
   scenarios: ['memcache/lagging-replica'],

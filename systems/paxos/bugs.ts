@@ -60,8 +60,8 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     title: 'A proposer counts promises from an earlier round',
     guarantee: 'a majority has promised to accept nothing below the current number',
     lesson:
-      'A promise covers only its own number. The acceptor may since have accepted another ' +
-      'proposal, which the old promise does not mention.',
+      'A promise applies only to the proposal number for which it was made. The acceptor may ' +
+      'since have accepted another proposal, which the old promise does not mention.',
     scenarios: ['paxos/values', 'paxos/rivals'],
     layers: { rules: { countsPromise: () => true } },
   },
@@ -101,8 +101,8 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     title: 'A proposer skips phase 1 in round 1',
     guarantee: 'a proposer asks a majority for earlier proposals before it makes its own',
     lesson:
-      'Every server has its own round 1, and a value may already be chosen in a lower-numbered ' +
-      'one. Only the single lowest proposal number can safely skip phase 1.',
+      'Every server has its own proposal number in round 1, and a value may already have been ' +
+      'chosen under a lower one. Only the lowest proposal number of all can safely skip phase 1.',
     scenarios: ['paxos/rivals'],
     seam: 'contract',
     layers: { makePaxosPeer: (...args) => new PrepareSkippingPeer(...args) },

@@ -1,6 +1,9 @@
 import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** Three servers. The client c0 proposes the value c0.0 at s0, and every message takes 0.5 ms. */
+/**
+ * The lesson's run has three servers. Client c0 proposes the value c0.0 at server s0, and every
+ * message takes 0.5 ms.
+ */
 const run: RunSpec = { scenario: 'paxos/quiet', seed: '1', params: { waitMs: 50 } };
 
 const dropAcceptTo = (to: string): Move => ({ do: 'drop', from: 's0', to, type: 'accept', n: 0 });

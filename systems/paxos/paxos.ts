@@ -93,7 +93,8 @@ export class Paxos implements PaxosPeer {
     doneBy.set(server, done);
     const min = this.rules.min(this.config.servers.map((id) => doneBy.get(id)));
     if (min <= this.min) return;
-    // Save `min`, because a restarted acceptor would otherwise treat a forgotten instance as new.
+    // Persist the lowest instance number that is still needed (`min`) before deleting the instances
+    // below it. Otherwise a restarted acceptor would treat a deleted instance as new.
     this.env.disk.save(MIN_FILE, JSON.stringify(min));
     this.forgetBelow(min);
   }

@@ -17,13 +17,13 @@ import {
 } from './contract.ts';
 import type { Command } from './store.ts';
 
-/** The fields that a server shows. */
+/** The fields that a server publishes for the viewer. */
 interface ShownServer {
   readonly proposer: 'idle' | 'phase 1' | 'phase 2';
   readonly learned: number;
 }
 
-/** The events that the observer reveals. */
+/** A Paxos event that has a proposal number. Only these events are recorded for the viewer. */
 type NumberedEvent = Extract<PaxosEvent, { n: ProposalNumber }>;
 
 const TONES: Readonly<Record<ShownServer['proposer'], Tone>> = {
@@ -32,7 +32,10 @@ const TONES: Readonly<Record<ShownServer['proposer'], Tone>> = {
   'phase 2': 'strong',
 };
 
-/** Formats a proposal number as round and server. The incarnation rarely matters to a reader. */
+/**
+ * Formats a proposal number as `round.server`. Its third part, which distinguishes restarts of the
+ * server, is omitted because it rarely matters to a reader.
+ */
 const formatNumber = (n: ProposalNumber): string => n.slice(0, 2).join('.');
 
 function formatValue(value: unknown): string {
@@ -47,7 +50,7 @@ function formatValue(value: unknown): string {
  */
 const colorOf = (value: string): number => 1 + Number(/\d+/.exec(value)?.[0] ?? 0);
 
-/** Returns the highest instance for which any server has reported an event. */
+/** Returns the highest Paxos instance number in the latest events of the servers. */
 function latestInstance({ servers }: ClusterState<ShownServer>): number {
   const lastOf = (server: NodeState<ShownServer>): number =>
     server.revealed<NumberedEvent>('events').at(-1)?.seq ?? 0;
@@ -127,7 +130,7 @@ const peers: ClusterView = clusterView<ShownServer>({
   ],
 });
 
-/** The same view for `paxos/quiet`, where the user chooses the server that proposes. */
+/** The cluster view for `paxos/quiet`, with buttons to choose the server that proposes a value. */
 const peersWithRequests: ClusterView = {
   ...peers,
   scenarios: ['paxos/quiet'],

@@ -123,8 +123,9 @@ export const bugs: readonly Bug<PbftLayers>[] = [
     title: 'A replica accepts prepares during a view change',
     guarantee: 'a replica never sends a commit that its view change did not mention',
     lesson:
-      'The late commit can complete a quorum in the old view, while the new primary relies on a ' +
-      'view change that omits the request, and gives its number to another one.',
+      'A late prepare makes the replica send a commit, which can complete a quorum in the old ' +
+      "view. But the replica's view-change message omits the request, so the new primary can " +
+      'give its sequence number to another request.',
     scenarios: ['pbft/late-votes'],
     seam: 'contract',
     layers: { makePbftReplica: (...args) => new LatePrepareReplica(...args) },

@@ -3,9 +3,9 @@ import type { Signed } from '../parts/signatures.ts';
 import type { Request } from './messages.ts';
 import type { Service } from './service.ts';
 
-/** The timer that makes a replica give up on its primary (§4.4, §4.5.2). */
+/** The timer that makes a replica suspect its primary and start a view change (§4.4, §4.5.2). */
 export class ViewTimer {
-  /** The requests that are known but not executed, by client and oldest first. */
+  /** The latest unexecuted request of each client, keyed by client and in order of arrival. */
   readonly waiting: Map<string, Signed<Request>> = new Map();
   private readonly env: Env;
   private readonly service: Service;
@@ -39,7 +39,10 @@ export class ViewTimer {
     this.update(isChanging);
   }
 
-  /** Drops the executed requests, and restarts the timer if the oldest request was among them. */
+  /**
+   * Removes executed requests from `waiting`, and restarts the timer if the oldest waiting request
+   * has changed. During a view change (`isChanging`), the timer is left as it is.
+   */
   update(isChanging: boolean): void {
     for (const [client, { content }] of this.waiting) {
       if (this.service.hasExecuted(client, content.t)) this.waiting.delete(client);
@@ -56,7 +59,10 @@ export class ViewTimer {
     this.timer ??= this.env.setTimer(this.timeoutMs(this.viewChanges), this.onTimeout);
   }
 
-  /** Resets the timeout, because an executed request shows that the primary works. */
+  /**
+   * Resets the timeout to its initial length, because an executed request shows that the primary
+   * works.
+   */
   onExecuted(): void {
     this.viewChanges = 0;
   }

@@ -16,7 +16,7 @@ import type { PbftEvent } from './contract.ts';
 import type * as messages from './messages.ts';
 import { numberOf } from './proofs.ts';
 
-/** The fields that a replica shows. */
+/** The fields that a replica publishes for the viewer. */
 interface ShownReplica {
   readonly phase: 'primary' | 'backup' | 'view change' | 'liar';
   readonly view: number;
@@ -53,7 +53,7 @@ function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
   return [...cells.values()].toSorted((a, b) => a.index - b.index);
 }
 
-/** Returns the vote with the highest view, and within that view the highest number. */
+/** Returns the recent vote with the highest view, and within it the highest sequence number. */
 function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefined {
   const recent = servers.flatMap((replica) => votesOf(replica).slice(-10));
   return recent.toSorted((a, b) => a.view - b.view || a.n - b.n).at(-1);
@@ -79,7 +79,7 @@ function readViewChanges(state: ClusterState<ShownReplica>): QuorumCounters['cou
   return [counter];
 }
 
-/** Returns a counter of the replies that equal the latest reply to a client. */
+/** Returns a quorum counter of the replicas whose reply matches the latest reply to a client. */
 function readReplies(state: ClusterState<ShownReplica>): QuorumCounters {
   const end = state.messages.findLastIndex(({ type }) => type === 'reply') + 1;
   const replies = state.messages
@@ -108,7 +108,7 @@ function readVotes(state: ClusterState<ShownReplica>): QuorumCounters {
   const latest = latestVote(state);
   const viewChanges = readViewChanges(state);
   if (latest === undefined) return { counters: viewChanges };
-  // A liar reveals nothing about itself, so its votes are known only from its messages.
+  // A Byzantine replica reports no events, so its votes are known only from its messages.
   const sent = state.messages
     .slice(-RECENT_MESSAGES)
     .filter(({ type }) => type === 'pre-prepare' || type === 'prepare')
@@ -135,7 +135,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
   layout: 'ring',
   background: ['status', 'checkpoint'],
   isHidden: (id) => id === 'auditor',
-  // A plan lists a liar among its clients, but it is a replica.
+  // A run's plan lists Byzantine replicas among its clients, so identify real clients by ID.
   isClient: (id) => id.startsWith('c'),
   playground: { scenario: 'pbft/quiet', seed: '1', params: { operations: 5, chaosMs: 5000 } },
   node({ isClient, fields: { phase, view } }) {

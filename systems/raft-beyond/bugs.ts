@@ -17,8 +17,8 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     guarantee: 'every leader has all committed entries',
     lesson:
       "An earlier leader's uncommitted configuration may differ from the new one by two servers, " +
-      'so their majorities need not overlap. Committing an ' +
-      'entry first ensures that it cannot return.',
+      'so their majorities need not overlap. Committing an entry first ensures that the ' +
+      'uncommitted configuration can never take effect again.',
     scenarios: ['raft-beyond/disjoint-majorities'],
     layers: { rules: { mayChange: (isConfigurationCommitted) => isConfigurationCommitted } },
   },

@@ -16,14 +16,14 @@ import type { AdminRequest, Configuration, Outcome, RaftNode, ReadRequest } from
 import { StoreNode } from './node.ts';
 import type { Replica } from './replica.ts';
 
-/** The state of a node's replica of group 0. */
+/** The state of a node's replica of Raft group 0, the only group that the viewer shows. */
 interface ShownReplica extends Configuration {
   readonly role: string;
   readonly term: number;
   readonly commitIndex: number;
   readonly snapshotIndex: number;
   readonly entries: readonly { readonly term: number; readonly entry: Entry }[];
-  /** True if the replica leads, and its own clock says that its lease holds. */
+  /** True if the replica is the leader and, by its own clock, its read lease has not expired. */
   readonly hasLease: boolean;
 }
 
@@ -34,7 +34,10 @@ function roleOf({ id, state, configuration, elections }: Replica): string {
   return configuration.learners.includes(id) ? 'learner' : 'not a member';
 }
 
-/** Records the reference implementation's replica of group 0 for the viewer, when it changes. */
+/**
+ * Records the state of a node's replica of Raft group 0 for the viewer whenever it changes. Does
+ * nothing unless the node runs the reference implementation.
+ */
 export function revealReplica(t: Tester<unknown, unknown>, env: Env, node: RaftNode): void {
   if (!(node instanceof StoreNode)) return;
   const replica = node.firstReplica;
@@ -58,10 +61,17 @@ export function revealReplica(t: Tester<unknown, unknown>, env: Env, node: RaftN
   t.world.observe(env.id, () => t.reveal('replica', env.id, snapshot));
 }
 
-/** The result of the last search of each node's snapshots, most of which are undefined. */
+/**
+ * The cache of `replicaOf`. For each node's list of recorded states, it holds the number of
+ * elements already searched and the latest state found. Most elements are undefined, which means
+ * that the state did not change.
+ */
 const searched = new WeakMap<object, { length: number; replica: ShownReplica | undefined }>();
 
-/** Returns a node's latest snapshot. It searches only those that are new since the last call. */
+/**
+ * Returns the latest recorded state of a node's replica. Only the states recorded since the
+ * previous call are searched.
+ */
 function replicaOf(node: NodeState): ShownReplica | undefined {
   const snapshots = node.revealed<ShownReplica | undefined>('replica');
   const last = searched.get(snapshots);
@@ -70,7 +80,10 @@ function replicaOf(node: NodeState): ShownReplica | undefined {
   return replica;
 }
 
-/** Labels an entry with its kind. A configuration is labelled with the numbers of its voters. */
+/**
+ * Returns the label of a log entry: "no-op", "write", or for a configuration the digits of its
+ * voters' IDs, such as "012" for s0, s1 and s2.
+ */
 function labelOf(entry: Entry): string {
   if (entry.kind !== 'configuration') return entry.kind === 'empty' ? 'no-op' : 'write';
   return entry.configuration.voters
@@ -79,7 +92,10 @@ function labelOf(entry: Entry): string {
     .join('');
 }
 
-/** Returns each server's voters and the size of their majority, and its lease if reads use one. */
+/**
+ * Returns a table of the voters in each server's configuration and the size of their majority. If
+ * reads use leases, the table also shows which server holds a lease.
+ */
 function readConfigurations({ servers, params }: ClusterState): DataTable {
   const usesLeases = params['reads'] === 'lease';
   const rows = servers.map((server) => {

@@ -87,7 +87,9 @@ export const bugs: readonly Bug<RayLayers>[] = [
     id: 'RY1',
     title: 'A task releases the futures that it returns at once',
     guarantee: 'no value is removed while a future refers to it',
-    lesson: 'While a future is in flight, its sender must hold it until the receiver is counted.',
+    lesson:
+      "The sender of a future must keep its reference until the owner has counted the receiver's " +
+      'reference. Otherwise the value can be freed while the future is in flight.',
     scenarios: ['ray/quiet'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new HastyWorker(...args) },
@@ -145,7 +147,9 @@ export const bugs: readonly Bug<RayLayers>[] = [
     class: 'performance',
     title: 'The driver owns every future',
     guarantee: 'the load on a node does not grow with the number of workers',
-    lesson: 'The results are correct, but the central table handles requests for every task.',
+    lesson:
+      'The results are correct, but the driver becomes a bottleneck, because it handles requests ' +
+      'for every task.',
     scenarios: ['ray/fan-out'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new CentralTableWorker(...args) },

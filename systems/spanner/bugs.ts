@@ -68,8 +68,8 @@ export const bugs: readonly Bug<SpannerLayers>[] = [
     guarantee: 'a value that a transaction has read stays unchanged until its commit timestamp',
     lesson:
       'The commit timestamp is chosen after the prepare. Without the read lock, another ' +
-      'transaction can overwrite the value at a smaller timestamp, so the first has read a ' +
-      'stale value.',
+      'transaction can overwrite the value at a smaller timestamp, so the prepared transaction ' +
+      'has read a stale value.',
     scenarios: ['spanner/read-locks'],
     layers: {
       rules: { locksAfterFailover: (locks) => locks.filter(([, mode]) => mode === 'exclusive') },

@@ -1,7 +1,8 @@
 import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
 /**
- * Two groups of one replica each. With this seed, the clock of g0 is ahead and that of c2 behind.
+ * The lesson's run has two groups of one replica each. With this seed, the clock of group g0 is
+ * ahead of the true time, and the clock of client c2 is behind it.
  */
 const run: Lesson['run'] = {
   scenario: 'spanner/quiet',

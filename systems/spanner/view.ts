@@ -21,18 +21,21 @@ import type {
 import type { Vote } from './coordinator.ts';
 import type { RevealedClock, RevealedCommit } from './observer.ts';
 
-/** The fields that a replica shows. */
+/** The fields that a replica publishes for the viewer. */
 interface Shown {
   readonly role: 'leader' | 'replica';
   readonly safeTime: number;
 }
 
-/** Formats a timestamp, which is in µs. */
+/** Formats a timestamp given in µs as milliseconds, such as "12.3 ms". */
 function formatTs(us: number): string {
   return `${(us / 1000).toFixed(1)} ms`;
 }
 
-/** Returns a row with a node's `TT.now()`, which moves with the true time. */
+/**
+ * Returns a row that draws a node's `TT.now()` interval relative to the true time, or no row if the
+ * node's clock has not been recorded.
+ */
 function clockRow(state: ClusterState<Shown>, id: string): IntervalRow[] {
   const clock = state.node(id).revealed<RevealedClock>('clock').at(-1);
   if (clock === undefined) return [];
@@ -40,11 +43,12 @@ function clockRow(state: ClusterState<Shown>, id: string): IntervalRow[] {
   return [{ id: `TT.now() at ${id}`, bars: [{ ...bar, label: 'earliest to latest', color: 5 }] }];
 }
 
-/** The time after a commit for which the axis stays on that commit. */
+/** How long the time axis of the TrueTime panel stays fixed on a commit after that commit. */
 const FOCUS_MS = 60;
 
 /**
- * Shows the latest commit: its timestamp, its commit wait, and the first snapshot read after it.
+ * Returns the rows of the TrueTime panel: the clock intervals and, shortly after a commit, the
+ * commit's timestamp, its commit wait and the first snapshot read that follows it.
  */
 function readTrueTime(state: ClusterState<Shown>): TimeIntervals {
   const { servers, clients, messages, nowMs } = state;
@@ -136,7 +140,7 @@ const messageLabels: MessagesView = {
       if (outcome === undefined) return NOT_LEADER;
       const { tid, coordinator } = request;
       const short = outcome === 'ABORTED' ? 'aborted' : `s = ${formatTs(outcome)}`;
-      // Every group replies, but only the coordinator's reply is worth a sentence.
+      // Every group replies to a commit, but only the coordinator's reply is narrated.
       if (groupOfReplica(from) !== coordinator) return short;
       if (outcome === 'ABORTED') return { short, told: `aborts ${tid}` };
       return { short, told: `replies that ${tid} has committed at ${formatTs(outcome)}` };

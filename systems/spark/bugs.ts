@@ -74,7 +74,9 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     id: 'SK2',
     title: 'A piece that cannot be fetched counts as empty',
     guarantee: 'every record reaches the next stage',
-    lesson: 'An empty piece is a valid reply, but silence is not. The task must fail.',
+    lesson:
+      'A task fetches one piece of every map output. A piece may be empty, but one that cannot ' +
+      'be fetched may contain records, so the task must fail.',
     scenarios: ['spark/lost-output'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new EmptyPieceWorker(...args) },
@@ -83,7 +85,9 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     id: 'SK3',
     title: 'The results of two attempts both count',
     guarantee: 'every record counts once',
-    lesson: 'A straggler may still finish after its second attempt. Only one result may count.',
+    lesson:
+      'A slow task may still finish after the driver has started a second attempt. Only one of ' +
+      'the two results may count.',
     scenarios: ['spark/stragglers'],
     seam: 'contract',
     layers: { makeSparkDriver: (...args) => new DoubleCountingDriver(...args) },

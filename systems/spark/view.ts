@@ -14,7 +14,7 @@ const shortName = (name: string): string => name.slice(name.indexOf('/') + 1);
 
 const tasks = taskGraphPanel('Lineage') as Extract<Panel, { kind: 'graph' }>;
 
-/** Returns the tasks of the latest job with one level per RDD, ordered by partition. */
+/** Returns the latest job's task graph, with one column per RDD and tasks ordered by partition. */
 function readLineage(state: ClusterState): Graph {
   const { vertices, edges } = tasks.read(state);
   const rddOf = (id: string): string => id.slice(0, id.lastIndexOf('['));

@@ -21,8 +21,8 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client does not check its own entry',
     guarantee: 'a user always sees their own earlier operations',
     lesson:
-      'An old list has valid signatures and ordered vectors. Only the memory of the last own ' +
-      'operation reveals that it is old.',
+      'An old version list still has valid signatures and ordered vectors. A client can detect ' +
+      'that the list is old only by comparing its own entry with the last one that it signed.',
     scenarios: ['sundr/rollback', 'sundr/lies'],
     layers: { rules: { isOwnEntryCurrent: () => true } },
   },
@@ -53,9 +53,9 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client reuses the number of a commit that was rejected',
     guarantee: 'the two sides of a fork can never be joined',
     lesson:
-      'The server still has the rejected structure. With ' +
-      'two structures of the same number, it can ' +
-      'show users different histories whose vectors look the same.',
+      'The server still has the rejected version structure. If a user signs two structures with ' +
+      'the same version number, the server can show other users different histories whose ' +
+      'vectors look the same.',
     scenarios: ['sundr/swallow'],
     layers: { rules: { nextNumber: (ownEntry) => ownEntry + 1 } },
   },
@@ -63,7 +63,9 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     id: 'SU5',
     title: 'A client does not compare a block with its hash',
     guarantee: "a fetch returns content that the file's owner signed",
-    lesson: 'The signature covers only the handle. Each block is authenticated by its hash.',
+    lesson:
+      "A user signs only the handle, which is the root hash of the user's files. Unless the " +
+      'client checks each block against its hash, the server can return any data.',
     scenarios: ['sundr/alter', 'sundr/lies'],
     layers: { rules: { isAuthentic: () => true } },
   },
@@ -72,7 +74,8 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client assumes that an unacknowledged commit was lost',
     guarantee: 'an honest server is never accused',
     lesson:
-      'The reply may have been lost instead, so the own entry may be either of two structures.',
+      'The commit may have succeeded, and only its reply was lost. The client must therefore ' +
+      'accept either its previous version structure or the new one as its own entry.',
     scenarios: ['sundr/chaos', 'sundr/crash-at-point'],
     layers: { rules: { isOwnEntryCurrent: (number, { committed }) => number === committed } },
   },
@@ -81,7 +84,8 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client does not verify the signatures in the list',
     guarantee: "a fetch returns content that the file's owner signed",
     lesson:
-      'Hashes tie the blocks to a handle, but only the signature ties the handle to its user.',
+      'Hashes tie the blocks to a root hash (the handle), but only the signature proves that the ' +
+      'user wrote that handle.',
     scenarios: ['sundr/forge', 'sundr/lies'],
     seam: 'contract',
     layers: {
@@ -94,7 +98,8 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client does not save that its commit was acknowledged',
     guarantee: 'a user always sees their own earlier operations',
     lesson:
-      'After a restart, the commit looks unacknowledged, so the client accepts a list without it.',
+      'After a restart, the commit looks unacknowledged, so the client accepts a version list ' +
+      'from which the server has removed that commit.',
     scenarios: ['sundr/rollback-after-restart'],
     seam: 'contract',
     layers: { makeSundrClient: (...args) => new ClientWithUnsavedAcknowledgements(...args) },
@@ -104,8 +109,9 @@ export const bugs: readonly Bug<SundrLayers>[] = [
     title: 'A client does not compare its new vector with those in the list',
     guarantee: 'a user who sees an operation also sees everything that this operation saw',
     lesson:
-      'An old structure precedes the newer ones of other users, so the list is still ordered. ' +
-      'Only the new vector, which takes its number from the old structure, does not fit.',
+      "If the server returns the client's older version structure, the list is still ordered, " +
+      "because that structure precedes the newer ones of other users. Only the client's new " +
+      'vector, which is derived from the old structure, conflicts with them.',
     scenarios: ['sundr/outdate'],
     layers: {
       rules: {

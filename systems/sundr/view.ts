@@ -16,7 +16,7 @@ interface ShownFields {
   readonly forked: readonly string[];
 }
 
-/** The graph shows this many of the latest structures. */
+/** The maximum number of version structures in the graph. The latest ones are shown. */
 const SHOWN_STRUCTURES = 6;
 
 function structuresIn({ messages }: ClusterState<ShownFields>): VersionStructure[] {
@@ -26,7 +26,10 @@ function structuresIn({ messages }: ClusterState<ShownFields>): VersionStructure
     .slice(-SHOWN_STRUCTURES);
 }
 
-/** Returns an edge from each structure to those that directly follow it in the order of vectors. */
+/**
+ * Returns an edge from each version structure to its direct successors in the partial order of
+ * version vectors.
+ */
 function edgesOf(structures: readonly VersionStructure[]): GraphEdge[] {
   const isBefore = (x: VersionStructure, y: VersionStructure): boolean =>
     x.signature < y.signature && precedes(x.content.vector, y.content.vector);
@@ -39,7 +42,7 @@ function edgesOf(structures: readonly VersionStructure[]): GraphEdge[] {
 
 const request = (label: string, op: string, user: string) => ({ label, intent: { op, user } });
 
-/** Gives each user a color, and leaves red to the lying server. */
+/** Returns the index of a user's color. Red is reserved for the lying server. */
 const colorOf = (user: string): number => Number(user.slice(1)) + 1;
 
 const cluster: ClusterView = clusterView<ShownFields>({

@@ -1,6 +1,9 @@
 import { type Challenge, type Lesson, type Move, transfer } from '../../harness/index.ts';
 
-/** One coordinator and two workers. `w1` stores `k0`, and `w0` stores `k1`. */
+/**
+ * The lesson's run has one coordinator and two workers. Worker `w1` stores key `k0`, and `w0`
+ * stores `k1`.
+ */
 const run: Lesson['run'] = {
   scenario: '2pc/quiet',
   seed: '1',

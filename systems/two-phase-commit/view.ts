@@ -15,7 +15,10 @@ import {
 import type { TransactionRequest } from './contract.ts';
 import type { DoReply, DoRequest, PrepareRequest, Vote } from './messages.ts';
 
-/** The fields that workers and coordinators show: their latest change of a transaction's state. */
+/**
+ * The fields that a worker or coordinator publishes for the viewer: the transaction whose state
+ * changed last at that node, and its new state.
+ */
 interface Shown {
   readonly transaction: string;
   readonly state: 'PREPARED' | 'BLOCKED' | 'COMMITTED' | 'ABORTED';

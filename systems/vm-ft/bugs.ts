@@ -104,8 +104,9 @@ export const bugs: readonly Bug<HostLayers>[] = [
     title: 'Outputs are released at once',
     guarantee: 'a backup that goes live is consistent with every output of the primary',
     lesson:
-      'If the primary returns a token before the backup has the entries that produced it, the ' +
-      'token is lost when the primary fails. The client then sees a different one.',
+      'If the primary sends a reply before the backup has the log entries that produced it, a ' +
+      'failover loses the state behind that reply. The client then sees replies that contradict ' +
+      'it.',
     scenarios: ['vm-ft/takeover', 'vm-ft/chaos'],
     layers: { rules: { mayLeave: () => true } },
   },
@@ -167,8 +168,8 @@ export const bugs: readonly Bug<HostLayers>[] = [
     title: 'The backup takes packets from the network instead of the log',
     guarantee: 'both guests receive the same packets in the same order',
     lesson:
-      'This makes the log much smaller, but the two hosts may receive different packets, or ' +
-      'receive them in a different order.',
+      'Leaving packets out makes the log much smaller, but the two hosts may receive different ' +
+      'packets, or receive them in a different order.',
     scenarios: ['vm-ft/chaos'],
     seam: 'contract',
     layers: { makeFtHost: (...args) => new HostWithOwnPackets(...args) },

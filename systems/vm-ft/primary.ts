@@ -138,8 +138,8 @@ export class Primary implements Devices {
   }
 
   /**
-   * Logs an entry for an output, and holds the output until the backup acknowledges it. That entry
-   * makes the backup replay up to the output before it can go live.
+   * Appends a log entry for an output, and delays the output until the backup has acknowledged that
+   * entry. The entry makes the backup replay up to the output before the backup can go live.
    */
   private holdOutput(release: () => void): void {
     this.log('output', undefined);

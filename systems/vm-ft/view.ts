@@ -14,16 +14,19 @@ import type { Interrupt, Packet, Reply } from './guest.ts';
 import type { InGeneration } from './host.ts';
 import type { Entry } from './log.ts';
 
-/** The fields that a host shows. */
+/** The fields that a host publishes for the viewer. */
 interface ShownHost {
   readonly role: HostRole;
   readonly generation: number;
   readonly isAlone: boolean;
-  /** The number of entries that the primary has logged, or the backup has replayed. */
+  /** The number of log entries that the primary has written, or that the backup has replayed. */
   readonly entries: number;
-  /** The number of outputs that the primary is holding. */
+  /** The number of outputs that the primary delays until the backup acknowledges their entries. */
   readonly held: number;
-  /** The generation in which the host won the test-and-set. */
+  /**
+   * The generation (number of the primary-backup pair) in which the host won the test-and-set on
+   * the shared disk and went live.
+   */
   readonly live: number;
 }
 
@@ -33,10 +36,13 @@ const TONES: Readonly<Record<HostRole, Tone>> = {
   spare: 'quiet',
 };
 
-/** The number of messages that are searched for the entries that fit on the screen. */
+/** The number of recent messages that are searched for log entries to show in the viewer. */
 const RECENT_MESSAGES = 50;
 
-/** Returns the interrupt's kind for an interrupt entry, and otherwise the entry's own kind. */
+/**
+ * Returns the label of a log entry: the kind of interrupt for an interrupt entry ("disk" for a
+ * completed write), and otherwise the kind of the entry.
+ */
 function subjectOf({ kind, data }: Entry): string {
   const subject = kind === 'interrupt' ? (data as Interrupt).kind : kind;
   return subject === 'written' ? 'disk' : subject;
@@ -48,7 +54,8 @@ function testAndSetOf({ updates, fields }: NodeState<ShownHost>): DataCell {
     return { text: 'won', tone: 'good' };
   }
   if (fields.role !== 'spare') return '-';
-  // A host also is a spare when it starts, but then it shows all of its fields.
+  // A host becomes a spare when it loses the test-and-set, but also when it starts. Only the update
+  // at the start includes `generation`, which distinguishes the two cases.
   const change = updates.findLast(({ changed }) => changed.role !== undefined)?.changed;
   const hasLost = change?.role === 'spare' && change.generation === undefined;
   return hasLost ? { text: 'lost', tone: 'bad' } : '-';

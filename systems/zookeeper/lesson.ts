@@ -1,6 +1,9 @@
 import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
-/** Three servers and one client, which reads without `sync` and appends to one znode. */
+/**
+ * The lesson's run has three servers and one client, which reads without `sync` and appends to one
+ * znode.
+ */
 const run: RunSpec = { scenario: 'zookeeper/quiet', seed: '3' };
 
 const cutOffS0: Move = { do: 'partition', sides: [['s0'], ['s1', 's2']], atMs: 1000 };

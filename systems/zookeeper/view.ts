@@ -12,7 +12,7 @@ import type { Reply, Request, WatchEvent } from './messages.ts';
 import type { ToLeader } from './replica.ts';
 import { type Nodes, parentOf } from './tree.ts';
 
-/** The fields that a server shows. */
+/** The fields that a server publishes for the viewer. */
 interface ShownServer {
   readonly role: 'leader' | 'follower';
   readonly zxid: number;
@@ -85,7 +85,7 @@ const timeline: FieldsView = {
   story: [{ field: 'role', becomes: 'leader', words: 'becomes leader' }],
 };
 
-/** A message on a connection. */
+/** A message on a connection between a client and a server, or from a server to the leader. */
 interface Segment {
   readonly content: Request | Reply | WatchEvent | ToLeader;
 }
