@@ -56,7 +56,7 @@ export async function stepCommand(what: string, options: ReplayOptions): Promise
     }
     const run = asStepped(report, '');
     validateView(view, run.trace, result.events);
-    const width = textWidth();
+    const width = Math.min(textWidth(), pageWidth());
     print(isAsExpected(result) ? runLine(result, width) : failureBlock(result, undefined, width));
     for (const text of unmatchedTexts(report)) print(pc.yellow(text));
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
