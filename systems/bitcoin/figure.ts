@@ -108,7 +108,10 @@ function exactCurve(
   return { name, set: { q, races }, tolerance: Math.ceil(1000 * interval) / 1000, points };
 }
 
-/** Returns a curve of Nakamoto's values, which is shown for comparison and is not checked. */
+/**
+ * Returns the attacker's success probabilities from §11 of the Bitcoin paper, for an attacker with
+ * `q` percent of the mining power. The curve is shown for comparison and is not checked.
+ */
 function nakamotoCurve(q: number): FigureCurve {
   return {
     name: `q = ${q}%, Nakamoto`,

@@ -7,9 +7,9 @@ import type { Region } from './region.ts';
 import type { Server } from './server.ts';
 
 /**
- * Observes the system for the checks. It reads the parts that Faultlab provides. From the
- * coordinator it uses only reported events and what the contract defines, so it works with any
- * implementation.
+ * Collects the state that the checks need. The observer reads the membership, the servers and the
+ * region replicas directly, because Faultlab provides them. It uses only the reported outcomes and
+ * the contract of the coordinator, so it works with any coordinator.
  */
 export class FarmObserver {
   readonly layout: Layout;

@@ -119,14 +119,15 @@ export const tableOne: Lesson = {
       },
       windowMs: [99, 135],
       say:
-        'c1 writes offsets 5 to 12, and c2 writes 6 and 7. All replicas apply the mutations ' +
-        'in the order of the primary, so the region is consistent. It is not defined, because ' +
-        'only fragments of the write of c1 remain.',
+        'The write of c1 crosses a chunk boundary at offset 8, so it becomes two mutations, and ' +
+        'the write of c2 lands between them. All replicas follow the order of the primary, so ' +
+        'the region is consistent. It is not defined, because only fragments of the write of c1 ' +
+        'remain.',
       highlight: [
         { node: 'c1', note: 'wrote 5 to 12' },
         { node: 'c2', note: 'wrote 6 and 7' },
         { node: 's0', note: 'chooses the order' },
-        { message: 'mutate.reply', to: 'c1', note: 'ok' },
+        { message: 'mutate.reply', to: 'c1', note: 'second part ok' },
         { message: 'mutate.reply', to: 'c2', note: 'ok' },
         { panel: PANEL, indexes: [5, 6, 7, 8, 9, 10, 11, 12], note: 'consistent, but not defined' },
       ],

@@ -93,9 +93,10 @@ export const twoFacedPrimary: Lesson = {
       },
       windowMs: [150, 153.6],
       say:
-        'A backup that waits too long for a request asks for the next view. With three such ' +
-        'view changes, r1 starts view 1. It proposes the numbers 1 to 3 again, because they ' +
-        'may have committed, and then proposes #1 and #2.',
+        'A backup that waits too long asks for the next view. Three such view changes are ' +
+        'enough for r1 to start view 1. It proposes the numbers 1 to 3 again, because they may ' +
+        'have committed, and then #1 and #2. Request #0 executes only once, and the replies so ' +
+        'far are for it.',
       highlight: [
         { node: 'r1', note: 'new primary' },
         { message: 'view-change', to: 'r1' },

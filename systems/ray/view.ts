@@ -45,7 +45,7 @@ const cluster = clusterView<ShownNode>({
       ...taskGraphPanel('Tasks'),
       caption:
         'finished tasks of the latest job and where they ran; arrow = a result and the task ' +
-        'that uses it; orange = computed again',
+        'that uses it; orange = finished twice',
     },
     {
       kind: 'shards',

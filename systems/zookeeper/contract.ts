@@ -48,7 +48,7 @@ export interface ZooKeeperConfig {
   readonly sessionMs: number;
 }
 
-/** Creates a server without any clients. It is called when a node starts, and after each crash. */
+/** Creates a server with no open connections. Called when a node starts, and after each crash. */
 export type MakeZooKeeperServer = (env: Env, config: ZooKeeperConfig) => ZooKeeperServer;
 
 /** The crash points of a server. Faultlab itself triggers the first one, before `onApplied`. */
