@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { FileError } from '../harness/files/file-error.ts';
 import type { RunResult } from '../harness/judge/result.ts';
+import { checkLabel } from '../report/failed-check.ts';
 import { replayLine } from '../report/repro.ts';
 import { failureBlock, runLine, sweepBlock } from '../report/text/run.ts';
 import type { SweepSummary } from '../report/sweep/summary.ts';
@@ -21,7 +22,10 @@ export function resultOf(judged: Judged): RunResult {
  */
 export function failureText(judged: Judged): string {
   const result = resultOf(judged);
-  return plain(failureBlock({ ...result, repro: againLine(judged) }, undefined));
+  const text = plain(failureBlock({ ...result, repro: againLine(judged) }, undefined));
+  // Users' tests match on the check's stored name, followed by the reason.
+  const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
+  return text.replace('\n', () => `${name}\n`);
 }
 
 /** Summarizes a run that passed. */

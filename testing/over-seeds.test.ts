@@ -40,7 +40,7 @@ describe('a scenario over many seeds, as one test', () => {
     const failed = overSeeds(lock, { seeds: 60, layers, code });
     await expect(failed).rejects.toThrow(SeedsFailed);
     for (const part of [
-      `VIOLATION  lock/chaos  seed ${first}\n`,
+      `VIOLATION  lock/chaos  seed ${first}  [mutual exclusion]\n`,
       'failed check: "at most one client holds a lock at a time"',
       '  <- here\n',
       `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,

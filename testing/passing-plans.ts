@@ -3,7 +3,6 @@ import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { runScenario, type CodeUnderTest } from './run-scenario.ts';
-import { failureLine } from '../report/failed-check.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
 export class ActivityTotals {
@@ -55,11 +54,9 @@ export function passing(
 ): fc.IAsyncProperty<[Plan]> {
   return fc.asyncProperty(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);
-    if (result.verdict !== 'pass') {
-      // Tests match on the check's stored name, which is stable, unlike its title.
-      const name = result.checkTitle === undefined ? '' : ` [${result.check}]`;
-      throw new Error(failureLine(result) + name);
-    }
+    // Users' tests match on the check's stored name, followed by the reason.
+    if (result.verdict !== 'pass')
+      throw new Error(`[failed check] ${result.check}: ${result.reason}`);
     seen?.add(plan, result);
   });
 }
