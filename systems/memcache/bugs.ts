@@ -84,36 +84,41 @@ const NOT_FOREVER = 'no cache keeps an old value forever';
 export const bugs: readonly Bug<MemcacheLayers>[] = [
   {
     id: 'MC1',
-    title: 'A set is accepted without a valid token',
+    title: 'A cache server accepts a set request without a valid lease token',
     guarantee: NOT_FOREVER,
     lesson:
-      'A slow reader can cache an old value after the last delete that a write causes. Unless ' +
-      'the cache checks the lease token, the old value stays until the next write.',
+      'A slow reader can fetch a value before a write, and cache it after the write has deleted ' +
+      "the key from the cache. Unless the cache checks the reader's lease token, the old value " +
+      'stays until the next write.',
     scenarios: ['memcache/stale-set'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new TokenIgnoringCache(...args) },
   },
   {
     id: 'MC2',
-    title: 'A delete leaves the token valid',
+    title: 'Deleting a key does not invalidate its lease token',
     guarantee: NOT_FOREVER,
-    lesson: 'A delete of a key that is not cached still matters, because a set may be in flight.',
+    lesson:
+      'A delete must invalidate the lease token even if the key is not cached. Otherwise a set ' +
+      'request that is still in flight can store the old value.',
     scenarios: ['memcache/stale-set'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new TokenKeepingCache(...args) },
   },
   {
     id: 'MC3',
-    title: "The master region's daemon sends the deletes of all regions",
+    title: "The master region's invalidation daemon deletes keys from the caches of all regions",
     guarantee: NOT_FOREVER,
-    lesson: 'If a delete overtakes replication, the next miss caches the old value of the replica.',
+    lesson:
+      "A delete can reach a remote cache before the write reaches that region's database " +
+      "replica. The next cache miss then reads the replica's old value and caches it.",
     scenarios: ['memcache/lagging-replica'],
     seam: 'contract',
     layers: { makeInvalidationDaemon: (...args) => new GlobalDaemon(...args) },
   },
   {
     id: 'MC4',
-    title: 'The daemon saves its position before the deletes are confirmed',
+    title: 'The invalidation daemon saves its log position before the caches confirm its deletes',
     guarantee: NOT_FOREVER,
     lesson:
       'If the daemon saves its position in the database log and then crashes, it skips the ' +
@@ -124,32 +129,35 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
   },
   {
     id: 'MC5',
-    title: 'A write outside the master region sets no marker',
+    title: 'A write outside the master region sets no remote marker',
     guarantee: 'a web server reads its own writes',
     lesson:
-      'The write goes to the master database, but the next cache miss reads a local replica that ' +
-      'may not have it yet. The marker redirects that read to the master.',
+      'A write goes to the master database, but the next cache miss reads the local replica, ' +
+      'which may not have the write yet. A remote marker on the key redirects that read to the ' +
+      'master.',
     scenarios: ['memcache/lagging-replica', 'memcache/chaos'],
     seam: 'contract',
     layers: { makeWebServer: (...args) => new UnmarkedWebServer(...args) },
   },
   {
     id: 'MC6',
-    title: "A cold cluster stores a warm cluster's value right after a delete",
+    title: 'A cold cluster copies a key from a warm cluster right after the key was deleted',
     guarantee: NOT_FOREVER,
     lesson:
-      'The warm cluster may get its delete later, so the cold cluster can copy the old value.',
+      'The delete that follows a write may reach the warm cluster later than the cold cluster. ' +
+      'In between, the cold cluster can copy the old value from the warm cluster.',
     scenarios: ['memcache/cold-cluster'],
     seam: 'contract',
     layers: { makeCacheServer: (...args) => new NoHoldOffCache(...args) },
   },
   {
     id: 'MC7',
-    title: 'Every miss gets a new token',
+    title: 'Every cache miss gets a new lease token, without a rate limit',
     guarantee: 'concurrent misses of one key cause one database read',
     lesson:
-      'All readers of a hot key then query the database. Each token also voids the previous one, ' +
-      'so under constant load no set succeeds.',
+      'Without a rate limit on lease tokens, every reader that misses a hot key queries the ' +
+      'database. Each new token also invalidates the previous one, so under constant load no ' +
+      'reader manages to fill the cache.',
     scenarios: ['memcache/herd'],
     seam: 'contract',
     class: 'performance',
@@ -157,7 +165,7 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
   },
   {
     id: 'MC8',
-    title: 'Tokens repeat after a restart',
+    title: 'A cache server reuses lease tokens after a restart',
     guarantee: NOT_FOREVER,
     lesson:
       'A delayed set with a lease token from before the restart can match a newly issued token, ' +
@@ -168,7 +176,7 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
   },
   {
     id: 'MC9',
-    title: 'A restart starts no hold-off',
+    title: 'A restarted cache server immediately accepts values copied from a warm cluster',
     guarantee: NOT_FOREVER,
     lesson:
       'For a short time after a delete (the hold-off), a cold cache rejects values copied from a ' +
@@ -180,7 +188,7 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
   },
   {
     id: 'MC10',
-    title: 'The daemon continues after the first confirmed delete',
+    title: 'The invalidation daemon advances in the log after only one cache confirms a delete',
     guarantee: NOT_FOREVER,
     lesson:
       'The daemon saves its position in the database log too early, while other deletes are ' +
@@ -192,9 +200,11 @@ export const bugs: readonly Bug<MemcacheLayers>[] = [
   },
   {
     id: 'MC11',
-    title: 'A warm value is returned although the cold cache rejected it',
+    title: "A web server returns the warm cluster's value although the cold cache rejected it",
     guarantee: 'a web server reads its own writes',
-    lesson: 'A rejected add means that the database may have a newer value than the warm cluster.',
+    lesson:
+      'A cold cache rejects a value copied from the warm cluster if the key was just deleted. ' +
+      'The value may be stale, so the web server must read the database instead.',
     scenarios: ['memcache/cold-writer'],
     seam: 'contract',
     layers: { makeWebServer: (...args) => new RejectionIgnoringWebServer(...args) },

@@ -1,4 +1,7 @@
-/** A memcached server with leases (§3.2.1) and the hold-off of cold clusters (§4.3). */
+/**
+ * A memcached server with leases (§3.2.1). For a short time after a key is deleted (the hold-off),
+ * it rejects values for that key that were copied from a warm cluster (§4.3).
+ */
 import type { Env } from '../../sim/index.ts';
 import type { MemcacheConfig } from './contract.ts';
 
@@ -27,8 +30,9 @@ export class CacheServer {
   private readonly issuedAtMs = new Map<string, number>();
   private readonly deletedAtMs = new Map<string, number>();
   /**
-   * The time of this server's restart, or -Infinity in its first incarnation. A restart erases the
-   * times of earlier deletes, so it counts as a delete of every key.
+   * The time of this server's restart, or -Infinity if it has not restarted. A restarted server
+   * does not know which keys were recently deleted, so it assumes that all keys were deleted at
+   * this time.
    */
   protected readonly restartedAtMs: number;
   private issued = 0;
@@ -74,7 +78,7 @@ export class CacheServer {
 
   /**
    * Returns true if the key was deleted within the last `holdOffMs`. The warm cluster may not have
-   * received that delete yet, so its value must not be added (§4.3).
+   * received that delete yet, so a value copied from the warm cluster must be rejected (§4.3).
    */
   protected isHeldOff(key: string): boolean {
     const deletedAtMs = this.deletedAtMs.get(key) ?? this.restartedAtMs;

@@ -1,14 +1,18 @@
 /**
- * @module The contract of Memcache. An implementation exports `makeCacheServer`, `makeWebServer`
- *   and `makeInvalidationDaemon`. Faultlab provides the databases, the marker servers and the
- *   gutter. `faultlab init memcache FOLDER` writes a skeleton and a handout.
+ * @module The interfaces that a Memcache implementation must provide. It exports
+ *   `makeCacheServer`, `makeWebServer` and `makeInvalidationDaemon`. Faultlab provides the
+ *   databases, the servers that store remote markers, and the gutter (a spare cache). `faultlab
+ *   init memcache FOLDER` writes starter code and instructions.
  */
 import type { Env } from '../../sim/index.ts';
 
 /** The node names of one region. */
 export interface Region {
   readonly database: string;
-  /** The server that stores remote markers (§5). Undefined in the master region. */
+  /**
+   * The server that stores remote markers, which flag the keys whose latest write has not reached
+   * this region's database replica (§5). Undefined in the master region.
+   */
   readonly markerServer: string | undefined;
   /** The spare cache that stands in for a server that does not reply (§3.3). */
   readonly gutter: string;
@@ -26,14 +30,17 @@ export interface MemcacheConfig {
   readonly tokenIntervalMs: number;
   /** For this many ms after a delete, a cache server rejects values from a warm cluster (§4.3). */
   readonly holdOffMs: number;
-  /** The time after which a request has failed or should be sent again, in ms. */
+  /** How long to wait for a reply before giving up on a request or resending it, in ms. */
   readonly repeatMs: number;
 }
 
 export interface WebServerConfig extends MemcacheConfig {
   /** The index of the web server's cluster within its region. */
   readonly cluster: number;
-  /** If the cluster is cold, the index of the warm cluster to ask after a miss (§4.3). */
+  /**
+   * The index of the warm cluster that the web server reads from after a cache miss (§4.3).
+   * Undefined unless the web server's own cluster is cold (still filling its caches).
+   */
   readonly warmCluster: number | undefined;
 }
 
@@ -54,7 +61,10 @@ export interface ReadResult {
 /** The client of the caches and databases. It has one operation in progress at a time. */
 export interface WebServer {
   read(key: string): Promise<ReadResult>;
-  /** Commits a write. The result says whether the cluster's cache confirmed the key's deletion. */
+  /**
+   * Commits a write to the master database. `isDeleteConfirmed` is true if the cache in this web
+   * server's cluster confirmed that it deleted the key.
+   */
   write(key: string, value: string): Promise<{ readonly isDeleteConfirmed: boolean }>;
 }
 
@@ -67,7 +77,7 @@ export type MakeWebServer = (env: Env, config: WebServerConfig) => WebServer;
 /** Starts a region's invalidation daemon (mcsqueal, §4.1). It is called again after each crash. */
 export type MakeInvalidationDaemon = (env: Env, config: MemcacheConfig) => object;
 
-/** Returns the server of a cluster that caches a key. */
+/** Returns the cache server that is responsible for `key`, among the servers of `cluster`. */
 export function cacheOf(cluster: readonly string[], key: string): string {
   let sum = 0;
   for (let i = 0; i < key.length; i++) sum += key.charCodeAt(i);

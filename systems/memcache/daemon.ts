@@ -1,6 +1,7 @@
 /**
- * The invalidation daemon, mcsqueal (§4.1). It follows the log of its own region's database, so a
- * delete never arrives before the write that a reader would fetch after it (§5).
+ * The invalidation daemon, which the paper calls mcsqueal (§4.1). It reads the log of its own
+ * region's database, and deletes each written key from the caches. The local database therefore
+ * already has the new value when a reader misses the deleted key (§5).
  */
 import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
@@ -20,12 +21,15 @@ export class InvalidationDaemon {
     this.follow(Number(env.disk.read(POSITION_FILE) ?? 0));
   }
 
-  /** Returns the clusters that this daemon invalidates. */
+  /** Returns the clusters from whose caches this daemon deletes keys. */
   protected clusters(): Region['clusters'] {
     return this.region.clusters;
   }
 
-  /** Invalidates the keys of some log entries, and only then saves the log position after them. */
+  /**
+   * Deletes the keys of `entries` from the caches. Once the deletes are confirmed, saves
+   * `position`, from which the daemon resumes reading the database log after a crash.
+   */
   protected process(entries: readonly LogEntry[], position: number, done: () => void): void {
     this.invalidate(entries, () => {
       this.env.point('daemon:before-save');

@@ -1,10 +1,10 @@
-/** The master database and its replicas, which stand for MySQL. Faultlab provides them. */
+/** The master database and its replicas, which model MySQL. Faultlab provides them. */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { Waiters } from '../parts/waiters.ts';
 import type { LogEntry, MemcacheConfig } from './contract.ts';
 
-/** A `tail` request waits this long for a new entry before it returns none, in ms. */
+/** How long a `tail` request waits for a new log entry before it returns an empty list, in ms. */
 const POLL_MS = 200;
 
 /** Observes a database's log entries and reads, for the checks and the counters. */
@@ -53,7 +53,10 @@ export class Database {
     retryUntilReply(this.env, [config.regions[0]!.database], 'tail', request, onEntries, config);
   }
 
-  /** Replies with the entries after the first `after`, as soon as there are any. */
+  /**
+   * Replies with the log entries that follow position `after`. If there are none yet, waits up to
+   * `POLL_MS` for one.
+   */
   private tail(after: number): LaterReply<readonly LogEntry[]> {
     const reply = new LaterReply<readonly LogEntry[]>();
     let isExpired = false;

@@ -22,7 +22,10 @@ export type MemcacheParams = SystemParams<
 
 export const REPEAT_MS = 300;
 
-/** Returns the regions. The caches of the first are `us-a0`, `us-a1`, ..., then `us-b0`, ... */
+/**
+ * Returns the node names of each region. A cache is named after its region, its cluster (a letter)
+ * and its index: `us-b0` is cache 0 of cluster b in the region `us`.
+ */
 export function regionsOf({ regions, clusters, caches }: MemcacheParams): Region[] {
   return regionNames.slice(0, regions).map((name, i) => ({
     database: `${name}-db`,
@@ -33,9 +36,9 @@ export function regionsOf({ regions, clusters, caches }: MemcacheParams): Region
 }
 
 /**
- * Returns the sites at which clients run: one per cluster, plus one for the master database. That
- * last site is used only by the audit, the reads at the end of a run that check whether all sites
- * return the same values.
+ * Returns the sites at which clients run: one per cluster, plus one that reads the master database
+ * directly. The last site is used only at the end of a run, to check that all clusters return the
+ * same values as the master database.
  */
 export function sitesOf({ regions, clusters }: MemcacheParams): Site[] {
   const sites = regionNames
@@ -50,7 +53,10 @@ export function configOf(params: MemcacheParams, regionName: string | undefined)
   return { regions: regionsOf(params), region, tokenIntervalMs, holdOffMs, repeatMs: REPEAT_MS };
 }
 
-/** Returns the settings of a site's web servers. Only the second site's cluster can be cold. */
+/**
+ * Returns the settings of the web servers in the cluster with index `site`. If `coldCluster` is
+ * set, cluster 1 (us-b) starts cold and fills its caches from cluster 0 (us-a).
+ */
 export function webConfigOf(params: MemcacheParams, site: number): WebServerConfig {
   return {
     ...configOf(params, sitesOf(params)[site]!.region),

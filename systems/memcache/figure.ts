@@ -6,7 +6,10 @@ import type { WebServerConfig } from './contract.ts';
 import { Database } from './database.ts';
 import { memcacheLayers } from './reference.ts';
 
-/** The time from a miss to its set (w), in ms. All of it is spent on the database's reply. */
+/**
+ * The time that a reader needs to fill the cache after a miss, in ms (w in the figure's formula).
+ * The reader spends all of this time waiting for the database.
+ */
 const FILL_MS = 20;
 /** The shortest time between two lease tokens for one key, as in the paper (§3.2.1). */
 const TOKEN_INTERVAL_MS = 10_000;
@@ -30,8 +33,18 @@ export const hotKey: Scenario = defineScenario({
   once: true,
   layers: memcacheLayers,
   params: z.object({
-    readsPerS: z.int().min(1).max(5000).default(100).describe('number of reads per second (R)'),
-    leases: z.boolean().default(true).describe('use leases; otherwise every miss may set the key'),
+    readsPerS: z
+      .int()
+      .min(1)
+      .max(5000)
+      .default(100)
+      .describe('number of reads of the hot key per second'),
+    leases: z
+      .boolean()
+      .default(true)
+      .describe(
+        'use leases; if false, every reader that misses queries the database and fills the cache',
+      ),
   }),
   plan: () => ({
     profile: 'steady',
@@ -90,8 +103,9 @@ export const herdFigure: Figure = {
   name: 'herd',
   title: 'Database reads of a hot key, with one write per second',
   source:
-    'Follows from Nishtala et al., NSDI 2013, §3.2.1: 1 + ' +
-    'Rw per write, or one per 10 s with leases',
+    'Derived from Nishtala et al., NSDI 2013, §3.2.1. Without leases, each write causes 1 + Rw ' +
+    'database reads, where R is the read rate and w is the time to fill the cache. With leases, ' +
+    'there is one database read per 10 s',
   kind: 'formula',
   brokenBy: 'MC7',
   scenario: hotKey.name,

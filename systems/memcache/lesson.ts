@@ -23,18 +23,19 @@ const laggingReplica: Partial<RunSpec> = {
 };
 
 const challenge: Challenge = {
-  title: 'Make the cache wrong forever',
+  title: 'Make the cache keep a stale value forever',
   text:
-    'This cache accepts every set. c1 misses the key at 50 ms, and c0 overwrites it at 100 ms. ' +
-    'Leave the old value in the cache permanently.',
+    'This cache accepts every set request without checking leases. Client c1 gets a cache miss ' +
+    'at 50 ms, and client c0 overwrites the same key at 100 ms. Make the old value stay in the ' +
+    'cache permanently.',
   run: { ...run, edits: { withoutFaults: true } },
   bug: 'MC1',
   goal: { reason: 'Ann' },
   maxMoves: 2,
   startMs: 45,
   hints: [
-    'The set of c1 must arrive after the deletes that follow the write.',
-    "Delay the database's reply to c1, or the set that c1 sends.",
+    "c1's set request must reach the cache after the deletes that c0's write causes.",
+    "Delay the database's reply to c1, or the set request that c1 sends to the cache.",
   ],
   diff: {
     file: 'systems/memcache/cache-server.ts',
@@ -43,13 +44,14 @@ const challenge: Challenge = {
   },
   solution: [{ do: 'delay', from: 'us-db', to: 'c1', type: 'select.reply', n: 0 }],
   debrief:
-    'Both deletes found nothing to remove, and then the old value arrived. Only another write ' +
-    'would remove it. With leases, a delete voids the token, so the late set is rejected.',
+    'The writer and the invalidation daemon both deleted the key before the old value reached ' +
+    'the cache. Only another write would remove that value. With leases, a delete invalidates ' +
+    "the reader's token, so the cache rejects the late set request.",
 };
 
 export const staleForever: Lesson = {
   name: 'stale-forever',
-  title: 'How a cache becomes wrong forever',
+  title: 'How a cache can keep a stale value forever',
   source: 'Memcache §3.2.1, §5',
   text:
     'Web servers fill the cache after a miss, and delete the key after a write. A value that is ' +
@@ -68,8 +70,8 @@ export const staleForever: Lesson = {
       },
       windowMs: [45, 260],
       say:
-        'The set of c1 arrives after the deletes. No further ' +
-        'delete is coming, so the cache keeps "Ann".',
+        'c1\'s request to cache "Ann" arrives after the key was deleted for the write of "Bob". ' +
+        'No further delete is coming, so the cache keeps "Ann".',
       highlight: [
         { message: 'select.reply', to: 'c1', note: 'Ann, delayed' },
         { message: 'commit' },
@@ -82,35 +84,38 @@ export const staleForever: Lesson = {
     {
       act: 'Check the lease',
       ask: {
-        question: 'The miss gave c1 a lease token. What does the cache do with the late set?',
-        options: ['It stores the value', 'It rejects the set'],
-        answer: 'It rejects the set',
+        question:
+          'c1 received a lease token with its cache miss, and the key has been deleted since. ' +
+          "What does the cache do with c1's late set request?",
+        options: ['The cache stores the old value', 'The cache rejects the set request'],
+        answer: 'The cache rejects the set request',
       },
       windowMs: [45, 260],
       say:
-        'The delete voided the token, so the cache rejects the ' +
-        'set. The next reader misses and fetches "Bob".',
+        "The delete invalidated c1's lease token, so the cache rejects c1's set request. The " +
+        'next reader misses and fetches "Bob" from the database.',
       highlight: [
         { message: 'get.reply', to: 'c1', note: 'miss, with a token' },
         { message: 'delete', from: 'c0' },
         { message: 'set.reply', to: 'c1', note: 'set rejected' },
-        { panel: 'Copies', ids: ['us-a0'], note: 'the stale value stays out' },
+        { panel: 'Copies', ids: ['us-a0'], note: 'no stale value is cached' },
       ],
     },
     {
-      act: 'Let the master region delete keys in Europe',
+      act: "Let the master region delete keys from Europe's caches",
       change: { ...laggingReplica, specimen: 'MC3' },
       ask: {
         question:
-          'The delete reaches Europe before the write does, and then c1 misses. Do leases help?',
+          "A delete reaches Europe's cache before the write reaches Europe's database, and then " +
+          'c1 gets a cache miss. Do leases prevent a stale value in the cache?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [95, 800],
       say:
-        'The delete arrives first. c1 then misses, gets a valid token, and caches the old, ' +
-        'empty value of the lagging replica. When "Ann" reaches the replica, no further ' +
-        'delete follows.',
+        "The delete reaches Europe's cache before the write reaches Europe's database replica. " +
+        "c1 then misses, gets a valid lease token, and caches the replica's old, empty value. " +
+        'When "Ann" reaches the replica, no further delete follows.',
       highlight: [
         { message: 'delete', from: 'us-daemon', to: 'eu-a0' },
         { message: 'select.reply', from: 'eu-db', note: 'old value: empty' },
@@ -125,12 +130,14 @@ export const staleForever: Lesson = {
       reason: 'name',
     },
     {
-      act: "Send the deletes from each region's own log",
+      act: 'Let each region delete cached keys when a write appears in its own database log',
       change: laggingReplica,
       ask: {
-        question: 'c1 caches the old value again. How long does it stay?',
-        options: ['Forever', 'Until the replica has the write'],
-        answer: 'Until the replica has the write',
+        question:
+          'c1 again caches the old value from the lagging replica. How long does that value stay ' +
+          'cached?',
+        options: ['Forever', "Until the write reaches Europe's database replica"],
+        answer: "Until the write reaches Europe's database replica",
       },
       windowMs: [290, 800],
       say:

@@ -10,7 +10,7 @@ const lagging: Scenario = memcache.scenarios.find(
 
 testSystem(memcache);
 
-test('a read of a lagging replica is counted as stale, with its age', async () => {
+test('a read of a lagging replica is counted as stale, and its staleness is measured', async () => {
   const { result } = await runScenario(lagging, 1);
 
   // The write commits just after 100 ms, and the read starts at 300 ms.

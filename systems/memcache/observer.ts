@@ -4,7 +4,7 @@ import type { LogEntry, ReadResult, WebServer, WebServerConfig } from './contrac
 import type { DatabaseListener } from './database.ts';
 
 export const OWN_WRITES_CHECK = 'a web server reads its own writes';
-export const COMMITTED_CHECK = 'values are committed in the database';
+export const COMMITTED_CHECK = 'every value read or written was committed by the master database';
 
 interface Commit {
   readonly index: number;
@@ -13,7 +13,8 @@ interface Commit {
 }
 
 /**
- * A web server's last write to a key, among the writes for which the cache confirmed the delete.
+ * A web server's latest write to a key. A write counts only if the cache confirmed that it deleted
+ * the key, because only then must the web server's later reads see the write.
  */
 interface OwnWrite {
   readonly commit: Commit;
@@ -24,8 +25,8 @@ interface OwnWrite {
 export class MemcacheObserver implements DatabaseListener {
   selects: number = 0;
   /**
-   * The staleness of the stalest read, in ms: the time from the overwriting of its value until the
-   * start of the read.
+   * The maximum staleness of any read so far, in ms. A read's staleness is how long its value had
+   * already been overwritten when the read started.
    */
   longestStalenessMs: number = 0;
   /** The number of restarts of each region's marker server, by the region's index. */
@@ -49,12 +50,16 @@ export class MemcacheObserver implements DatabaseListener {
     this.selects++;
   }
 
-  /** Returns a clerk that calls a web server, checks its results and counts its stale reads. */
+  /**
+   * Wraps a web server in a client that checks the results of its operations and counts its stale
+   * reads.
+   */
   watch(id: string, server: WebServer, config: WebServerConfig): CausalClerk {
     const { t } = this;
     const { region, warmCluster, holdOffMs } = config;
-    // In a cold cluster, a web server is guaranteed to read its own write only during the hold-off.
-    // Check only the first half of the hold-off, to leave a margin for clock drift.
+    // A cold cluster refuses to copy a key from the warm cluster for `holdOffMs` after a delete. A
+    // web server in a cold cluster is guaranteed to read its own write only during that time. Check
+    // only the first half of it, to leave a margin for clock drift.
     const promisedMs = warmCluster === undefined ? Infinity : holdOffMs / 2;
     const ownWrites = new Map<string, OwnWrite>();
     const restarts = (): number => this.markerRestarts[region] ?? 0;

@@ -8,7 +8,7 @@ import type {
 import { InvalidationDaemon } from './daemon.ts';
 import { LookAsideWebServer } from './web-server.ts';
 
-/** The replaceable parts of Memcache. */
+/** The components of Memcache that a user's implementation or a known bug can replace. */
 export interface MemcacheLayers {
   readonly makeCacheServer: MakeCacheServer;
   readonly makeWebServer: MakeWebServer;

@@ -1,4 +1,4 @@
-/** The scenarios that Memcache has in addition to the standard ones. */
+/** The Memcache scenarios, other than the fault-injection scenarios that every system gets. */
 import {
   expectPrompt,
   type Intent,
@@ -14,9 +14,12 @@ import type { MemcacheLayers } from './reference.ts';
 
 type MemcacheScenario = SystemScenario<MemcacheParams, MemcacheLayers, MemcacheObserver>;
 
-/** The indexes of the first three sites, if each region has two clusters. */
+/** The indexes of the clusters us-a, us-b and eu-a, assuming two clusters per region. */
 const [US_A, US_B, EU_A] = [0, 1, 2];
-const HERD = 12;
+const HERD_SIZE = 12;
+
+export const ONE_DATABASE_READ_CHECK = 'concurrent misses of one key cause one database read';
+export const CACHE_DOWN_CHECK = 'operations continue while a cache server is down';
 
 const read = (atMs: number, key = 'name'): Intent => ({ op: 'read', key, atMs });
 const write = (value: string, atMs: number, key = 'name'): Intent => ({
@@ -30,7 +33,7 @@ function slowLink(from: string, to: string, ms: number, atMs = 0): FaultAction {
   return { id: `slow ${from}>${to}`, kind: 'delay', from, to, atMs, extraMs: [ms, ms] };
 }
 
-/** Returns the parts of a scenario with fixed operations and faults. */
+/** Returns the `plan` and `run` fields of a scenario with fixed client operations and faults. */
 function scripted(
   faults: FaultAction[],
   ...sessions: ScriptedSession[]
@@ -46,8 +49,8 @@ function restart(node: string, atMs: number): FaultAction {
 }
 
 /**
- * Returns the parts of a scenario in which a cold cluster writes a key and then reads it, while the
- * delete reaches the warm cluster `lateMs` late.
+ * Returns the fields of a scenario in which web servers in a cold cluster write a key and then read
+ * it. The write's delete request reaches the warm cluster with a delay of `lateMs`.
  */
 function coldRead(
   lateMs: number,
@@ -68,14 +71,15 @@ function coldRead(
 export const scenarios: readonly MemcacheScenario[] = [
   {
     name: 'memcache/quiet',
-    description: 'web servers read and write without faults; counts the hits and the stale reads',
+    description: 'web servers read and write without faults; counts cache hits and stale reads',
     atLeast: { 'reads from the cache': 1, 'confirmed deletes': 20 },
     plan: () => steadyRegions,
     run: (_, cluster) => cluster.healAndFinish(),
   },
   {
     name: 'memcache/stale-set',
-    description: 'a slow reader sets the value that it fetched before a write',
+    description:
+      'a slow reader fetches a value, and tries to cache it after it has been overwritten',
     defaults: { regions: 1, clusters: 1 },
     ...scripted(
       [slowLink('us-db', 'c1', 200)],
@@ -85,7 +89,9 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/old-token',
-    description: "a slow reader's set arrives after the cache has restarted and issued a new token",
+    description:
+      "a slow reader's set request arrives after the cache has restarted and issued a new lease " +
+      'token',
     defaults: { regions: 1, clusters: 1 },
     ...scripted(
       [slowLink('us-db', 'c1', 200), slowLink('us-db', 'c2', 200), restart('us-a0', 150)],
@@ -98,11 +104,16 @@ export const scenarios: readonly MemcacheScenario[] = [
     name: 'memcache/herd',
     description: 'many web servers miss one key at once, and only one may query the database',
     defaults: { regions: 1, clusters: 1 },
-    ...scripted([], ...Array.from({ length: HERD }, () => [US_A, read(10), read(500)] as const)),
+    ...scripted(
+      [],
+      ...Array.from({ length: HERD_SIZE }, () => [US_A, read(10), read(500)] as const),
+    ),
     async run(t, { observer }) {
       await t.clientsDone();
-      t.expectWithin('one miss fills the cache', observer.selects <= 1, () => ({
-        message: `${HERD} web servers read one key, and caused ${observer.selects} database reads`,
+      t.expectWithin(ONE_DATABASE_READ_CHECK, observer.selects <= 1, () => ({
+        message:
+          `${HERD_SIZE} web servers read one key, and caused ` +
+          `${observer.selects} database reads`,
         kind: 'thundering herd',
       }));
     },
@@ -119,7 +130,9 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/one-marker',
-    description: 'with one marker per key, as in the paper, the first of two writes removes it',
+    description:
+      'two writes share one remote marker per key, as in the paper, so replicating the first ' +
+      'write removes the marker that the second still needs',
     expect: 'violation',
     layers: { markerOf: ({ key }) => key },
     ...scripted(
@@ -130,7 +143,7 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/daemon-crash',
-    description: 'the daemon crashes after it has sent a delete to only one cluster',
+    description: 'the invalidation daemon crashes after it has sent a delete to only one cluster',
     defaults: { regions: 1 },
     ...scripted(
       [
@@ -150,7 +163,9 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/lost-delete',
-    description: 'one cluster confirms a delete, the other never gets it, and the daemon crashes',
+    description:
+      'one cluster confirms a delete, the delete to the other cluster is lost, and then the ' +
+      'invalidation daemon crashes',
     defaults: { regions: 1 },
     ...scripted(
       [
@@ -163,18 +178,23 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/cold-cluster',
-    description: 'a cold cluster asks a warm one, whose delete is late by less than the hold-off',
+    description:
+      'a cold cluster must not copy a just-deleted key from a warm cluster that has not received ' +
+      'the delete yet',
     ...coldRead(500, 200),
   },
   {
     name: 'memcache/cold-restart',
     description:
-      'a cold cache restarts during a hold-off, while the warm cluster has the old value',
+      'a cold cache restarts just after a key was deleted, while the warm cluster still has the ' +
+      'old value',
     ...coldRead(500, 200, restart('us-b0', 150)),
   },
   {
     name: 'memcache/cold-writer',
-    description: 'a cold web server reads its own write, while the warm cluster has the old value',
+    description:
+      'a web server in a cold cluster reads its own write, while the warm cluster still has the ' +
+      'old value',
     defaults: { regions: 1, coldCluster: true },
     ...scripted(
       [slowLink('us-daemon', 'us-a0', 500, 50)],
@@ -185,7 +205,8 @@ export const scenarios: readonly MemcacheScenario[] = [
   {
     name: 'memcache/late-delete',
     description:
-      "the warm cluster's delete is later than the hold-off, so an old value stays forever",
+      'a delete reaches the warm cluster more than holdOffMs late, so the cold cluster copies ' +
+      'the old value and keeps it forever',
     expect: 'violation',
     ...coldRead(2800, 2300),
   },
@@ -199,7 +220,7 @@ export const scenarios: readonly MemcacheScenario[] = [
   },
   {
     name: 'memcache/gutter',
-    description: 'a cache server is down, and reads continue through the gutter',
+    description: 'a cache server is down, and reads continue through the spare (gutter) cache',
     defaults: { regions: 1, clusters: 1, chaosMs: 4000 },
     atLeast: { 'reads from the gutter': 1 },
     plan: () => ({
@@ -208,11 +229,7 @@ export const scenarios: readonly MemcacheScenario[] = [
     }),
     async run(t, cluster) {
       await t.sleep(t.params.chaosMs);
-      expectPrompt(
-        t,
-        'operations continue without a cache server',
-        3 * REPEAT_MS + t.params.tokenIntervalMs,
-      );
+      expectPrompt(t, CACHE_DOWN_CHECK, 3 * REPEAT_MS + t.params.tokenIntervalMs);
       await cluster.healAndFinish();
     },
   },

@@ -1,4 +1,7 @@
-/** The gutter (§3.3) and the marker server (§5). Faultlab provides both. They use only memory. */
+/**
+ * The gutter, a spare cache (§3.3), and the server that stores remote markers (§5). Faultlab
+ * provides both. Neither saves anything to disk.
+ */
 import type { Env } from '../../sim/index.ts';
 import type { Item } from './cache-server.ts';
 import type { LogEntry } from './contract.ts';
@@ -25,9 +28,9 @@ export function serveGutter(env: Env): void {
 }
 
 /**
- * Serves the remote markers. A key is marked while the local replica lacks a write from this
- * region.
- * @param markerOf returns the marker that a write sets and removes
+ * Runs the server that stores a region's remote markers. A key is marked while a write to it from
+ * this region has not yet reached the region's database replica.
+ * @param markerOf returns the name of the marker that a write sets
  */
 export function serveMarkers(env: Env, markerOf: (write: LogEntry) => string): void {
   const markers = new Map<string, Set<string>>();

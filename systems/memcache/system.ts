@@ -25,24 +25,27 @@ import { herdFigure, hotKey } from './figure.ts';
 import { staleForever } from './lesson.ts';
 import { COMMITTED_CHECK, MemcacheObserver, OWN_WRITES_CHECK } from './observer.ts';
 import { memcacheLayers } from './reference.ts';
-import { scenarios } from './scenarios.ts';
+import { CACHE_DOWN_CHECK, ONE_DATABASE_READ_CHECK, scenarios } from './scenarios.ts';
 import { serveGutter, serveMarkers } from './support-servers.ts';
 import { views } from './view.ts';
 
-const REGIONS_RULE = 'there must be 1 to 3 regions, because the network has 3';
+const REGIONS_ERROR = 'there must be 1 to 3 regions, because the simulated network has only 3';
 /**
- * The upper limit of `tokenIntervalMs`. A reader may wait one interval for each lease token, and
- * all readers must finish within `convergeMs`.
+ * The upper limit of `tokenIntervalMs`. A reader may have to wait that long for each lease token,
+ * so a longer interval could keep readers from finishing before the run's deadline (`convergeMs`).
  */
 const MAX_TOKEN_INTERVAL_MS = 1000;
 
-/** The settings that all roles share. A node's name starts with its region. */
+/** The node options that all roles share. The first two letters of a node's name are its region. */
 const inRegion = {
   options: (id: string): NodeOptions => ({ labels: { region: id.slice(0, 2) } }),
   isSynchronous: true,
 };
 
-/** Returns the audit's clerk that reads the master database, which all clusters must agree with. */
+/**
+ * Returns a read-only client of the master database. At the end of a run, the values in every
+ * cluster are compared with the values that this client reads.
+ */
 function masterReader(env: Env): CausalClerk {
   return {
     read: (key) =>
@@ -50,7 +53,8 @@ function masterReader(env: Env): CausalClerk {
         const onReply = ({ value }: Item): void => resolve(value);
         retryUntilReply(env, ['us-db'], 'select', { key }, onReply, { repeatMs: REPEAT_MS });
       }),
-    write: () => Promise.reject(new Error('the audit cannot write')),
+    write: () =>
+      Promise.reject(new Error('the client that reads the master database is read-only')),
   };
 }
 
@@ -61,15 +65,22 @@ export const memcache: Pack = defineSystem({
   params: {
     regions: z
       .int()
-      .min(1, REGIONS_RULE)
-      .max(3, REGIONS_RULE)
+      .min(1, REGIONS_ERROR)
+      .max(3, REGIONS_ERROR)
       .default(2)
       .describe('number of regions'),
     clusters: z.int().min(1).max(4).default(2).describe('number of frontend clusters per region'),
     caches: z.int().min(1).max(8).default(1).describe('number of cache servers per cluster'),
     tokenIntervalMs: settableMs(1, 100, 'shortest time between two lease tokens for one key'),
-    holdOffMs: settableMs(1, 2000, 'time after a delete in which a cache rejects warm values'),
-    coldCluster: z.boolean().default(false).describe('fill the cluster us-b from the cluster us-a'),
+    holdOffMs: settableMs(
+      1,
+      2000,
+      'how long after deleting a key a cache rejects copies of it from a warm cluster',
+    ),
+    coldCluster: z
+      .boolean()
+      .default(false)
+      .describe('make the cluster us-b cold, so that it fills its caches from the cluster us-a'),
   },
   defaults: { keys: 3, operations: 30 },
   layers: memcacheLayers,
@@ -82,9 +93,9 @@ export const memcache: Pack = defineSystem({
     }
     if (tokenIntervalMs > MAX_TOKEN_INTERVAL_MS) {
       t.refuse(
-        `tokenIntervalMs: ${tokenIntervalMs} is more than ` +
-          `${MAX_TOKEN_INTERVAL_MS}, so readers of ` +
-          'keys that change this often would not finish; memcache/hot-key uses 10 s',
+        `tokenIntervalMs is ${tokenIntervalMs}, which is more than ${MAX_TOKEN_INTERVAL_MS}. ` +
+          'Readers would wait too long for lease tokens to finish the run. Use a smaller value, ' +
+          'or run memcache/hot-key, which uses 10 s.',
       );
     }
     return new MemcacheObserver(t);
@@ -140,22 +151,28 @@ export const memcache: Pack = defineSystem({
   hints: [
     {
       checks: [OWN_WRITES_CHECK, COMMITTED_CHECK],
-      guarantee: 'after a write with a confirmed delete, its web server reads no older value',
+      guarantee:
+        'once a web server has written a key and its cache has confirmed the delete, that web ' +
+        'server never reads an older value',
       source: 'Scaling Memcache at Facebook §4.1, §5',
       tests: [],
       questions: [
-        'Is the marker set before the commit, and the key deleted after it?',
-        'Does a miss get its token before it checks the marker and reads the database?',
-        'Does every write have its own ID, and does it wait for the commit?',
+        'Does a write set the remote marker before it commits, and delete the cached key after ' +
+          'it commits?',
+        'After a cache miss, does the web server hold a lease token before it checks the ' +
+          'remote marker and reads the database?',
+        'Does every write have a unique ID, and does the web server wait for the write to ' +
+          'commit?',
       ],
     },
     {
-      checks: ['one miss fills the cache', 'operations continue without a cache server'],
+      checks: [ONE_DATABASE_READ_CHECK, CACHE_DOWN_CHECK],
       guarantee: 'the cache protects the database, and the loss of a cache server blocks no reader',
       source: 'Scaling Memcache at Facebook §3.2.1, §3.3',
       tests: [],
       questions: [
-        'What does the cache reply to a miss while another web server holds a token?',
+        "What does the cache reply to a miss while another web server holds the key's lease " +
+          'token?',
         'Does a web server give up on a cache server after one timeout?',
       ],
     },

@@ -10,7 +10,10 @@ import {
   type WebServerConfig,
 } from './contract.ts';
 
-/** The first pause of a reader that was told to wait, in ms. It doubles with each attempt. */
+/**
+ * How long a reader first sleeps when the cache replies 'wait' because another reader holds the
+ * lease, in ms. The delay doubles with each attempt.
+ */
 const FIRST_WAIT_MS = 5;
 
 export class LookAsideWebServer implements WebServer {
@@ -44,7 +47,8 @@ export class LookAsideWebServer implements WebServer {
     const id = `${this.env.id}.${++this.writes}`;
     await this.setMarker(key, id);
     await this.call(this.master, 'commit', { id, key, value });
-    // The daemon deletes the key everywhere later. This delete lets the writer read its own write.
+    // The invalidation daemon will delete the key from all caches later. Delete it from the local
+    // cache now, so that this web server's next read sees the write.
     const reply = await this.callOnce(this.cacheIn(this.config.cluster, key), 'delete', { key });
     return { isDeleteConfirmed: reply !== undefined };
   }
