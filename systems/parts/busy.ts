@@ -1,6 +1,9 @@
 import type { Env, MessageHandler } from '../../sim/index.ts';
 
-/** Returns a function that queues work on one CPU, and calls `done` when the work has finished. */
+/**
+ * Simulates one CPU. Returns a function that queues a task that takes `ms` of CPU time, and calls
+ * `done` when the task has finished.
+ */
 export function processor(env: Env): (ms: number, done: () => void | Promise<void>) => void {
   let freeAt = 0;
   return (ms, done) => {
@@ -11,8 +14,10 @@ export function processor(env: Env): (ms: number, done: () => void | Promise<voi
 }
 
 /**
- * Returns an `env` whose message handlers share one CPU. A handler runs once its cost has elapsed.
- * @param costMs the cost by message type. Messages of other types are handled at once
+ * Wraps `env` so that its message handlers share one simulated CPU. Each message waits for the CPU
+ * and occupies it for a fixed time before its handler runs.
+ * @param costMs the CPU time per message, by message type. Messages of other types are handled
+ *   immediately
  */
 export function busy(env: Env, costMs: Readonly<Record<string, number>>): Env {
   const work = processor(env);

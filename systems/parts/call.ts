@@ -2,11 +2,11 @@ import type { Env } from '../../sim/index.ts';
 
 /** Options of {@link callWithRetries}. */
 export interface CallRetries {
-  /** The time after which the request is sent again. */
+  /** How long to wait for a reply before resending the request, in ms. */
   readonly retryMs: number;
   /** The number of times that the request is sent before the call fails. Default: no limit. */
   readonly attempts?: number | undefined;
-  /** The simulated size of the request. Default: no extra bytes. */
+  /** The number of bytes to add to the request's simulated size. Default: 0. */
   readonly bytes?: number | undefined;
 }
 

@@ -4,7 +4,11 @@ import type { FaultAction } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { Connections } from './connection.ts';
 
-/** Sends 1, 2 and 3 from a to b, and returns what b's receivers and a's receiver were given. */
+/**
+ * Sends the messages 1, 2 and 3 from node a to node b. Returns the messages that b received, and
+ * 'closed' if a was notified that the connection closed.
+ * @param closesAfter the message after which b closes the connection
+ */
 async function sendThree(faults: FaultAction[], closesAfter?: number): Promise<unknown[]> {
   const log: unknown[] = [];
   const scenario = defineScenario({
@@ -46,7 +50,7 @@ test('buffered messages are not delivered after the receiver has closed', async 
   expect(await sendThree([loseSecond], 2)).toEqual([1, 2, 'closed']);
 });
 
-test('a copy of the first message after a restart ends the connection', async () => {
+test('the sender closes if a duplicate first message reaches a restarted receiver', async () => {
   const log = await sendThree([
     {
       id: 'copy',

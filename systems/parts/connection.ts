@@ -10,7 +10,10 @@ interface Segment {
 interface Acknowledgement {
   readonly connection: string;
   readonly sn: number;
-  /** The incarnation of the receiver. The field's name is part of the message format. */
+  /**
+   * The incarnation number of the node that sends this acknowledgement. It increases with each
+   * restart. The name `life` is part of the message format, so it cannot change.
+   */
   readonly life: number;
 }
 
@@ -23,7 +26,7 @@ export interface Receiver {
 
 /**
  * One end of a reliable, ordered connection between two nodes, like TCP. If the other end crashes
- * or is cut off, the connection may just fall silent.
+ * or becomes unreachable, messages may stop arriving without any notification.
  */
 export class Connection {
   readonly id: string;
@@ -58,8 +61,9 @@ export class Connection {
   }
 
   /**
-   * Handles a segment from the network, and acknowledges everything that has been delivered.
-   * @param isOpen checked before each delivery, because the previous one may close the connection
+   * Handles a segment from the network, and acknowledges all segments delivered so far.
+   * @param isOpen returns true while the connection is open. It is checked before each delivery,
+   *   because the handler of the previous message may have closed the connection
    */
   take(segment: Segment, isOpen: () => boolean): void {
     const { env, id: connection } = this;
@@ -76,8 +80,9 @@ export class Connection {
 
   /**
    * Handles an acknowledgement.
-   * @returns false if the other end has restarted. In that case, a duplicate of the first segment
-   *   has opened a new connection there, which lacks the segments that were acknowledged earlier
+   * @returns false if the acknowledgement comes from a restarted peer. The peer has then lost the
+   *   segments that it acknowledged earlier, so the connection must be closed. This happens when a
+   *   duplicate of the first segment reopens the connection on the restarted peer
    */
   acknowledge({ sn, life }: Acknowledgement): boolean {
     this.peerIncarnation ??= life;
@@ -88,9 +93,9 @@ export class Connection {
   }
 
   /**
-   * Stops retransmitting, and notifies the local receiver if the peer has closed the connection.
-   * Otherwise, it notifies the peer.
-   * @param isClosedByPeer true if the other end has closed the connection
+   * Ends the connection and stops retransmitting.
+   * @param isClosedByPeer true if the peer closed the connection, in which case the local
+   *   receiver is notified. If false, the peer is notified
    */
   end(isClosedByPeer: boolean): void {
     this.sent.close();
@@ -107,9 +112,11 @@ export class Connections {
   private opened = 0;
 
   /**
+   * Starts handling this node's connection messages.
    * @param repeatMs the time after which an unacknowledged segment is sent again
-   * @param accept creates the receiver for a connection that another node opens. Its argument
-   *   returns the connection once `accept` has returned. Default: reject such connections
+   * @param accept creates the handlers for an incoming connection. It is passed a getter for the
+   *   connection, which works only after `accept` has returned. Default: ignore incoming
+   *   connections
    */
   constructor(env: Env, repeatMs: number, accept?: (connection: () => Connection) => Receiver) {
     this.env = env;
@@ -117,8 +124,8 @@ export class Connections {
     env.receive({
       segment: (segment: Segment, from) => {
         const { connection: id, sn } = segment;
-        // Only the first segment opens a connection. A later segment of an unknown connection
-        // belongs to one that was closed, or lost in a crash.
+        // Only the first segment opens a connection. A later segment with an unknown connection ID
+        // is ignored, because its connection may have been closed, or lost in a crash.
         if (!this.open.has(id) && sn === 1 && accept !== undefined) {
           this.add(
             id,

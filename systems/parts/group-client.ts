@@ -10,7 +10,7 @@ export const lastMember: Choose = (members) => members.at(-1);
 export const anyMember: Choose = (members, random) =>
   members.length === 0 ? undefined : random.pick(members);
 
-/** A client's request to a store of strings. */
+/** A client's request to read, or append to, a value in a replicated key/value store. */
 export interface Request {
   /** The request's number. A retry keeps it, so that servers can detect duplicates. */
   number: number;
@@ -25,37 +25,42 @@ export interface Reply {
   readonly value: string;
 }
 
-/** Abbreviates a value of the string workload to its last append, for a message label. */
+/**
+ * Shortens a value for a message label in a diagram. The value is a list of space-separated
+ * appends, and only the last is kept: "a b c" becomes "... c".
+ */
 export function lastAppend(value: string): string {
   const appends = value.trim().split(' ');
   return `${appends.length > 1 ? '... ' : ''}${appends.at(-1)}`;
 }
 
-/** The operations of a store of strings. */
+/** A key/value store with string values. Both methods return the value before the operation. */
 export interface Texts {
   get(key: string): Promise<string>;
   append(key: string, text: string): Promise<string>;
 }
 
 /**
- * A request may pass through several members, so a client's timeout is this many times a member's.
+ * The ratio of a client's retry timeout to a server's retransmission timeout. The client waits
+ * longer because its request may pass through several servers.
  */
 const TIMEOUT_FACTOR = 3;
 /**
- * The size of each incarnation's range of request numbers. No incarnation makes this many requests.
+ * The number of request IDs reserved for each incarnation of a client, so that a restarted client
+ * never reuses an ID.
  */
-const REQUESTS = 1_000_000_000;
+const REQUESTS_PER_INCARNATION = 1_000_000_000;
 
 /**
- * A client of a group that stores strings. It has one request in progress at a time, and repeats it
- * until any member sends a `reply` message.
+ * A client of a replicated key/value store whose set of servers can change. It has one request in
+ * progress at a time, and resends it until any server sends a `reply` message.
  */
 export class GroupClient {
   private readonly env: Env;
   private readonly master: ServiceClient;
   private readonly repeatMs: number;
   private epoch = 0;
-  /** The nodes of the members. */
+  /** The node names of the group's members in the newest known view. */
   private members: readonly string[] = [];
   private number: number;
   /** Receives the result of the current request. Undefined if no request is in progress. */
@@ -69,8 +74,9 @@ export class GroupClient {
     this.env = env;
     this.master = new ServiceClient(env, masters, TIMEOUT_FACTOR * repeatMs);
     this.repeatMs = TIMEOUT_FACTOR * repeatMs;
-    // Members remember the numbers of earlier incarnations, and would ignore a reused number.
-    this.number = (env.incarnation - 1) * REQUESTS;
+    // Servers remember the request numbers from before this client restarted, and would treat a
+    // reused number as a duplicate. Start in a new range.
+    this.number = (env.incarnation - 1) * REQUESTS_PER_INCARNATION;
     env.receive({
       reply: ({ number, value }: Reply) => {
         const { done } = this;
@@ -111,15 +117,17 @@ export class GroupClient {
   }
 
   /**
-   * Returns a promise-based interface to the store. Reads go to the member that `asked` chooses,
-   * and appends go to the first member.
+   * Returns a promise-based interface to the store. Appends go to the group's first member.
+   * @param chooseReader chooses the member that serves a read
+   * @param read the message type of a read
+   * @param append the message type of an append
    */
-  texts(asked: Choose, read: string, append: string): Texts {
+  texts(chooseReader: Choose, read: string, append: string): Texts {
     const call =
       (choose: Choose, type: string) =>
       (key: string, text?: string): Promise<string> =>
         new Promise((done) => this.ask(choose, type, key, text, done));
-    return { get: call(asked, read), append: call(firstMember, append) };
+    return { get: call(chooseReader, read), append: call(firstMember, append) };
   }
 
   /**
@@ -133,7 +141,8 @@ export class GroupClient {
       this.isWatched = this.done !== undefined;
       if (!this.isWatched) return;
       const left = this.sentAt + repeatMs - env.monotonic();
-      // A timer shorter than one tick of the clock would fire again without time passing.
+      // If the request is not overdue yet, wait for the remaining time. Less than 1 ms counts as
+      // overdue, because such a short timer could fire again and again without the clock advancing.
       if (left >= 1) return this.watch(left);
       this.sentAt = env.monotonic();
       this.send();

@@ -11,7 +11,7 @@ test('only the holder gets the lease before it has expired', () => {
   expect(mayGrantLease(current, 'b#1.0', 11)).toBe(true);
 });
 
-test('a holder resigns once if its records get no result', () => {
+test('a holder gives up the lease only once if several of its submissions fail', () => {
   const pending: ((result: unknown) => void)[] = [];
   const service = { submit: (_, done) => void pending.push(done) } as ServiceReplica;
   const events: unknown[] = [];

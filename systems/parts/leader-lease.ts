@@ -1,8 +1,8 @@
 /**
- * A lease that is granted through a replicated log. It lets one replica keep state in memory, such
- * as locks, and serve reads without consensus. Being the Raft leader is not enough for that,
- * because a deposed leader may not know it. Times can be in any unit that all replicas share, such
- * as TrueTime or epochs.
+ * A lease that is granted through a replicated log. The lease holder can keep state such as locks
+ * in memory, and serve reads without consensus. A Raft leader cannot safely do so without a lease,
+ * because it may have been deposed without knowing. Lease times can use any clock that all replicas
+ * share, such as TrueTime or epoch numbers.
  */
 import type { Env } from '../../sim/index.ts';
 import type { ServiceReplica } from './service.ts';
@@ -16,9 +16,9 @@ export interface LoggedLease {
 }
 
 /**
- * Returns true if the log may grant the lease to `holder`. The current holder may always renew it,
- * and any other replica must wait until it has expired.
- * @param now a time that has certainly been reached
+ * Returns true if the lease may be granted to `holder`. The current holder may always renew the
+ * lease, and any other replica must wait until it has expired.
+ * @param now a lower bound on the current time
  */
 export function mayGrantLease(current: LoggedLease, holder: string, now: number): boolean {
   return holder === current.holder || now > current.until;
@@ -29,15 +29,18 @@ export function nodeOfHolder(holder: string): string {
   return holder.split('#')[0]!;
 }
 
-/** Connects a {@link LeaderLease} to its replica. */
+/** The callbacks that a {@link LeaderLease} needs from the replica that uses it. */
 export interface LeaseHost {
   /** Returns the lease in the replica's state machine. */
   logged(): LoggedLease;
-  /** Called after the replica has given up the lease. It must discard its state as the holder. */
+  /**
+   * Called after the replica has given up the lease. The replica must discard the in-memory state
+   * that it kept as the lease holder.
+   */
   onResign(): void;
 }
 
-/** One replica's claim to the lease of its group. */
+/** Tracks whether one replica holds its group's lease. */
 export class LeaderLease {
   private readonly env: Env;
   private readonly host: LeaseHost;
@@ -51,9 +54,9 @@ export class LeaderLease {
   }
 
   /**
-   * The name under which this replica requests the lease. It changes with every restart and
-   * resignation, so a replica that has lost its memory must wait until its own old lease has
-   * expired.
+   * The name under which this replica requests the lease. The name changes whenever the replica
+   * restarts or gives up the lease, because it then loses its in-memory state. Under the new name,
+   * it cannot renew its old lease, and must wait for that lease to expire.
    */
   get name(): string {
     return this.currentName;
@@ -72,9 +75,10 @@ export class LeaderLease {
   }
 
   /**
-   * Submits a record to the replicated log as the lease holder. If there is no result, the record
-   * may or may not be in the log, so the holder's memory may no longer match it. The replica then
-   * resigns instead of calling `done`, and the next holder rebuilds its state from the log.
+   * Submits a record to the replicated log as the lease holder, and calls `done` with the result.
+   * If the submission fails, the record may still be committed, so the holder's in-memory state may
+   * no longer match the log. The replica then gives up the lease instead of calling `done`, and the
+   * next holder rebuilds the state from the log.
    */
   submit(service: ServiceReplica, record: object, done: (result: unknown) => void): void {
     const name = this.currentName;

@@ -1,19 +1,19 @@
 import type { Env } from '../../sim/index.ts';
 
 /**
- * The granter waits this many times the length of a lease, because the holder's clock may run 10%
- * slow while the granter's runs 10% fast.
+ * A safety factor for clock drift. The granter treats a lease as expired only after this many times
+ * its duration, because the holder's clock may run 10% slow while the granter's runs 10% fast.
  */
 const DRIFT = 1.25;
 
 /**
- * The holder's side of a lease. The holder counts from when it sent the request, so that it never
- * relies on the lease for longer than the granter does. Check {@link isHeld} just before acting,
- * because the node may have been paused since it last checked.
+ * The holder's side of a lease. The holder measures the lease's duration from when it sent the
+ * request, so the lease expires for the holder before it does for the granter. Check {@link isHeld}
+ * just before acting, because the node may have been paused since it last checked.
  */
 export class Lease {
   private readonly env: Env;
-  /** The length of the lease. */
+  /** The duration of the lease, in ms. */
   readonly ms: number;
   private endsAt = -Infinity;
 
@@ -33,7 +33,8 @@ export class Lease {
 }
 
 /**
- * The granter's side of a lease. Returns true if the lease has certainly expired for its holder.
+ * Returns true if the granter can be sure that a lease of duration `ms` has expired for its holder,
+ * even with clock drift.
  * @param grantedAt the time of the last grant on the granter's clock, in ms
  */
 export function isOver(ms: number, grantedAt: number, now: number): boolean {

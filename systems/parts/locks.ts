@@ -10,15 +10,15 @@ interface Claim {
 }
 
 /**
- * The in-memory locks of a node. Each key has a FIFO queue of claims, and a claim is granted as
- * soon as no earlier claim conflicts with it. The table does not prevent deadlocks. To prevent
- * them, call {@link conflicts} before {@link claim}, and decide whether to wait or to abort a
- * transaction.
+ * The in-memory locks of a node. Each key has a FIFO queue of lock requests (claims), and a claim
+ * is granted as soon as no earlier claim conflicts with it. The table does not prevent deadlocks.
+ * To prevent them, call {@link conflicts} before {@link claim}, and decide whether to wait or to
+ * abort a transaction.
  */
 export class LockTable {
   private readonly claims = new Map<string, Claim[]>();
 
-  /** Returns the owners of the held and waiting claims that a new claim would have to wait for. */
+  /** Returns the other owners that `owner` would have to wait for if it requested this lock. */
   conflicts(owner: string, key: string, mode: LockMode): string[] {
     if (this.holds(owner, key, mode)) return [];
     return this.queueOf(key).flatMap((claim) =>
@@ -48,7 +48,8 @@ export class LockTable {
   }
 
   /**
-   * Removes an owner's held and waiting claims, and grants the claims that were waiting for them.
+   * Releases an owner's locks, cancels its waiting lock requests, and grants any requests that this
+   * unblocks.
    * @param only the key to release. Default: all keys
    */
   release(owner: string, only?: string): void {
@@ -76,7 +77,7 @@ export class LockTable {
     );
   }
 
-  /** The keys that have a held or waiting claim. */
+  /** The keys that are locked or have a waiting lock request. */
   get keys(): string[] {
     return [...this.claims.keys()];
   }
@@ -86,8 +87,8 @@ export class LockTable {
   }
 
   /**
-   * Grants the key's waiting claims that no earlier claim conflicts with. It rereads the queue
-   * after each grant, because the claim's callback may change the queue.
+   * Grants each waiting lock request for `key` that conflicts with no earlier request. Rereads the
+   * queue after each grant, because the request's callback may change the queue.
    */
   private grant(key: string): void {
     for (;;) {

@@ -32,7 +32,8 @@ test('a lease counts from the request, not from the arrival of the reply', async
   world.addNode('s', program, { isSynchronous: true });
   await world.run({ untilMs: 2000 });
 
-  // The last request that arrived was sent before the cut.
+  // The link to the master is cut at 1000 ms, so the last successful renewal was requested before
+  // then. The lease must end less than `leaseMs` after the cut.
   expect(held.at(-1)).toBeGreaterThan(1000);
   expect(held.at(-1)).toBeLessThan(1000 + group.leaseMs);
 });

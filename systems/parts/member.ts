@@ -11,7 +11,10 @@ import {
 import { ServiceClient } from './service.ts';
 import { type Numbered, Stream } from './stream.ts';
 
-/** A message between members. A member in another epoch ignores it. */
+/**
+ * A message between members of a group. The receiver ignores it unless its own membership view has
+ * the same epoch number.
+ */
 export interface InEpoch {
   readonly epoch: number;
 }
@@ -19,15 +22,18 @@ export interface InEpoch {
 /** A node's membership in a group, from its request to join until it crashes or is removed. */
 export class Member {
   readonly env: Env;
-  /** The member's name in views. It is unique, unlike the name of its node. */
+  /** The name of this member in membership views. A node gets a new name each time it joins. */
   readonly name: string;
-  /** The master does not remove the member while this lease is held. */
+  /** The member's lease. While it is held, the membership service does not remove the member. */
   readonly lease: Lease;
   /** The newest view that the member knows. */
   view: View = NO_VIEW;
   /** The member's position in the view, from 0. It is -1 until the member has finished joining. */
   place = -1;
-  /** The nodes of the neighbouring members. A newcomer is the successor of the last member. */
+  /**
+   * The node names of the previous and next members in the view's order. A node that is still
+   * joining is the successor of the last member.
+   */
   predecessor: string | undefined;
   successor: string | undefined;
   private readonly repeatMs: number;
@@ -73,12 +79,15 @@ export class Member {
   tell<Message extends InEpoch>(node: string | undefined, type: string, message: Message): void {
     if (node === undefined) return;
     const { epoch } = this.view;
-    // Copy the message to update its epoch only if necessary, because copying is slow. Only a
-    // retransmission can have an earlier epoch.
+    // A retransmitted message may have an old epoch, which must be updated. Copy the message only
+    // in that case, because copying is slow.
     this.env.send(node, type, message.epoch === epoch ? message : { ...message, epoch });
   }
 
-  /** Registers handlers for messages from the neighbours in this epoch, and drops all others. */
+  /**
+   * Registers message handlers. A handler runs only if the message comes from this member's
+   * predecessor or successor, and has the current epoch. Other messages are dropped.
+   */
   receive(handlers: Readonly<Record<string, (message: never) => void>>): void {
     for (const [type, handle] of Object.entries(handlers)) {
       this.env.receive({
@@ -91,10 +100,13 @@ export class Member {
   }
 }
 
-/** The protocol code of a member. If the member is removed, a new participant replaces it. */
+/**
+ * The protocol state and logic that run on a group member, such as a chain replication server. If
+ * the member is removed from the group, its node creates a new participant.
+ */
 export interface Participant {
   readonly member: Member;
-  /** Called for each new view in which the participant is a member or the newcomer. */
+  /** Called for each new view that includes this participant, as a full or joining member. */
   adopt(view: View, before: View): void;
   /**
    * True if the participant has the group's whole state. If the participant is still joining (the
@@ -104,8 +116,9 @@ export interface Participant {
 }
 
 /**
- * Joins a group and keeps renewing the lease. The replies announce new views. A member that has
- * been removed may have missed updates, so the node discards its state and joins as a new member.
+ * Joins a group, and periodically renews the member's lease. Each reply from the membership service
+ * contains the current view. A removed member may have missed updates, so after a removal the node
+ * discards its state and joins as a new member.
  * @param make creates a participant without any state. It is called again after each removal
  * @returns a function that returns the current participant
  */
@@ -131,8 +144,10 @@ export function participate<P extends Participant>(
       member.follow(view);
       participant.adopt(view, before);
     } else if (before.epoch > 0 || view.newcomer === undefined) {
-      // This member is not in the view. Either it was in an earlier view, or its request to join
-      // found no other newcomer, so it joined and was removed before it learned of either.
+      // This member has been removed, so rejoin under a new name. There are two cases. Either the
+      // member was in an earlier view, or it is still asking to join and no other node is joining.
+      // In the second case the join would have succeeded unless the member had already been
+      // removed.
       member.follow(NO_VIEW);
       member = enrol();
       participant = make(member);

@@ -6,7 +6,7 @@ import { serveMachine } from './service.ts';
 
 /** The settings of a group whose membership changes. */
 export interface Group {
-  /** The nodes that store the membership. */
+  /** The masters: the nodes that run the membership service. */
   readonly masters: readonly string[];
   /** How long a member may act without hearing from the masters, in ms. */
   readonly leaseMs: number;
@@ -19,33 +19,39 @@ export interface View {
   readonly epoch: number;
   /** The members' names, in the order in which they joined. */
   readonly members: readonly string[];
-  /** A member that is still receiving the state. Afterwards it becomes the last member. */
+  /**
+   * A joining member that is still receiving the group's state. Once it has the state, it is
+   * appended to `members`.
+   */
   readonly newcomer?: string | undefined;
 }
 
 export const NO_VIEW: View = { epoch: 0, members: [] };
 
 /**
- * Returns the node of a member. A node gets a new member name each time it joins, so that late
- * messages of an earlier member cannot be mistaken for its own. A member that keeps its state on
- * disk may simply have its node's name.
+ * Returns the node name within a member name: "s1#2.0" gives "s1". A node gets a new member name
+ * each time it joins, so that delayed messages from its earlier membership can be recognized. A
+ * member that keeps its state on disk may use the plain node name.
  */
 export function nodeOf(member: string): string {
   const end = member.indexOf('#');
   return end === -1 ? member : member.slice(0, end);
 }
 
-/** Returns the incarnation of the node that created a member. */
+/** Returns the node's incarnation number within a member name: "s1#2.0" gives 2. */
 export function lifeOf(member: string): number {
   return Number.parseInt(member.slice(member.indexOf('#') + 1), 10);
 }
 
-/** Returns the name of the `ordinal`-th member that an incarnation of a node has created. */
+/**
+ * Returns a unique member name, such as "s1#2.0". `ordinal` is the number of times that the node
+ * has already joined since its last restart.
+ */
 export function nameOf(node: string, incarnation: number, ordinal: number): string {
   return `${node}#${incarnation}.${ordinal}`;
 }
 
-/** A request to the masters. The reply is always the current view. */
+/** A request to the membership service. The reply is always the current view. */
 export type MembershipRequest =
   | { readonly op: 'look' }
   | { readonly op: 'join'; readonly member: string }
@@ -57,10 +63,10 @@ export type MembershipRequest =
     }
   | { readonly op: 'remove'; readonly member: string; readonly renewals: number };
 
-/** The replicated state of the masters. */
+/** The replicated state of the membership service. */
 interface State {
   view: View;
-  /** The members that have the whole state. If only one is left, it is never removed. */
+  /** The members that have a full copy of the group's data. The last of them is never removed. */
   ready: readonly string[];
   /** The number of leases that each member has been granted. */
   renewals: Readonly<Record<string, number>>;
@@ -77,7 +83,11 @@ export class Membership extends JsonMachine<State> {
   private readonly heardAt = new Map<string, number>();
   private readonly now: () => number;
 
-  /** @param first the members of epoch 1. They are ready, because the initial state is empty */
+  /**
+   * Creates the membership of epoch 1.
+   * @param first the initial members. They need no state transfer, because the group has no data
+   *   yet
+   */
   constructor(first: readonly string[], now: () => number) {
     const renewals = Object.fromEntries(first.map((member) => [member, 0]));
     super({ view: { epoch: 1, members: first }, ready: first, renewals, removed: [] });
@@ -100,9 +110,10 @@ export class Membership extends JsonMachine<State> {
   }
 
   /**
-   * Returns requests that remove the members whose leases have expired. A lease counts as expired
-   * only if a ready member has been heard from since then, because otherwise no member could take
-   * over. The longest silence comes first, so the group keeps the member that was heard last.
+   * Returns requests to remove the members whose leases have expired. A member is removed only if
+   * another member with a full copy of the data has contacted the master since the lease expired.
+   * Otherwise there might be no member to take over. The member that has been silent the longest is
+   * removed first, so the most recently active member stays.
    */
   silent(leaseMs: number): MembershipRequest[] {
     const { ready, renewals } = this.state;
@@ -119,7 +130,10 @@ export class Membership extends JsonMachine<State> {
     return this.state.view;
   }
 
-  /** Returns the ready members whose leases have not expired at the local time `now`. */
+  /**
+   * Returns the members that have a full copy of the data and an unexpired lease at the local time
+   * `now`.
+   */
   alive(leaseMs: number, now: number): readonly string[] {
     return this.state.ready.filter((member) => !isOver(leaseMs, this.heard(member), now));
   }
@@ -168,7 +182,10 @@ export class Membership extends JsonMachine<State> {
     }
   }
 
-  /** Removes a member, unless it has renewed its lease since the request was made. */
+  /**
+   * Removes a member, unless it has renewed its lease since the removal was requested.
+   * @param renewals the member's number of lease renewals when the removal was requested
+   */
   private remove(member: string, renewals: number): void {
     const { view, ready } = this.state;
     if (this.state.renewals[member] !== renewals) return;
@@ -184,8 +201,9 @@ export class Membership extends JsonMachine<State> {
 }
 
 /**
- * Runs a master, which grants leases and removes the members whose leases expire.
- * @param first the nodes whose first incarnations are the members of epoch 1
+ * Runs a master (a replica of the membership service), which grants leases and removes the members
+ * whose leases expire.
+ * @param first the nodes that are members in epoch 1
  * @param machineOf wraps the membership in a larger state machine. Default: the membership itself
  */
 export function serveMembership(

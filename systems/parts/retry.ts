@@ -9,9 +9,10 @@ export interface RetryOptions {
 }
 
 /**
- * Sends a request until a node replies with something other than undefined. A node that replies
- * with undefined, such as one that is not the leader, makes the next node be tried soon. The
- * request may be delivered several times, even after the reply, so its handler must be idempotent.
+ * Resends a request until a node replies with something other than undefined. If a node replies
+ * with undefined, for example because it is not the leader, the next node is tried after a short
+ * delay. The request may be delivered several times, even after the reply, so its handler must be
+ * idempotent.
  * @param done receives the first reply and the node that sent it
  */
 export function retryUntilReply<Reply>(
@@ -44,7 +45,10 @@ export function retryUntilReply<Reply>(
   send(0);
 }
 
-/** Calls replicated groups, such as Raft groups. It first tries the node that replied last. */
+/**
+ * Sends requests to replicated groups, such as Raft groups. In each group, it first tries the node
+ * that replied most recently, which is probably the leader.
+ */
 export class GroupCaller {
   private readonly env: Env;
   private readonly repeatMs: number;

@@ -4,22 +4,25 @@ import { type Group, lifeOf, type Membership, nodeOf, serveMembership } from './
 
 /** Options of {@link GroupWatch}. */
 export interface GroupWatchOptions {
-  /** If false, the caller adds the masters and calls `serve` on each. Default: true. */
+  /**
+   * True if `GroupWatch` should add the membership service's nodes (the masters) to the simulation.
+   * If false, the caller must add them and call `serve` on each. Default: true.
+   */
   readonly addsMasters?: boolean | undefined;
 }
 
 /**
- * Observes a group with changing membership for a scenario. Invariants use it to find a member's
- * neighbours, and fault selectors use it to crash members without destroying the last copy of the
- * state.
+ * Gives a test scenario a global view of a group whose membership changes. Invariants use it to
+ * find a member's neighbours. Fault injection uses it to crash members without destroying the last
+ * copy of the group's data.
  */
 export class GroupWatch<P extends Participant> {
   readonly group: Group;
   private readonly world: World;
   private readonly first: readonly string[];
-  /** Each master's replica of the membership, by node. */
+  /** The membership service's state on each of its nodes, by node name. */
   private readonly masters = new Map<string, Membership>();
-  /** Functions that return the current participant, by node. */
+  /** For each node, a function that returns its current protocol instance. */
   private readonly participants = new Map<string, () => P>();
 
   /** @param first the nodes that are members in epoch 1 */
@@ -38,17 +41,17 @@ export class GroupWatch<P extends Participant> {
     }
   }
 
-  /** Runs a master on a node; see {@link serveMembership}. */
+  /** Runs a replica of the membership service on a node; see {@link serveMembership}. */
   serve(env: Env): void {
     this.masters.set(env.id, serveMembership(env, this.group, this.first));
   }
 
-  /** Runs a participant on a node; see {@link participate}. */
+  /** Makes a node join the group and run the protocol instance that `make` creates. */
   join(env: Env, make: (member: Member) => P): void {
     this.participants.set(env.id, participate(env, this.group, make));
   }
 
-  /** Returns the participant that was created last on a node. */
+  /** Returns a node's newest protocol instance. A node creates a new one each time it joins. */
   participantOn(node: string): P {
     return this.participants.get(node)!();
   }
@@ -64,8 +67,8 @@ export class GroupWatch<P extends Participant> {
   }
 
   /**
-   * Returns the node of a member that a fault may crash. Returns undefined if there is no such
-   * member, or if the group could not continue without it.
+   * Returns the node of the member at a position in the group, if that node can safely be crashed.
+   * Returns undefined if there is no such member, or if no other running member has all the data.
    * @param place the member's position from 0, or -1 for the last member
    */
   expendable(place: number): string | undefined {
@@ -87,21 +90,21 @@ export class GroupWatch<P extends Participant> {
   }
 
   /**
-   * Returns true if every member that had the whole state has crashed. This can happen even if only
-   * expendable members were crashed, because late messages from a dead member can keep it in the
-   * group while a living member is removed.
+   * Returns true if every member with a full copy of the data has crashed. This can happen even if
+   * faults crash only the nodes that {@link expendable} returns. Delayed lease renewals can keep a
+   * crashed member in the group while a running member is removed.
    */
   isStateLost(): boolean {
     const [, membership] = this.latestMaster();
     return !membership.alive(Infinity, 0).some((member) => this.isRunning(member));
   }
 
-  /** Returns false if the incarnation that created the member has crashed. */
+  /** Returns true if the member's node has not crashed since the member joined. */
   private isRunning(member: string): boolean {
     return this.world.machine(nodeOf(member)).life?.incarnation === lifeOf(member);
   }
 
-  /** Returns the master with the newest view. */
+  /** Returns the name and state of the membership service's node that has the newest view. */
   private latestMaster(): [id: string, membership: Membership] {
     return [...this.masters].toSorted(([, a], [, b]) => b.view.epoch - a.view.epoch)[0]!;
   }

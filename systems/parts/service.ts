@@ -16,8 +16,9 @@ export interface ServiceReplica {
 }
 
 /**
- * Serves a state machine through the RPC `ask`. A single node saves the state before each reply,
- * and several nodes replicate it with Raft. It survives crashes either way.
+ * Runs a state machine as a service that survives crashes. Clients call it through the RPC `ask`.
+ * If the service has one node, that node saves the state to disk before each reply. If it has
+ * several nodes, they replicate the state with Raft.
  * @param nodes all nodes of the service. A single node is much faster to simulate
  * @param onApplied called on every replica for each request once it is durable. It may be called
  *   again for the same request after a restart

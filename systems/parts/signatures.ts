@@ -9,8 +9,8 @@ export interface Signed<Content> {
 export type Sign = <Content>(type: string, content: Content) => Signed<Content>;
 
 /**
- * Unforgeable signatures. All nodes of a run share one instance, which records everything that has
- * been signed. Each node gets its own {@link Sign} function.
+ * Simulates unforgeable signatures. All nodes of a run share one instance, which records everything
+ * that has been signed. Each node gets its own {@link Sign} function.
  */
 export class Signatures {
   private readonly signed: string[] = [];

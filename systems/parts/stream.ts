@@ -83,7 +83,8 @@ export class Stream<T extends Numbered> {
 
 /**
  * The receiving end of a stream. It buffers items that arrive early, drops duplicates, and delivers
- * each item once, in order. The owner acknowledges {@link delivered} to the sender.
+ * each item once, in order. It sends no acknowledgements: the caller must send the value of
+ * {@link delivered} back to the sender.
  */
 export class StreamReceiver<T extends Numbered> {
   /** The number of the last delivered item. Set it to skip items, for example after a snapshot. */
@@ -91,13 +92,17 @@ export class StreamReceiver<T extends Numbered> {
   private readonly early = new Map<number, T>();
   private readonly deliver: (item: T) => void;
 
-  /** @param deliver processes the next item. {@link delivered} already includes the item */
+  /**
+   * @param deliver processes the next item. When it is called, {@link delivered} is already that
+   *   item's sequence number
+   */
   constructor(deliver: (item: T) => void) {
     this.deliver = deliver;
   }
 
   /**
-   * Handles an item from the network, and delivers it and any buffered successors if it is next.
+   * Handles an item from the network. If it is the next item in sequence, delivers it and any
+   * buffered items that directly follow it. Buffers an item that arrives early.
    * @returns false if the item is a duplicate of one that was delivered
    */
   receive(item: T): boolean {

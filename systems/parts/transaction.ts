@@ -33,7 +33,7 @@ export function checkSteps(steps: readonly Step[]): void {
 
 /**
  * Returns the index of the partition that stores a key. A key such as `k7` is placed by its number,
- * so that consecutive keys are in different partitions. Other keys are placed by {@link sumOf}.
+ * so that consecutive keys are in different partitions. Other keys are placed by a hash.
  */
 export function partOf(key: string, parts: number): number {
   const number = Number(key.slice(1));
@@ -53,7 +53,7 @@ export function sumOf(key: string): number {
 export interface Age {
   /** The time at which the first attempt started, in ms. */
   readonly start: number;
-  /** Breaks the tie between two transactions that started at the same time. */
+  /** The client's ID, which breaks ties between transactions that started at the same time. */
   readonly client: string;
 }
 

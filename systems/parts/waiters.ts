@@ -1,4 +1,6 @@
-/** Callbacks that wait for conditions. This is a condition variable for synchronous nodes. */
+/**
+ * A condition variable for callback-based code: a list of callbacks that each wait for a condition.
+ */
 export class Waiters {
   private readonly waiting: { isReady(): boolean; run(): void }[] = [];
 

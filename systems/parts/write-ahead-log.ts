@@ -3,9 +3,9 @@ import type { Env } from '../../sim/index.ts';
 const FILE = 'log';
 
 /**
- * An append-only log of JSON records in the node's file `log`, one record per line. Forced records
- * survive a crash. Of the later records, any prefix may survive, and a torn record is dropped.
- * Create only one log per node.
+ * An append-only log of JSON records in the node's file `log`, one record per line. All records up
+ * to the last completed `force` survive a crash. Of the later records, any prefix may survive, and
+ * a partly written record is dropped. Create only one log per node.
  */
 export class WriteAheadLog<Record> {
   /** The records that were on disk when the log was opened, oldest first. */
@@ -20,7 +20,10 @@ export class WriteAheadLog<Record> {
     if (lines.at(-1) !== '') env.disk.save(FILE, this.found.map(lineOf).join(''));
   }
 
-  /** Appends a record without flushing it. A crash may lose it until a later record is forced. */
+  /**
+   * Appends a record without flushing it. The record can be lost in a crash until a later call to
+   * `force` completes.
+   */
   write(record: Record, done: () => void = () => {}): void {
     this.env.disk.append(FILE, lineOf(record));
     this.env.setTimer(0, done);
@@ -30,7 +33,8 @@ export class WriteAheadLog<Record> {
   force(record: Record, done: () => void): void {
     this.env.disk.append(FILE, lineOf(record));
     this.env.disk.flush(FILE, (error) => {
-      // After a failed flush, the contents of the file are unknown until the node restarts.
+      // After a failed flush, the node cannot know what the file contains. Throw instead of
+      // continuing.
       if (error !== undefined) throw error;
       done();
     });
