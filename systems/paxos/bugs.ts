@@ -33,8 +33,9 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     title: 'An acceptor replies before it saves its state',
     guarantee: 'an acceptor remembers every promise and acceptance that it has sent',
     lesson:
-      'Two majorities overlap in some acceptor, but that helps only if the acceptor remembers. ' +
-      'After a crash, it can tell a second proposer that it has accepted nothing.',
+      'Paxos relies on any two majorities having an acceptor in common. If that acceptor crashes ' +
+      'after replying but before saving, it forgets the value that it accepted. A second ' +
+      'proposer can then get a different value chosen.',
     scenarios: ['paxos/crash-points'],
     layers: {
       rules: {
@@ -47,18 +48,22 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
   },
   {
     id: 'PX2',
-    title: 'A proposer adopts the first accepted value that it hears of',
-    guarantee: 'a proposal has the value of the highest-numbered proposal in its promises',
+    title: 'A proposer adopts the first accepted value reported to it, not the highest-numbered',
+    guarantee:
+      'a proposer adopts the value of the highest-numbered proposal that the acceptors report in ' +
+      'phase 1',
     lesson:
-      'Acceptors may have accepted different values in different rounds. If one of them is ' +
-      'chosen, it is the highest-numbered one, because its proposer followed the same rule.',
+      'Acceptors may have accepted different values in different rounds. Once a value is chosen, ' +
+      'all higher-numbered proposals have that value. The proposer must therefore adopt the ' +
+      'value of the highest-numbered proposal that is reported to it.',
     scenarios: ['paxos/values'],
     layers: { rules: { choose: ([first], own) => (first === undefined ? own : first.value) } },
   },
   {
     id: 'PX3',
     title: 'A proposer counts promises from an earlier round',
-    guarantee: 'a majority has promised to accept nothing below the current number',
+    guarantee:
+      'phase 2 starts only after a majority has promised to reject all lower proposal numbers',
     lesson:
       'A promise applies only to the proposal number for which it was made. The acceptor may ' +
       'since have accepted another proposal, which the old promise does not mention.',
@@ -67,21 +72,23 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
   },
   {
     id: 'PX4',
-    title: 'A proposer announces its value after the first acceptance',
+    title: 'A proposer announces its value as chosen after only one acceptor has accepted it',
     guarantee: 'a value is learned only after a majority has accepted it',
     lesson:
-      'Promises make a value safe to propose, but they do not choose it. If the other accept ' +
-      'requests are lost, the next proposer may find nothing and propose its own value.',
+      'A value is chosen only when a majority has accepted it. If just one acceptor has accepted ' +
+      "it, the next proposer's majority may not include that acceptor, and a different value can " +
+      'be chosen.',
     scenarios: ['paxos/values'],
     layers: { rules: { isChosen: () => true } },
   },
   {
     id: 'PX5',
-    title: 'min() ignores servers that have not been heard from',
+    title: 'A peer forgets old instances without waiting for servers that it has never heard from',
     guarantee: 'an instance is forgotten only after every server is done with it',
     lesson:
-      'A server that has been silent from the start still needs every instance. If the others ' +
-      'forget the first values, it can never catch up.',
+      'A server that has been unreachable from the start still needs the value of every ' +
+      'instance. If the other servers forget the first instances, that server can never catch ' +
+      'up.',
     scenarios: ['paxos/chaos'],
     layers: { rules: { min: (done) => 1 + Math.min(...done.filter((seq) => seq !== undefined)) } },
   },
@@ -90,8 +97,8 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     title: 'A server replies to reads from its local state',
     guarantee: 'a read sees every write that completed before it started',
     lesson:
-      'A server cannot tell whether it is behind. A read needs its own instance, because only ' +
-      'that orders it after all completed writes.',
+      'A server cannot know whether it has missed recent writes. A read must be chosen in its ' +
+      'own Paxos instance, which orders the read after all completed writes.',
     scenarios: ['paxos/chaos'],
     seam: 'contract',
     layers: { makeStore: (...args) => new LocalReadStore(...args) },
@@ -101,8 +108,9 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     title: 'A proposer skips phase 1 in round 1',
     guarantee: 'a proposer asks a majority for earlier proposals before it makes its own',
     lesson:
-      'Every server has its own proposal number in round 1, and a value may already have been ' +
-      'chosen under a lower one. Only the lowest proposal number of all can safely skip phase 1.',
+      'Even in round 1, each server uses a different proposal number, so a value may already ' +
+      "have been chosen under another server's lower number. Only the lowest possible proposal " +
+      'number can safely skip phase 1.',
     scenarios: ['paxos/rivals'],
     seam: 'contract',
     layers: { makePaxosPeer: (...args) => new PrepareSkippingPeer(...args) },

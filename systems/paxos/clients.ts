@@ -1,4 +1,4 @@
-/** The two kinds of client: those of the store, and those that propose single values. */
+/** Clients of the key/value store, and clients that propose single values directly to Paxos. */
 import type { Env } from '../../sim/index.ts';
 import type { PaxosPeer, Status } from './contract.ts';
 import type { Command, StoreService } from './store.ts';
@@ -32,7 +32,7 @@ interface PeerService {
   status(instance: { readonly seq: number }): Status;
 }
 
-/** Lets clients call a peer's `start` and `status` directly. */
+/** Registers RPC handlers through which clients call a peer's `start` and `status`. */
 export function servePeer(env: Env, peer: PaxosPeer): void {
   const service: PeerService = {
     start: ({ seq, value }) => peer.start(seq, value),
@@ -41,7 +41,10 @@ export function servePeer(env: Env, peer: PaxosPeer): void {
   env.serve({ ...service });
 }
 
-/** Proposes a value at random servers until one knows the chosen value, and returns that. */
+/**
+ * Sends a proposal to random servers until one replies with the chosen value, and returns that
+ * value.
+ */
 export async function proposeValue(
   env: Env,
   servers: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * The choice of a single value: Lamport, *Paxos Made Simple*, 2001, §2. Every server plays all
- * three roles: proposer, acceptor and learner.
+ * Single-decree Paxos, which chooses one value: Lamport, *Paxos Made Simple*, 2001, §2. Every
+ * server plays all three roles: proposer, acceptor and learner.
  */
 import type { Env, Timer } from '../../sim/index.ts';
 import {
@@ -25,13 +25,13 @@ export function isMajority(count: number, servers: number): boolean {
   return count > servers / 2;
 }
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/** The protocol's decisions, as separate functions so that a known bug can override one of them. */
 export const consensusRules = {
   /** Phase 1(b): returns true if the acceptor may promise to accept no proposal below `n`. */
   promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) > 0,
   /** Phase 2(b): returns true unless the acceptor has promised not to accept `n`. */
   accepts: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
-  /** Saves an acceptor's response before sending it (§2.5). */
+  /** Saves the acceptor's new state to disk, and only then sends its reply (§2.5). */
   respond(save: () => void, send: () => void): void {
     save();
     send();
@@ -40,7 +40,10 @@ export const consensusRules = {
    * Returns true if a promise for proposal number `n` counts toward the proposer's current round.
    */
   countsPromise: (n: ProposalNumber, current: ProposalNumber): boolean => compare(n, current) === 0,
-  /** Phase 2(a): returns the value of the highest-numbered accepted proposal, or else `own`. */
+  /**
+   * Phase 2(a): returns the value of the highest-numbered proposal in `accepted`. If there is none,
+   * returns `own`, the proposer's own value.
+   */
   choose(accepted: readonly Proposal[], own: unknown): unknown {
     const [highest] = accepted.toSorted((a, b) => compare(b.n, a.n));
     return highest === undefined ? own : highest.value;
@@ -64,11 +67,11 @@ export interface Messages {
 }
 export type MessageType = keyof Messages;
 
-/** What an instance needs from the peer that hosts it. */
+/** The settings and I/O functions that a Paxos instance gets from the server that runs it. */
 export interface InstanceHost {
   readonly env: Env;
   readonly config: PaxosConfig;
-  /** The number of the instance. */
+  /** The position of this Paxos instance in the sequence of instances, from 0. */
   readonly seq: number;
   send<T extends MessageType>(to: string, type: T, content: Messages[T]): void;
   save(state: AcceptorState): void;
@@ -86,10 +89,10 @@ export interface Round {
   phase: 1 | 2;
 }
 
-/** The number of times that the wait between two rounds can double. */
+/** The limit of a proposer's exponential backoff: how many times its retry delay can double. */
 const MAX_DOUBLINGS = 6;
 
-/** One server's part in the choice of one value. */
+/** One server's proposer, acceptor and learner for a single Paxos instance. */
 export class Instance {
   /** The chosen value, once this server has learned it. */
   chosen: { readonly value: unknown } | undefined;
@@ -101,7 +104,7 @@ export class Instance {
   /** The highest round number (the first part of a proposal number) in any rejection so far. */
   private highestRound = 0;
 
-  /** @param state what the acceptor saved before a restart, or {@link INITIAL_STATE} */
+  /** @param state the acceptor's state from disk, or {@link INITIAL_STATE} for a new instance */
   constructor(host: InstanceHost, rules: ConsensusRules, state: AcceptorState) {
     this.host = host;
     this.rules = rules;
@@ -118,7 +121,8 @@ export class Instance {
   private startRound(own: unknown, failedRounds: number): void {
     const { env, config } = this.host;
     const highest = Math.max(this.highestRound, this.state.promised[0]!);
-    // The server and its incarnation make the number unique, even across restarts (§2.5).
+    // A proposal number includes the server's index and its incarnation (start count), so that it
+    // is unique even across restarts (§2.5).
     const n = [highest + 1, config.servers.indexOf(env.id), env.incarnation];
     this.round = { n, own, promises: new Map(), acceptors: new Set(), phase: 1 };
     // Two proposers can preempt each other forever (§2.4). A random wait lets one of them finish.
@@ -158,7 +162,10 @@ export class Instance {
     }
   }
 
-  /** Counts an acceptance. The proposer is the distinguished learner, which notifies the others. */
+  /**
+   * Counts an acceptance. Once a majority has accepted, the proposer acts as the distinguished
+   * learner (§2.3), and sends the chosen value to the other servers.
+   */
   accepted({ n, value }: Proposal, from: string): void {
     const { round, host } = this;
     const { servers } = host.config;
@@ -169,7 +176,10 @@ export class Instance {
     for (const server of servers) host.send(server, 'decided', { value });
   }
 
-  /** Notes an acceptor's higher promise, so that the next round's number exceeds it. */
+  /**
+   * Handles a rejection. Records the proposal number that the acceptor has promised, so that the
+   * next round uses a higher one.
+   */
   refused({ promised }: Messages['refused']): void {
     this.highestRound = Math.max(this.highestRound, promised[0]!);
   }

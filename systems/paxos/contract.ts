@@ -1,7 +1,7 @@
 /**
- * @module The contract of Paxos. An implementation exports `makePaxosPeer`. Faultlab provides the
- *   key/value store that runs on the peers, and the clients. `faultlab init paxos FOLDER` writes a
- *   skeleton and a handout.
+ * @module The interface that a Paxos implementation must provide. It exports `makePaxosPeer`.
+ *   Faultlab provides the key/value store that runs on the peers, and the clients. `faultlab init
+ *   paxos FOLDER` writes starter code and instructions.
  */
 import type { Env } from '../../sim/index.ts';
 
@@ -14,7 +14,7 @@ export interface Proposal {
   readonly value: unknown;
 }
 
-/** What a peer knows about an instance. */
+/** The state of a Paxos instance as one peer sees it: decided, pending or forgotten. */
 export type Status =
   { readonly is: 'pending' | 'forgotten' } | { readonly is: 'decided'; readonly value: unknown };
 
@@ -31,7 +31,10 @@ export interface PaxosPeer {
   done(seq: number): void;
 }
 
-/** The events that a peer may report. Report either all events of a type or none. */
+/**
+ * The events that a peer may report, so that the simulator can check Paxos's invariants. Each type
+ * is optional, but a peer that reports a type must report every event of that type.
+ */
 export type PaxosEvent =
   /** The acceptor is about to send a promise for `n`, with its last accepted proposal. */
   | {
@@ -53,11 +56,14 @@ export type PaxosEvent =
 export interface PaxosConfig {
   /** The node names of all peers, including this one (`env.id`). All peers get the same list. */
   readonly servers: readonly string[];
-  /** The suggested mean wait before a proposer's second round, in ms. */
+  /** The suggested mean delay before a proposer first retries with a higher number, in ms. */
   readonly waitMs: number;
-  /** Call this whenever the status of an instance has become `decided`. It may call the peer. */
+  /**
+   * The peer must call this function whenever an instance becomes `decided`. The function may call
+   * the peer's methods before it returns.
+   */
   readonly onLearned: () => void;
-  /** Reports an event to the invariants. */
+  /** Reports a protocol event to the simulator, which uses it to check invariants. */
   readonly report: (event: PaxosEvent) => void;
 }
 

@@ -12,15 +12,19 @@ import type { PaxosPeer } from './contract.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
 
-/** The cost of agreeing on a value when nothing fails. */
+/** A scenario that measures the requests and rounds needed to agree on a value without faults. */
 export const agreement: Scenario = defineScenario({
   name: 'paxos/agreement',
   description: 'counts the requests and rounds until all servers know a value',
   params: z.object({
     servers: z.int().min(2).max(9).default(3).describe('number of servers'),
     proposers: z.int().min(1).max(9).default(1).describe('number of servers that propose at once'),
-    instances: z.int().min(1).default(20).describe('number of values, chosen one after the other'),
-    waitMs: settableMs(1, 40, "mean wait before a proposer's second round"),
+    instances: z
+      .int()
+      .min(1)
+      .default(20)
+      .describe('number of Paxos instances to run, one after the other'),
+    waitMs: settableMs(1, 40, 'mean delay before a proposer first retries with a higher number'),
   }),
   layers: paxosLayers,
   sizes: ['servers'],
@@ -63,7 +67,9 @@ export const agreement: Scenario = defineScenario({
 export const calls: Figure = {
   name: 'calls',
   title: 'Requests per agreement',
-  source: 'three requests per other server; the limit of 45 is from TestRPCCount of 6.824, 2015',
+  source:
+    'a single proposer sends prepare, accept and decided to each other server; the limit of 45 ' +
+    'requests for three proposers is from TestRPCCount in the 2015 Paxos lab of MIT 6.824',
   kind: 'formula',
   brokenBy: 'PX7',
   scenario: agreement.name,
@@ -78,20 +84,25 @@ export const calls: Figure = {
       tolerance: 0,
       points: [3, 5, 7, 9].map((servers) => [servers, 3 * (servers - 1)] as const),
     },
-    { name: 'three at once: at most', set: { proposers: 3 }, tolerance: [1, 0], points: [[3, 45]] },
+    { name: 'three proposers: limit', set: { proposers: 3 }, tolerance: [1, 0], points: [[3, 45]] },
   ],
 };
 
-/** Shows why the random wait of §2.4 must be longer than a round. The paper has no such figure. */
+/**
+ * Shows that a proposer's random retry delay (§2.4) must be longer than a round, or competing
+ * proposers keep preempting each other. The paper has no such figure.
+ */
 export const duel: Figure = {
   name: 'duel',
   title: 'Rounds that two proposers need until one of them succeeds',
-  source: 'the minimum of one round per proposer; the paper has no such figure',
+  source:
+    'a lower bound of two rounds, because each of the two proposers starts at least one; the ' +
+    'paper has no such figure',
   kind: 'bound',
   brokenBy: 'PX7',
   scenario: agreement.name,
   measure: 'rounds',
-  axes: { x: 'mean wait, in ms', y: 'rounds' },
+  axes: { x: 'mean retry delay, ms', y: 'rounds' },
   vary: 'waitMs',
   runs: 10,
   curves: [
@@ -99,8 +110,8 @@ export const duel: Figure = {
       name: 'two proposers',
       set: { proposers: 2 },
       tolerance: 0,
-      // Only these waits are checked. A shorter wait can end within the 30 ms that the losing
-      // proposer needs to learn the value, and that proposer then starts another round.
+      // Compare only the delays of 80 and 160 ms with the bound. The losing proposer needs 30 ms to
+      // learn the chosen value, and with a shorter delay it may start another round before then.
       judged: [80, 160],
       points: [2, 5, 10, 20, 40, 80, 160].map((waitMs) => [waitMs, 2] as const),
     },

@@ -1,4 +1,7 @@
-/** The conditions of §2.2 and §2.3, checked on the events that peers report. */
+/**
+ * Checks the safety conditions of *Paxos Made Simple* §2.2 and §2.3 against the events that peers
+ * report.
+ */
 import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
 import { isMajority } from './consensus.ts';
 import {
@@ -15,10 +18,13 @@ export type ServerEvent = PaxosEvent | StoreEvent;
 
 type Invariant = EventInvariant<ServerEvent, PaxosObserver>;
 
-/** The peers of a run, and the values that are chosen, even if no server knows it yet. */
+/**
+ * The simulator's global view of a run: all peers, and the values that have been chosen. A value
+ * can be chosen before any server knows it.
+ */
 export class PaxosObserver {
   readonly servers: readonly string[];
-  /** The current peer of each server. */
+  /** Each server's Paxos object, by node name. A restart replaces the object. */
   readonly peers: Map<string, PaxosPeer> = new Map();
   /** The JSON of the first value that a majority accepted, by instance. */
   readonly chosen: Map<number, string> = new Map();
@@ -29,7 +35,7 @@ export class PaxosObserver {
     this.servers = servers;
   }
 
-  /** Validates an acceptor's or proposer's event, and passes it to the views. */
+  /** Validates an acceptor's or proposer's event, and records it for display in the viewer. */
   onEvent(event: ServerEvent, { node }: EventSource): void {
     if (event.type !== 'promised' && event.type !== 'proposed' && event.type !== 'accepted') return;
     if (!Array.isArray(event.n)) {
@@ -50,17 +56,18 @@ export class PaxosObserver {
 const keyOf = (seq: number, n: ProposalNumber): string => `${seq} ${n.join('.')}`;
 
 /**
- * Checks condition P2c for each proposal `n`. There must be a majority that has promised `n`, and
- * that either has accepted nothing or whose highest-numbered accepted proposal has the same value.
- * This finds a bug before a second value is chosen.
+ * Checks the paper's condition P2c for each proposal with number `n` and value `v`. Some majority
+ * must have promised `n`, and either none of its acceptors has accepted a proposal, or the
+ * highest-numbered proposal that they have accepted has value `v`. This check can find a bug before
+ * the bug causes a second value to be chosen.
  */
 const safeProposals: Invariant = {
   name: 'a majority allows each proposal',
   needs: ['promised', 'proposed'],
   start({ servers }) {
     /**
-     * The proposal that each acceptor had accepted when it promised, by instance and proposal
-     * number.
+     * The promises so far, by instance and proposal number. Each entry maps an acceptor to the last
+     * proposal that it had accepted when it made the promise.
      */
     const promises = new Map<string, Map<string, Proposal | undefined>>();
     return (event, { node }) => {
@@ -74,7 +81,13 @@ const safeProposals: Invariant = {
       }
       const value = JSON.stringify(event.value);
       if (isAllowed(value, [...responses.values()], servers.length)) return undefined;
-      return `no majority allows ${node} to propose ${value} as ${n.join('.')} in instance ${seq}`;
+      const number = n.join('.');
+      return {
+        message:
+          `${node} proposed ${value} with number ${number} in instance ${seq}, but no ` +
+          'majority of acceptors has sent promises that allow this value',
+        kind: `no majority allows ${node} to propose ${value} as ${number} in instance ${seq}`,
+      };
     };
   },
 };
@@ -104,7 +117,8 @@ const oneValueChosen: Invariant = {
     const proposals = new Map<string, { value: string; acceptors: Set<string> }>();
     return (event, { node }) => {
       if (event.type !== 'accepted' && event.type !== 'promised') return undefined;
-      // A promise can reveal an acceptance that was saved just before a crash, and never reported.
+      // An acceptor may crash after it saves an acceptance but before it reports the 'accepted'
+      // event. Its later promises include that accepted proposal, so count those too.
       const accepted = event.type === 'accepted' ? event : event.accepted;
       if (!accepted) return undefined;
       const { seq } = event;
@@ -113,9 +127,13 @@ const oneValueChosen: Invariant = {
       const proposal = proposals.get(key) ?? { value, acceptors: new Set() };
       proposals.set(key, proposal);
       if (proposal.value !== value) {
-        const subject = `proposal ${accepted.n.join('.')} of instance ${seq}`;
-        const message = `${subject} has two values, ${proposal.value} and ${value}`;
-        return { message, kind: `${subject} is ${proposal.value}, and ${value}` };
+        const number = accepted.n.join('.');
+        return {
+          message:
+            `proposal ${number} of instance ${seq} was accepted with two different values, ` +
+            `${proposal.value} and ${value}`,
+          kind: `proposal ${number} of instance ${seq} is ${proposal.value}, and ${value}`,
+        };
       }
       if (!isMajority(proposal.acceptors.add(node).size, servers.length)) return undefined;
       const first = chosen.get(seq) ?? value;
@@ -135,13 +153,15 @@ const onlyChosenLearned: Invariant = {
       const value = JSON.stringify(event.value);
       const actual = chosen.get(event.seq) ?? 'nothing';
       if (actual === value) return undefined;
-      const detail = `${value} in instance ${event.seq}, where ${actual} is chosen`;
-      return { message: `${node} learned ${detail}`, kind: `${node} announces ${detail}` };
+      return {
+        message: `${node} learned ${value} in instance ${event.seq}, where ${actual} is chosen`,
+        kind: `${node} announces ${value} in instance ${event.seq}, where ${actual} is chosen`,
+      };
     },
 };
 
 /** Checks condition P1a: an acceptor keeps its promises, even across restarts (§2.5). */
-function promisesBind(name: string, type: 'promised' | 'accepted'): Invariant {
+function checkPromisesAreKept(name: string, type: 'promised' | 'accepted'): Invariant {
   return {
     name,
     needs: [type],
@@ -154,8 +174,13 @@ function promisesBind(name: string, type: 'promised' | 'accepted'): Invariant {
         const promised = highest.get(key) ?? n;
         if (compare(n, promised) >= 0) highest.set(key, n);
         else if (event.type === type) {
-          const earlier = `${node} has promised ${promised.join('.')} in instance ${seq}`;
-          return `${earlier}, and responds to ${n.join('.')}`;
+          const [higher, lower] = [promised.join('.'), n.join('.')];
+          return {
+            message:
+              `${node} ${type} proposal ${lower} in instance ${seq}, although it had ` +
+              `already promised the higher number ${higher}`,
+            kind: `${node} has promised ${higher} in instance ${seq}, and responds to ${lower}`,
+          };
         }
         return undefined;
       };
@@ -176,13 +201,17 @@ const onlyDoneForgotten: Invariant = {
       const before = mins.get(node) ?? 0;
       mins.set(node, min);
       if (min < before) {
-        const message = `${node} had forgotten instances below ${before}, now only below ${min}`;
+        const message =
+          `${node} reported that it has forgotten only the instances below ${min}, but it had ` +
+          `already forgotten those below ${before}`;
         return { message, kind: `${node} had forgotten all below ${before}, then below ${min}` };
       }
       const behind = servers.find((id) => (done.get(id) ?? -1) < min - 1);
       if (behind === undefined) return undefined;
       return {
-        message: `${node} forgot the instances below ${min}, but ${behind} still needs some`,
+        message:
+          `${node} forgot the instances below ${min}, but server ${behind} has not called done() ` +
+          'for all of them',
         kind: `${node} has forgotten all below ${min}, and ${behind} is not done with that`,
       };
     };
@@ -202,7 +231,9 @@ const sameState: Invariant = {
       states.set(count, first);
       if (first === state) return undefined;
       return {
-        message: `after ${count} commands, ${node} has ${state}, but another server had ${first}`,
+        message:
+          `after executing ${count} commands, ${node} has the state ${state}, but another server ` +
+          `had the state ${first} after the same number of commands`,
         kind: `${node} after ${count} commands: ${state}; before: ${first}`,
       };
     };
@@ -218,9 +249,9 @@ export const choiceInvariants: readonly Invariant[] = [
 
 /** The invariants on what an acceptor remembers. */
 export const promiseInvariants: readonly Invariant[] = [
-  promisesBind('acceptors keep their promises', 'promised'),
-  promisesBind('acceptors accept nothing below their promises', 'accepted'),
+  checkPromisesAreKept('acceptors keep their promises', 'promised'),
+  checkPromisesAreKept('acceptors accept nothing below their promises', 'accepted'),
 ];
 
-/** The invariants that apply only if the store runs on the peers. */
+/** The invariants for scenarios that run the key/value store on top of Paxos. */
 export const storeInvariants: readonly Invariant[] = [onlyDoneForgotten, sameState];

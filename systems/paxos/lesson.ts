@@ -19,15 +19,17 @@ const crashS0: Move = { do: 'crash', node: 's0', atMs: 2.2 };
 const challenge: Challenge = {
   title: 'Propose a value that contradicts the chosen one',
   text:
-    'This proposer adopts the first accepted value that it hears of, not the highest-numbered ' +
-    'one. Make a server propose one value after a different value has been chosen.',
+    'With this bug, a proposer adopts the first accepted value that an acceptor reports, instead ' +
+    'of the highest-numbered one. Make a server propose one value after a different value has ' +
+    'been chosen.',
   run,
   bug: 'PX2',
   goal: { check: 'a majority allows each proposal' },
   maxMoves: 6,
   hints: [
     'The bug matters only if two acceptors have accepted different values.',
-    'A proposer gets its own promise first. Let only s0 accept c0.0.',
+    'The first promise that a proposer receives is from its own acceptor. Make s0 the only ' +
+      'server that accepts the value c0.0.',
     'While s0 is down, let s1 and s2 choose another value. Then restart s0.',
   ],
   diff: {
@@ -43,8 +45,9 @@ const challenge: Challenge = {
     { do: 'restart', node: 's0', atMs: 100 },
   ],
   debrief:
-    'The promises reported two values: c0.0, which only s0 had accepted, and the chosen c1.0, ' +
-    'with a higher number. Only the highest-numbered one can have been chosen.',
+    'The promises reported two values. Only s0 had accepted c0.0, whereas c1.0 had a higher ' +
+    'proposal number and was chosen. A proposer must adopt the highest-numbered value, because ' +
+    'no other value can have been chosen.',
 };
 
 export const chosenValue: Lesson = {
@@ -59,14 +62,19 @@ export const chosenValue: Lesson = {
     {
       act: 'Let s0 propose a value',
       ask: {
-        question: 's0 proposes c0.0 to three acceptors. When is that value chosen?',
-        options: ['When two have promised', 'When two have accepted', 'When s0 announces it'],
-        answer: 'When two have accepted',
+        question:
+          'Server s0 proposes the value c0.0 to three acceptors. When is that value chosen?',
+        options: [
+          'When two acceptors have promised',
+          'When two acceptors have accepted it',
+          'When s0 announces the result',
+        ],
+        answer: 'When two acceptors have accepted it',
       },
       windowMs: [0, 2.2],
       say:
-        'All three acceptors have accepted proposal 1.0, so c0.0 is chosen. Their replies are ' +
-        'still on their way, so no server knows that yet.',
+        'All three acceptors have accepted proposal 1.0, so its value, c0.0, is chosen. No ' +
+        "server knows this yet, because the acceptors' replies are still in flight.",
       highlight: [
         { panel: 'Proposals', note: 'chosen, but not yet learned' },
         { message: 'accepted' },
@@ -76,7 +84,9 @@ export const chosenValue: Lesson = {
       act: 'Crash s0 before it learns the result',
       change: { moves: [dropAcceptTo('s2'), crashS0, proposeAtS2(3)] },
       ask: {
-        question: 'Only s0 and s1 accepted c0.0. Now s2 wants c1.0. Which value does it propose?',
+        question:
+          'Only s0 and s1 accepted the value c0.0, and then s0 crashed. Now a client asks s2 to ' +
+          'propose c1.0. Which value does s2 propose in phase 2?',
         options: ['c0.0', 'c1.0', 'None, until s0 restarts'],
         answer: 'c0.0',
       },
@@ -92,17 +102,20 @@ export const chosenValue: Lesson = {
       shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
     },
     {
-      act: 'Lose both accept requests',
+      act: "Drop s0's accept requests to both other servers",
       change: { moves: [dropAcceptTo('s1'), dropAcceptTo('s2'), crashS0, proposeAtS2(3)] },
       ask: {
-        question: 'This time only s0 accepted c0.0 before it crashed. Which value is chosen?',
+        question:
+          'This time only s0 accepted the value c0.0 before it crashed, and a client asks s2 to ' +
+          'propose c1.0. Which value is chosen?',
         options: ['c0.0', 'c1.0', 'None, until s0 restarts'],
         answer: 'c1.0',
       },
       windowMs: [2.1, 5.7],
       say:
-        's1 and s2 have accepted nothing, which proves that no value is chosen. Their promises ' +
-        'also keep proposal 1.0 from ever reaching a majority, so s2 may propose its own value.',
+        's1 and s2 are a majority and have accepted nothing, so no value has been chosen. They ' +
+        "have also promised to reject s0's proposal 1.0, so it can never be chosen. s2 is " +
+        'therefore free to propose its own value.',
       highlight: [
         { panel: 'Acceptors', ids: ['s0'], note: 'accepted, but never chosen' },
         { message: 'promise', from: 's1', to: 's2', note: 'I have accepted nothing' },
@@ -111,7 +124,7 @@ export const chosenValue: Lesson = {
       shows: [{ node: 's2', fields: { learned: 0 }, byMs: 5.7 }],
     },
     {
-      act: 'Let acceptors reply before they save',
+      act: 'Let acceptors reply before they save their state to disk',
       change: {
         specimen: 'PX1',
         moves: [dropAcceptTo('s2'), crashS0, proposeAtS2(3)],
@@ -130,14 +143,17 @@ export const chosenValue: Lesson = {
         },
       },
       ask: {
-        question: 's1 accepts c0.0, but restarts before saving that. What does s2 propose now?',
+        question:
+          's1 accepts the value c0.0, but restarts before it saves the acceptance. s0 crashes, ' +
+          'and a client asks s2 to propose c1.0. Which value does s2 propose?',
         options: ['c0.0', 'c1.0'],
         answer: 'c1.0',
       },
       windowMs: [1.9, 5.2],
       say:
-        's0 and s1 chose c0.0, but s1 has forgotten its part. Its promise reports nothing, so s1 ' +
-        'and s2 choose a second value. Majorities help only if acceptors remember.',
+        's0 and s1 accepted c0.0, so it was chosen, but s1 forgot this when it restarted. s1 now ' +
+        'reports no accepted value, so s1 and s2 choose a second value. Overlapping majorities ' +
+        'are safe only if acceptors remember what they have accepted.',
       highlight: [
         { panel: 'Proposals', note: 'two values are chosen' },
         { node: 's1', note: 'forgot c0.0' },

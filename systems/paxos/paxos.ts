@@ -1,6 +1,6 @@
 /**
  * Paxos for a sequence of values, with one instance of the algorithm per value (§3). The interface
- * follows lab 3 of MIT 6.824, 2015, which also adds the forgetting of old instances.
+ * follows lab 3 of MIT 6.824 (2015), including its way to discard instances that no server needs.
  */
 import type { Env } from '../../sim/index.ts';
 import {
@@ -16,8 +16,9 @@ import type { PaxosConfig, PaxosPeer, Status } from './contract.ts';
 
 export interface PaxosRules extends ConsensusRules {
   /**
-   * Returns the first instance that some server may still need.
-   * @param done the last instance that each server is done with, or undefined if that is unknown
+   * Returns the lowest instance number that some server may still need.
+   * @param done for each server, the highest instance that it no longer needs, or undefined if
+   *   that is unknown
    */
   min(done: readonly (number | undefined)[]): number;
 }
@@ -26,7 +27,10 @@ export const paxosRules: PaxosRules = {
   min: (done) => 1 + Math.min(...done.map((seq = -1) => seq)),
 };
 
-/** A message of instance `seq`. It also carries the last instance that its sender is done with. */
+/**
+ * A message for Paxos instance `seq`. It also carries the highest instance that the sender no
+ * longer needs, so that peers can discard old instances.
+ */
 interface Envelope {
   readonly seq: number;
   readonly done: number | undefined;
@@ -38,13 +42,16 @@ const fileOf = (seq: number): string => `instance ${seq}`;
 const seqOf = (file: string): number => Number(file.split(' ')[1]);
 const TYPES = ['prepare', 'promise', 'accept', 'accepted', 'refused', 'decided'] as const;
 
-/** A peer that routes messages to its instances, and forgets those that no server needs. */
+/**
+ * One server's Paxos implementation. It routes each message to its instance, and discards the
+ * instances that no server needs any more.
+ */
 export class Paxos implements PaxosPeer {
   protected readonly rules: PaxosRules;
   private readonly env: Env;
   private readonly config: PaxosConfig;
   private readonly instances = new Map<number, Instance>();
-  /** The last instance that each server is known to be done with. */
+  /** For each server, the highest instance for which it is known to have called `done`. */
   private readonly doneBy = new Map<string, number>();
   /** The first instance that has not been forgotten. */
   private min = 0;

@@ -3,10 +3,11 @@ import type { PaxosConfig, PaxosPeer } from './contract.ts';
 import { Paxos, type PaxosRules, paxosRules } from './paxos.ts';
 import { Store, type StoreConfig } from './store.ts';
 
-/** The replaceable parts of Paxos. */
+/** The components of Paxos that a user's implementation or a known bug can replace. */
 export interface PaxosLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Creates a peer. A user's implementation exports this function, and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makePaxosPeer: (env: Env, config: PaxosConfig, rules: PaxosRules) => PaxosPeer;
   readonly rules: PaxosRules;

@@ -1,4 +1,4 @@
-/** The scenarios that Paxos has in addition to the standard ones. */
+/** The Paxos scenarios, other than the fault-injection scenarios that every system gets. */
 import {
   type ClientLoad,
   drawClients,
@@ -23,7 +23,7 @@ import { connectProposer, proposalWorkload, propose, readAtEveryServer } from '.
 type PaxosParams = SystemParams<{ readonly servers: number; readonly waitMs: number }, ClientLoad>;
 type PaxosScenario = SystemScenario<PaxosParams, PaxosLayers, PaxosObserver, ServerEvent>;
 
-/** The crash points of the peer and of the store. */
+/** The named places in the Paxos and key/value store code at which a server can be crashed. */
 export const serverCrashPoints: readonly string[] = [...crashPoints, BEFORE_DONE];
 
 /** The fields of a scenario in which clients propose single values, without the store. */
@@ -38,7 +38,7 @@ const singleValues = {
   run: healToLan,
 } satisfies Partial<PaxosScenario>;
 
-/** The time that a peer gets to forget an instance that all servers are done with, in ms. */
+/** How long a peer may take to forget an instance that no server needs any more, in ms. */
 const FORGET_MS = 2000;
 
 export const scenarios: readonly PaxosScenario[] = [
@@ -48,7 +48,8 @@ export const scenarios: readonly PaxosScenario[] = [
     name: 'paxos/values',
     basedOn: 'paxos/chaos',
     description:
-      'clients propose different values under random faults, and all learn the same ones',
+      'clients propose different values under random faults, and must all learn the same value ' +
+      'for each instance',
   },
   {
     ...singleValues,
@@ -104,13 +105,13 @@ export const scenarios: readonly PaxosScenario[] = [
   },
   {
     name: 'paxos/forgetting',
-    description: 'peers must forget the instances that all servers are done with',
+    description: 'peers must discard an instance once every server has called done() for it',
     defaults: { operations: 5 },
     atLeast: { operations: 20 },
     async run(t, cluster) {
       await cluster.healAndFinish(0);
-      // Make every server propose again, because a server's `done` value only travels with its own
-      // messages.
+      // A server tells the others which instances it is done with only by piggybacking on its Paxos
+      // messages. Read at every server again, so that each one sends such messages.
       await readAtEveryServer(t, 'second reader');
       await t.sleep(FORGET_MS);
       for (const [id, peer] of cluster.observer.peers) {
@@ -128,7 +129,9 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     ...singleValues,
     name: 'paxos/wipe',
-    description: 'acceptors lose their disks one after the other, so a second value is chosen',
+    description:
+      'acceptors lose their disks one after the other, so two different values are chosen for ' +
+      'one instance',
     expect: 'violation',
     isGraded: false,
     invariants: choiceInvariants,

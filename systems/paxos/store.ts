@@ -6,7 +6,7 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import { JsonMachine } from '../parts/json-machine.ts';
 import type { PaxosPeer } from './contract.ts';
 
-/** A client's request. It keeps its number when the client sends it again. */
+/** A client's request. A retry has the same `number`, so that servers can detect duplicates. */
 export interface Command {
   readonly client: string;
   readonly number: number;
@@ -26,11 +26,14 @@ export interface StoreService {
   ask(command: Command): LaterReply<Reply>;
 }
 
-/** The events that the store reports, whichever implementation of Paxos it runs on. */
+/**
+ * The events that the key/value store reports for invariant checking. They do not depend on the
+ * Paxos implementation under test.
+ */
 export type StoreEvent =
   /** The server has executed `count` commands, which resulted in the snapshot `state`. */
   | { readonly type: 'executed'; readonly count: number; readonly state: string }
-  /** The server is about to call `done(seq)`. */
+  /** The server is about to call `done(seq)`, which lets Paxos forget instances up to `seq`. */
   | { readonly type: 'done'; readonly seq: number };
 
 export interface StoreConfig {
@@ -38,7 +41,10 @@ export interface StoreConfig {
   readonly report: (event: StoreEvent) => void;
 }
 
-/** The crash point between saving the state and calling `done`. */
+/**
+ * The name of the point at which a scenario can crash a server: after it has saved the store's
+ * state, and before it calls the Paxos peer's `done`.
+ */
 export const BEFORE_DONE = 'service:before-done';
 const STATE_FILE = 'state';
 
@@ -46,7 +52,10 @@ interface State {
   /** The first instance whose command has not been executed. */
   next: number;
   readonly values: Record<string, string>;
-  /** The last reply to each client, so that a command that is chosen twice takes effect once. */
+  /**
+   * The last reply to each client. A retried command can be chosen in two instances, and this table
+   * ensures that it is executed only once.
+   */
   readonly replies: Record<string, Reply>;
 }
 
@@ -77,7 +86,8 @@ export class Store implements StoreService {
     const saved = env.disk.load<State>(STATE_FILE, { next: 0, values: {}, replies: {} });
     this.machine = new KeyValueMachine(saved);
     this.peer = config.createPeer(() => {
-      // A peer may already learn values while it is being created. No client is waiting then.
+      // This callback can run before `createPeer` has returned. Skip it in that case, because no
+      // client can be waiting yet.
       if (this.peer !== undefined) this.advance();
     });
     this.releaseExecuted();

@@ -27,7 +27,10 @@ export const paxos: Pack = defineSystem({
       .min(1)
       .max(100)
       .default(10)
-      .describe("mean wait before a proposer's second round, in ms; it doubles up to six times"),
+      .describe(
+        'mean delay before a proposer first retries, in ms; it doubles with each retry, up to ' +
+          'six times',
+      ),
   },
   defaults: { operations: 30 },
   sizes: ['servers'],
@@ -60,6 +63,9 @@ export const paxos: Pack = defineSystem({
   measurements: [agreement],
   bugs,
   checkTitles: {
+    'a majority allows each proposal':
+      'every proposed value is allowed by the promises of a majority',
+    'one value is chosen': 'at most one value is chosen per instance',
     'only what all are done with is forgotten':
       'an instance is forgotten only after all peers are done with it',
   },
@@ -78,7 +84,9 @@ export const paxos: Pack = defineSystem({
     },
     {
       checks: promiseInvariants.map(({ name }) => name),
-      guarantee: 'an acceptor never responds to a number below one that it has responded to',
+      guarantee:
+        'an acceptor never promises or accepts a proposal number lower than one that it has ' +
+        'already promised or accepted',
       source: 'Paxos Made Simple §2.2, §2.5',
       tests: [],
       questions: [
@@ -94,18 +102,23 @@ export const paxos: Pack = defineSystem({
       tests: [],
       questions: [
         'Does the proposer announce the value that was accepted, or the one passed to start()?',
-        'Do you report events? The invariants would then find the first wrong step.',
+        'Does your peer call config.report() for each protocol event? If it does, the ' +
+          'invariant checks can point to the first incorrect step.',
       ],
     },
     {
       checks: ['every server learns what was chosen'],
-      guarantee: 'after start(seq), a peer that can reach a majority learns the value of seq',
+      guarantee:
+        'after start(seq), a peer that can reach a majority learns the value chosen in instance ' +
+        'seq',
       source: 'Paxos Made Simple §2.3, §2.4',
       tests: [],
       questions: [
-        'Does a peer that already knows the value still reply to prepare and accept requests?',
+        "Does a peer that has learned an instance's value still reply to prepare and accept " +
+          'requests for that instance?',
         'Can a peer forget an instance that a slow server has not executed yet?',
-        'Does a proposer wait before its first round, or wait for more than a majority?',
+        'Does a proposer sleep before its first round, or wait for replies from more than a ' +
+          'majority?',
       ],
     },
     {
@@ -114,8 +127,9 @@ export const paxos: Pack = defineSystem({
       source: 'the handout, "Forgetting"',
       tests: [],
       questions: [
-        "How does a peer learn the other servers' done values?",
-        'Which done value do you assume for a server that you have not heard from?',
+        'How does a peer learn which instances the other servers have passed to done()?',
+        'If a peer has never heard from a server, does it assume that the server still needs ' +
+          'every instance?',
         'Does a restarted peer know which instances it has forgotten?',
       ],
     },

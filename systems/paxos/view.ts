@@ -45,8 +45,8 @@ function formatValue(value: unknown): string {
 }
 
 /**
- * Returns the colour of the client that proposed a value. A formatted value starts with the
- * client's number. Colour 0 is skipped because it is grey.
+ * Returns the index of the colour in which a value is drawn. Each client has its own colour, and
+ * the first number in a formatted value identifies the client. Index 0 is grey, and is skipped.
  */
 const colorOf = (value: string): number => 1 + Number(/\d+/.exec(value)?.[0] ?? 0);
 
@@ -88,7 +88,7 @@ const peers: ClusterView = clusterView<ShownServer>({
     {
       kind: 'table',
       title: 'Acceptors',
-      caption: 'the latest instance; a proposal number is round.server',
+      caption: 'the latest Paxos instance; proposal 2.1 means round 2 of server s1',
       read(state) {
         const seq = latestInstance(state);
         const rows = state.servers.map((server) => {
@@ -172,18 +172,20 @@ const messageLabels: MessagesView = {
   words: {
     prepare: ({ content }: Envelope<'prepare'>) => `prepare ${formatNumber(content.n)}`,
     promise({ seq, content: { n, accepted } }: Envelope<'promise'>, { to }: Sent) {
-      const lowest = formatNumber(n);
-      const promise = `promises ${to} to accept nothing below ${lowest} in instance ${seq}`;
+      const promise =
+        `promises ${to} to accept no proposal below ${formatNumber(n)} ` + `in instance ${seq}`;
       if (accepted === undefined) return { short: 'promise', told: promise };
       const earlier = formatNumber(accepted.n);
-      const told = `${promise}, and reports that it has accepted ${earlier}`;
+      const told = `${promise}, and reports that it has accepted proposal ${earlier}`;
       return { short: `promise, had ${earlier}`, told };
     },
     accept: ({ content }: Envelope<'accept'>) => `accept ${formatNumber(content.n)}?`,
     accepted: ({ content }: Envelope<'accepted'>) => `accepted ${formatNumber(content.n)}`,
     refused({ seq, content }: Envelope<'refused'>, { to }: Sent) {
       const promised = formatNumber(content.promised);
-      const told = `rejects a request of ${to} in instance ${seq}, because it promised ${promised}`;
+      const told =
+        `rejects a request from ${to} in instance ${seq}, because it has promised to accept no ` +
+        `proposal below ${promised}`;
       return { short: `no, promised ${promised}`, told };
     },
     decided: ({ seq }: Envelope<'decided'>) => `instance ${seq} chosen`,

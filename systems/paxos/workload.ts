@@ -1,4 +1,7 @@
-/** A workload in which clients propose single values, and all must learn the same ones. */
+/**
+ * A workload in which clients propose values directly to Paxos. All clients must learn the same
+ * value for each instance.
+ */
 import { z } from 'zod';
 import {
   addTextClient,
@@ -31,7 +34,10 @@ const consensusModel: Model<string, { seq: number; value: string }, string> = {
   describeOperation: ({ seq, value }, result) => `propose(${seq}, ${value}) -> ${result ?? '?'}`,
 };
 
-/** Returns the planned operation that proposes a value for instance `seq`, and then pauses. */
+/**
+ * Returns a client operation that proposes a value for instance `seq`, and then sleeps for
+ * `thinkMs`.
+ */
 export function propose(seq: number, thinkMs: number = 0): Intent {
   return { op: 'propose', seq, thinkMs };
 }
@@ -74,7 +80,8 @@ export const proposalWorkload: Workload<ClientLoad, Proposer> = {
       }
     });
   },
-  // No final read is needed here, because `readAtEveryServer` reads the state from each server.
+  // This workload needs no final consistency check, because `readAtEveryServer` already reads the
+  // state from each server at the end of a run.
   audit: async () => {},
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };
@@ -96,8 +103,8 @@ export async function readAtEveryServer(
       proposalWorkload.addClient(t, { ...reader, intents: proposals }, connect);
     }
   }
-  // Allow plenty of time. A proposer may just have started its longest wait, and a server may have
-  // missed every instance.
+  // Use a generous deadline. A proposer may have just started its longest backoff, and a server may
+  // have to catch up on every instance.
   const ms = Math.max(2000, 100 * waitMs);
   await t.expectDone('every server learns what was chosen', ms, t.clientsDone(), () => ({
     message: `a server has not caught up ${ms} ms after the clients finished`,
