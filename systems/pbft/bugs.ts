@@ -14,7 +14,10 @@ class LastViewOnlyReplica extends Replica {
   }
 }
 
-/** Returns a replica class that still processes one type of vote during a view change. */
+/**
+ * Returns a buggy replica class that keeps processing the old view's messages of type `lateType`
+ * during a view change.
+ */
 function acceptingLate(lateType: 'prepare' | 'commit'): typeof Replica {
   return class extends Replica {
     protected override onVote(type: 'prepare' | 'commit', message: Signed<Vote>): void {
@@ -47,31 +50,34 @@ class PrimaryCountingProofs extends Proofs {
 export const bugs: readonly Bug<PbftLayers>[] = [
   {
     id: 'PB1',
-    title: 'A client uses the first reply',
+    title: 'A client accepts the first reply instead of waiting for f + 1 matching replies',
     guarantee: 'a client uses only a result that a correct replica has computed',
     lesson:
-      'A single reply may come from a liar. Among f + 1 equal replies, at least one comes from a ' +
-      'correct replica, which replies only for committed requests.',
+      'A single reply may come from a Byzantine replica. Among f + 1 matching replies, at least ' +
+      'one comes from a correct replica, and a correct replica replies only after the request ' +
+      'has committed.',
     scenarios: ['pbft/chaos'],
     layers: { rules: { isCertain: () => true } },
   },
   {
     id: 'PB2',
-    title: 'A replica counts messages instead of senders',
+    title: 'A replica counts messages instead of distinct senders toward a quorum',
     guarantee: 'a quorum consists of different replicas',
     lesson:
-      'Two quorums of 2f + 1 replicas share a correct replica. If a liar can vote three times, ' +
-      'it forms a quorum alone, and two quorums need not share any correct replica.',
+      'Any two quorums of 2f + 1 distinct replicas have a correct replica in common. If repeated ' +
+      'votes count, one Byzantine replica can form a quorum alone, and two quorums can approve ' +
+      'conflicting requests.',
     scenarios: ['pbft/chaos'],
     layers: { rules: { count: ({ length }) => length } },
   },
   {
     id: 'PB3',
-    title: 'A replica executes a request as soon as it has prepared',
+    title: 'A replica executes a prepared request without waiting for the commit phase',
     guarantee: 'an executed request keeps its sequence number in all later views',
     lesson:
-      'Preparing rules out other requests only within one view. The next primary is sure to hear ' +
-      'of the request only if f + 1 correct replicas have prepared it, which commits prove.',
+      "The prepare phase fixes a request's sequence number only within one view. The next view " +
+      'is guaranteed to keep that number only if f + 1 correct replicas have prepared the ' +
+      'request. A replica knows this only after it has received 2f + 1 commit messages.',
     scenarios: ['pbft/chaos'],
     layers: { rules: { isCommitted: () => true } },
   },
@@ -80,28 +86,31 @@ export const bugs: readonly Bug<PbftLayers>[] = [
     title: 'A backup trusts the pre-prepares in a new-view message',
     guarantee: 'a new primary cannot replace a committed request',
     lesson:
-      'The new primary may be a liar. Its pre-prepares follow from the view changes that it ' +
-      'includes, so each backup must compute them again and compare.',
+      'The new primary may be Byzantine. The view-change messages inside its new-view message ' +
+      'determine which pre-prepares it must send. Each backup must therefore recompute those ' +
+      "pre-prepares and compare them with the primary's.",
     scenarios: ['pbft/view-changes'],
     layers: { rules: { beginsRight: () => true } },
   },
   {
     id: 'PB5',
     title: 'A backup accepts a second request for a sequence number',
-    guarantee: 'two requests cannot both prepare with the same view and number',
+    guarantee: 'two different requests cannot both prepare with the same view and sequence number',
     lesson:
-      'Any two quorums share a correct replica. That stops a two-faced primary only if the ' +
-      'replica votes for just one of the two requests.',
+      'A Byzantine primary can propose two requests for one sequence number. Any two quorums ' +
+      'have a correct replica in common, but this prevents a conflict only if that replica votes ' +
+      'for just one of the requests.',
     scenarios: ['pbft/two-faced'],
     layers: { rules: { accepts: () => true } },
   },
   {
     id: 'PB6',
-    title: 'A view change lists only what prepared in the last view',
+    title: 'A view-change message omits requests that prepared before the most recent view',
     guarantee: 'a request that committed in any view is known in all later views',
     lesson:
-      'A view may end before anything prepares in it. A request that prepared earlier may have ' +
-      'been executed somewhere, so the next primary must still hear of it.',
+      'A view may end before any request prepares in it. A request that prepared in an earlier ' +
+      'view may already have been executed, so view-change messages must still report it to the ' +
+      'next primary.',
     scenarios: ['pbft/chaos'],
     seam: 'contract',
     layers: { makePbftReplica: (...args) => new LastViewOnlyReplica(...args) },
@@ -109,11 +118,12 @@ export const bugs: readonly Bug<PbftLayers>[] = [
   {
     id: 'PB7',
     title: 'A replica accepts commits during a view change',
-    guarantee: 'a replica that has sent a view change takes no further step in the old view',
+    guarantee: 'a replica that has sent a view-change message stops participating in the old view',
     lesson:
-      'Section 4.4 freezes the old view, so that a view change describes the final state of its ' +
-      'sender. Late commits alone do not change any result, so only an invariant finds this bug. ' +
-      'PB8 is the same omission for prepares.',
+      "A replica must ignore the old view's messages once it has sent a view-change message " +
+      '(§4.4), so that the message describes its final state in that view. Accepting late ' +
+      "commits does not change any client's result, so only an invariant check finds this bug. " +
+      'Bug PB8 accepts late prepares instead.',
     scenarios: ['pbft/late-votes'],
     seam: 'contract',
     layers: { makePbftReplica: (...args) => new LateCommitReplica(...args) },
@@ -121,7 +131,9 @@ export const bugs: readonly Bug<PbftLayers>[] = [
   {
     id: 'PB8',
     title: 'A replica accepts prepares during a view change',
-    guarantee: 'a replica never sends a commit that its view change did not mention',
+    guarantee:
+      'a replica never sends a commit in the old view for a request that its view-change message ' +
+      'omitted',
     lesson:
       'A late prepare makes the replica send a commit, which can complete a quorum in the old ' +
       "view. But the replica's view-change message omits the request, so the new primary can " +
@@ -132,11 +144,12 @@ export const bugs: readonly Bug<PbftLayers>[] = [
   },
   {
     id: 'PB9',
-    title: 'The primary also sends a prepare, and it counts',
+    title: 'The primary sends a prepare message, which counts as a second vote',
     guarantee: 'a prepared request has the votes of 2f + 1 different replicas',
     lesson:
-      "The pre-prepare is the primary's vote. If its prepare counts too, 2f replicas form " +
-      'a quorum, and two such quorums may share only liars.',
+      "The pre-prepare already counts as the primary's vote. If the primary's prepare counts " +
+      'too, a quorum needs only 2f distinct replicas. Two such quorums may have no correct ' +
+      'replica in common.',
     scenarios: ['pbft/two-faced'],
     seam: 'contract',
     layers: {
@@ -146,7 +159,7 @@ export const bugs: readonly Bug<PbftLayers>[] = [
   },
   {
     id: 'PB10',
-    title: 'The timeout does not grow',
+    title: 'The view-change timeout does not grow after a failed view',
     guarantee: 'some view eventually lasts long enough to execute a request',
     class: 'liveness',
     lesson:

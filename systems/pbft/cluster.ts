@@ -30,8 +30,8 @@ const lieIntent = z.strictObject({ op: z.enum(LIES) });
 export class PbftObserver {
   readonly group: Group;
   /**
-   * The kinds of misbehaviour of each Byzantine replica. A run's plan lists each such replica among
-   * its clients, with these kinds as its planned operations.
+   * The ways in which each Byzantine replica misbehaves, by replica name. They come from the run's
+   * plan, which stores a Byzantine replica like a client, with one operation per misbehaviour.
    */
   readonly liars: ReadonlyMap<string, readonly Lie[]>;
   private readonly t: Tester<GroupParams, unknown>;
@@ -52,8 +52,8 @@ export class PbftObserver {
   }
 
   /**
-   * Starts a replica. Events that a Byzantine replica reports are discarded, because they prove
-   * nothing.
+   * Starts a replica. If the replica is Byzantine, its messages are falsified, and the events that
+   * it reports are discarded, because the invariants apply only to correct replicas.
    */
   startReplica(env: Env, { makePbftReplica, rules }: PbftLayers, report: Report<PbftEvent>): void {
     const { group } = this;
@@ -70,7 +70,7 @@ export class PbftObserver {
     return new Client(env, this.group, sign, rules, 2 * this.t.params.repeatMs);
   }
 
-  /** Passes the progress of each sequence number to the cluster view. */
+  /** Records each 'accepted', 'prepared' and 'committed' event for display in the viewer. */
   onEvent(event: PbftEvent, { node }: EventSource): void {
     if ('view' in event && 'n' in event) this.t.reveal('votes', node, () => event);
   }

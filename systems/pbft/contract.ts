@@ -1,7 +1,7 @@
 /**
- * @module The contract of PBFT. An implementation exports `makePbftReplica`. Faultlab provides the
- *   clients, the replicated service, the cryptography and the Byzantine faults. `faultlab init pbft
- *   FOLDER` writes a skeleton and a handout.
+ * @module The interface that a PBFT implementation must provide. It exports `makePbftReplica`.
+ *   Faultlab provides the clients, the replicated service, the cryptography and the Byzantine
+ *   faults. `faultlab init pbft FOLDER` writes starter code and instructions.
  */
 import type { Env } from '../../sim/index.ts';
 import type { IdealHash } from '../parts/ideal-hash.ts';
@@ -11,7 +11,7 @@ import type { Checkpoint, Vote } from './messages.ts';
 export type * from './messages.ts';
 export { Service } from './service.ts';
 
-/** What all replicas and clients know. */
+/** The configuration and cryptographic functions that all replicas and clients share. */
 export interface Group {
   /** The names of the 3f + 1 replicas. The primary of view v is `replicas[v % replicas.length]`. */
   readonly replicas: readonly string[];
@@ -27,15 +27,21 @@ export interface Group {
 }
 
 /**
- * The events that a replica may report: all types, or none. Report an event after saving its
- * effect, and before sending a message that reveals it. An event may be reported more than once.
+ * The events that a replica may report, so that the simulator can check PBFT's invariants. Report
+ * either all event types or none. Report an event after saving the state change to disk, and before
+ * sending any message that depends on it. An event may be reported more than once.
  */
 export type PbftEvent =
-  /** The replica accepted a pre-prepare that `by` signed. A primary accepts its own. */
+  /**
+   * The replica accepted a pre-prepare signed by the replica `by`. A primary also reports this for
+   * its own pre-prepares.
+   */
   | ({ readonly type: 'accepted'; readonly by: string } & Vote)
-  /** The predicate `prepared` became true, so the replica sends its commit. */
+  /** The paper's predicate `prepared` became true for a request, so the replica sends a commit. */
   | ({ readonly type: 'prepared' } & Vote)
-  /** The predicate `committed-local` became true. */
+  /**
+   * The paper's predicate `committed-local` became true, so the replica may execute the request.
+   */
   | ({ readonly type: 'committed' } & Vote)
   /**
    * The replica reached the state with this digest, by executing requests or by a state transfer.
@@ -43,9 +49,15 @@ export type PbftEvent =
   | ({ readonly type: 'checkpoint' } & Checkpoint)
   /** The replica considers this checkpoint stable, and discards the messages up to it. */
   | ({ readonly type: 'stable' } & Checkpoint)
-  /** The replica sends a view change for `view`. `prepared` lists the contents of its set `P`. */
+  /**
+   * The replica sends a view-change message for `view`. `prepared` lists the prepared requests that
+   * the message includes (the set `P` in the paper).
+   */
   | { readonly type: 'view-change'; readonly view: number; readonly prepared: readonly Vote[] }
-  /** The replica takes part in `view`, after a start, a restart or a new-view message. */
+  /**
+   * The replica starts to participate in `view`, either on startup or because of a new-view
+   * message.
+   */
   | { readonly type: 'entered'; readonly view: number };
 
 /** The settings of a replica. */
@@ -57,7 +69,7 @@ export interface PbftConfig {
   readonly timeoutMs: number;
   /** How long a replica that makes no progress waits before it asks for retransmissions, in ms. */
   readonly repeatMs: number;
-  /** Reports an event to the invariants. */
+  /** Reports a protocol event to the simulator, which uses it to check invariants. */
   readonly report: (event: PbftEvent) => void;
 }
 

@@ -10,18 +10,39 @@ import type { Env } from '../../sim/index.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { pbftLayers } from './reference.ts';
 
-/** The latency of the network profile `steady`. */
+/** The one-way message delay in this file's scenario, in ms. */
 const DELAY_MS = 0.5;
 
-/** Measures one request, as in the paper's Figure 1. Optionally, the first primaries are silent. */
+/**
+ * A scenario that measures the cost of one request, as in the paper's Figure 1. The parameter
+ * `silent` makes the primaries of the first views unresponsive, which forces view changes.
+ */
 export const oneRequest: Scenario = defineScenario({
   name: 'pbft/one-request',
   description: 'counts the messages and the time that one request takes',
   params: z.object({
-    f: z.int().min(1).max(5).default(1).describe('number of faults that 3f + 1 replicas tolerate'),
-    silent: z.int().min(0).max(5).default(0).describe('number of silent primaries in a row'),
-    checkpointEvery: z.int().min(2).default(100).describe('requests between two checkpoints'),
-    timeoutMs: settableMs(1, 1000, 'how long a replica waits for a request to execute'),
+    f: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(1)
+      .describe('number of faulty replicas to tolerate; there are 3f + 1 replicas'),
+    silent: z
+      .int()
+      .min(0)
+      .max(5)
+      .default(0)
+      .describe('number of consecutive views whose primary sends no messages'),
+    checkpointEvery: z
+      .int()
+      .min(2)
+      .default(100)
+      .describe('number of requests between two checkpoints'),
+    timeoutMs: settableMs(
+      1,
+      1000,
+      'how long a replica waits for a request to execute before it starts a view change',
+    ),
     repeatMs: settableMs(1, 5, 'how long a stuck replica waits before asking for retransmissions'),
   }),
   layers: pbftLayers,
@@ -39,7 +60,11 @@ export const oneRequest: Scenario = defineScenario({
   },
   async run(t, cluster) {
     const { f, silent, repeatMs } = t.params;
-    if (silent > f) return t.refuse(`silent: ${silent} is more than f (${f}); lower it or raise f`);
+    if (silent > f)
+      return t.refuse(
+        `silent is ${silent}, but PBFT tolerates only f = ${f} faulty replicas; lower silent or ` +
+          'raise f',
+      );
     const { world } = t;
     let tookMs = 0;
     t.addClient('c', async (env) => {
@@ -48,7 +73,8 @@ export const oneRequest: Scenario = defineScenario({
     });
     await t.clientsDone();
     t.count('message delays', Math.round(tookMs / DELAY_MS));
-    // The backups' timers start only when the client retransmits to all replicas.
+    // Subtract the client's retry timeout (2 * repeatMs). The backups start their view-change
+    // timers only when the client times out and resends its request to all replicas.
     if (silent > 0) t.count('ms', Math.round(tookMs - 2 * repeatMs));
     await t.sleep(10);
     const sent = ['request', 'pre-prepare', 'prepare', 'commit', 'reply'];

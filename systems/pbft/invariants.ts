@@ -1,4 +1,7 @@
-/** The claims of §4.2 to §4.4, checked on the events that correct replicas report. */
+/**
+ * Checks the safety properties of the PBFT paper (§4.2 to §4.4) against the events that correct
+ * replicas report.
+ */
 import type { EventInvariant } from '../../harness/index.ts';
 import type { Problem } from '../../sim/index.ts';
 import type { PbftObserver } from './cluster.ts';
@@ -6,28 +9,40 @@ import type { PbftEvent, Vote } from './contract.ts';
 
 type Invariant = EventInvariant<PbftEvent, PbftObserver>;
 
-const describe = ({ view, n, digest }: Vote): string => `${digest} as number ${n} in view ${view}`;
+/**
+ * Returns a string that identifies a vote. Saved failure signatures contain this string, so its
+ * wording must not change.
+ */
+const voteId = ({ view, n, digest }: Vote): string => `${digest} as number ${n} in view ${view}`;
+
+const formatVote = ({ view, n, digest }: Vote): string =>
+  `request ${digest} with sequence number ${n} in view ${view}`;
 
 /**
- * Remembers the first digest that was reported for each subject, such as a sequence number in a
- * view, in order to detect conflicting reports.
+ * Detects replicas that disagree. Stores the first digest reported for each subject, which is a
+ * string such as "number 2 of view 0", and compares later reports with it.
  */
 class Digests {
   private readonly first = new Map<string, string>();
 
-  /** Returns a problem if an earlier report about `subject` had a different digest. */
+  /**
+   * Records that `node` reported `digest` for `subject`. Returns a violation if an earlier report
+   * for the same subject had a different digest.
+   */
   conflict(node: string, subject: string, digest: string): Problem | undefined {
     const first = this.first.get(subject);
     if (first === undefined) this.first.set(subject, digest);
     if (first === undefined || first === digest) return undefined;
     return {
-      message: `${subject}: ${node} has digest ${digest}, but ${first} was reported earlier`,
+      message:
+        `conflicting digests for ${subject}: ${node} reported ${digest}, but ${first} was ` +
+        'reported earlier',
       kind: `${subject}: ${digest} at ${node}, ${first} elsewhere`,
     };
   }
 }
 
-/** Counts the correct replicas that have reported each claim, such as a vote or a checkpoint. */
+/** Counts how many distinct correct replicas have reported each vote or checkpoint. */
 class Supporters {
   private readonly nodes = new Map<string, Set<string>>();
 
@@ -40,7 +55,10 @@ class Supporters {
   }
 }
 
-/** A replica that has sent a view change accepts no more messages of earlier views (§4.4). */
+/**
+ * Checks that a replica accepts no messages of an old view once it has sent a view-change message
+ * (§4.4).
+ */
 const silentAfterLeaving: Invariant = {
   name: 'who has left a view is silent in it',
   needs: ['accepted', 'entered'],
@@ -55,11 +73,13 @@ const silentAfterLeaving: Invariant = {
       const next = requested.get(node) ?? 0;
       const current = entered.get(node) ?? 0;
       if (event.view >= next && event.view === current) return undefined;
-      const state =
-        event.view < next ? `after asking for view ${next}` : `while in view ${current}`;
+      const reason =
+        event.view < next
+          ? `it had already requested a change to view ${next}`
+          : `the replica's current view is ${current}`;
       return {
-        message: `${node} ${type} ${describe(event)} ${state}`,
-        kind: `${node} accepts ${describe(event)}, and is not in that view`,
+        message: `${node} ${type} ${formatVote(event)}, although ${reason}`,
+        kind: `${node} accepts ${voteId(event)}, and is not in that view`,
       };
     };
   },
@@ -73,7 +93,12 @@ const onlyPrimaryProposes: Invariant = {
     (event, { node }) =>
       event.type !== 'accepted' || event.by === replicas[event.view % replicas.length]
         ? undefined
-        : `${node} accepts ${describe(event)} from ${event.by}`,
+        : {
+            message:
+              `${node} accepted a pre-prepare for ${formatVote(event)} from ${event.by}, ` +
+              'which is not the primary of that view',
+            kind: `${node} accepts ${voteId(event)} from ${event.by}`,
+          },
 };
 
 const oneDigestAccepted: Invariant = {
@@ -102,15 +127,18 @@ const oneDigestProposed: Invariant = {
 };
 
 /**
- * Returns an invariant that is checked whenever a replica completes a phase. At least f + 1 correct
- * replicas must have completed the previous phase, because every quorum of 2f + 1 includes that
- * many. Also, only one digest may complete this phase.
+ * Returns an invariant that is checked whenever a replica completes `phase` for a request.
+ * Completing a phase takes 2f + 1 votes, so at least f + 1 correct replicas must have completed the
+ * `previous` phase. Also, no conflicting request may have completed `phase`.
+ * @param subjectOf returns a key under which only one request may complete `phase`
+ * @param signatureSuffix the end of the failure signature if too few replicas have completed the
+ *   previous phase. Saved regressions contain it, so it must not change
  */
 function phaseInvariant(
   name: string,
   [previous, phase]: readonly ['accepted', 'prepared'] | readonly ['prepared', 'committed'],
   subjectOf: (vote: Vote) => string,
-  lack: string,
+  signatureSuffix: string,
 ): Invariant {
   return {
     name,
@@ -121,11 +149,17 @@ function phaseInvariant(
       let stable = 0;
       return (event, { node }) => {
         if (event.type === 'stable') stable = Math.max(stable, event.n);
-        if (event.type === previous) supporters.add(describe(event), node);
+        if (event.type === previous) supporters.add(voteId(event), node);
         if (event.type !== phase) return undefined;
-        // A replica may skip the phases of numbers that a stable checkpoint covers.
-        if (event.n > stable && supporters.count(describe(event)) <= f) {
-          return `${describe(event)} ${phase} at ${node}: ${lack}`;
+        // Skip this check for sequence numbers up to the stable checkpoint. A replica may have
+        // caught up past them through the checkpoint, without going through each phase.
+        if (event.n > stable && supporters.count(voteId(event)) <= f) {
+          return {
+            message:
+              `${node} ${phase} ${formatVote(event)}, ` +
+              `but fewer than f + 1 correct replicas have ${previous} that request`,
+            kind: `${voteId(event)} ${phase} at ${node}: ${signatureSuffix}`,
+          };
         }
         return digests.conflict(node, subjectOf(event), event.digest);
       };
@@ -137,7 +171,7 @@ const viewChangeIsComplete: Invariant = {
   name: 'a view change tells of all that has prepared',
   needs: ['prepared', 'entered'],
   start() {
-    /** By replica and sequence number: the highest view in which the number prepared. */
+    /** For each replica, the highest view in which it prepared each sequence number. */
     const prepared = new Map<string, Map<number, number>>();
     let stable = 0;
     return (event, { node }) => {
@@ -153,7 +187,9 @@ const viewChangeIsComplete: Invariant = {
       if (lost === undefined) return undefined;
       const [n, view] = lost;
       return {
-        message: `the view change of ${node} omits number ${n}, which prepared in view ${view}`,
+        message:
+          `the view-change message of ${node} omits sequence number ${n}, which that replica ` +
+          `prepared in view ${view}`,
         kind: `${node} forgets what has prepared there as number ${n} in view ${view}`,
       };
     };

@@ -11,15 +11,17 @@ const delayPrepareFrom = (from: string): Move => ({
 const challenge: Challenge = {
   title: 'Make a replica vote in a view that it has left',
   text:
-    'These replicas still process prepares during a view change. Their timeout is 50 ms. Make ' +
-    'one of them send a commit for view 0 after it has asked for view 1.',
+    'With this bug, replicas still process prepare messages during a view change. The ' +
+    'view-change timeout is 50 ms. Make a replica send a commit for view 0 after it has asked ' +
+    'for view 1.',
   run: { scenario: 'pbft/quiet', seed: '1', params: { timeoutMs: 50, repeatMs: 200 } },
   bug: 'PB8',
   goal: { check: 'who has left a view is silent in it' },
   maxMoves: 3,
   hints: [
-    'A backup starts its timer when it accepts the pre-prepare. Let that timer expire.',
-    'Delay both prepares that are on their way to r3.',
+    'A backup starts its view-change timer when it accepts a pre-prepare. Make that timer ' +
+      'expire.',
+    'Delay both prepare messages that are on their way to replica r3.',
   ],
   diff: {
     file: 'systems/pbft/replica.ts',
@@ -28,13 +30,14 @@ const challenge: Challenge = {
   },
   solution: [delayPrepareFrom('r1'), delayPrepareFrom('r2')],
   debrief:
-    'The view change of r3 said that nothing had prepared, but r3 then sent a commit. With such ' +
-    'commits a request can execute in view 0, while view 1 gives its number to another request.',
+    "r3's view-change message said that no request had prepared, but r3 then sent a commit for " +
+    'view 0. Such commits can make a request execute in view 0, while view 1 assigns the same ' +
+    'sequence number to another request.',
 };
 
 export const twoFacedPrimary: Lesson = {
   name: 'two-faced-primary',
-  title: 'A primary that proposes two requests for one number',
+  title: 'A primary that proposes two requests for one sequence number',
   source: 'PBFT §4.2, §4.4',
   text:
     'Four replicas execute requests in the order that the primary chooses. A faulty primary can ' +
@@ -45,7 +48,9 @@ export const twoFacedPrimary: Lesson = {
       act: 'Follow one request',
       change: { scenario: 'pbft/quiet', params: {} },
       ask: {
-        question: 'One of the four replicas may lie. How many equal replies does the client need?',
+        question:
+          'One of the four replicas may be Byzantine. How many matching replies does the client ' +
+          'need?',
         options: ['One', 'Two', 'Three'],
         answer: 'Two',
       },
@@ -56,24 +61,24 @@ export const twoFacedPrimary: Lesson = {
         'all four have replied.',
       highlight: [
         { message: 'reply', note: 'reply' },
-        { panel: 'Replies', note: 'two of these four would be enough' },
+        { panel: 'Replies', note: 'two of these four replies would be enough' },
       ],
       shows: [{ node: 'r3', fields: { executed: 1 }, byMs: 2 }],
     },
     {
-      act: 'Let the primary lie',
+      act: 'Let the primary send conflicting proposals',
       ask: {
         question:
-          'r0 proposes request #1 as number 2 to r1, but request #0 to r2 and r3. Which of them ' +
-          'can prepare?',
+          'For sequence number 2, the primary r0 proposes request #1 to r1, but request #0 to r2 ' +
+          'and r3. Which of the two requests can prepare?',
         options: ['Both', 'Only #0', 'Only #1'],
         answer: 'Only #0',
       },
       windowMs: [0, 1],
       say:
-        'A request prepares only with the votes of three replicas, and a correct replica ' +
-        'votes for one request per number. #1 has only the votes of r0 and r1, so it can ' +
-        'never commit as number 2.',
+        'A request prepares only with the votes of three replicas, and a correct replica votes ' +
+        'for one request per sequence number. Request #1 has only the votes of r0 and r1, so it ' +
+        'can never commit with sequence number 2.',
       highlight: [
         { message: 'pre-prepare', from: 'r0', to: 'r1', note: 'number 2 is #1' },
         { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #0' },
@@ -86,17 +91,18 @@ export const twoFacedPrimary: Lesson = {
       act: 'Let the backups time out',
       ask: {
         question:
-          'The lies of r0 put request #0 at the numbers 1 to 3, and leave #1 and #2 unexecuted. ' +
-          'What do the backups do?',
-        options: ['They skip those requests', 'They replace the primary'],
-        answer: 'They replace the primary',
+          'The Byzantine primary r0 has assigned the sequence numbers 1 to 3 all to request #0, ' +
+          'so the requests #1 and #2 are never executed. What do the backups do?',
+        options: ['The backups skip the two requests', 'The backups replace the primary'],
+        answer: 'The backups replace the primary',
       },
       windowMs: [150, 153.6],
       say:
-        'A backup that waits too long asks for the next view. Three such view changes are ' +
-        'enough for r1 to start view 1. It proposes the numbers 1 to 3 again, because they may ' +
-        'have committed, and then #1 and #2. Request #0 executes only once, and the replies so ' +
-        'far are for it.',
+        'A backup that waits too long for a request sends a view-change message. With three such ' +
+        'messages, r1 starts view 1. It repeats the proposals for sequence numbers 1 to 3, ' +
+        'because they may have committed, and then proposes the requests #1 and #2. Request #0 ' +
+        'has three sequence numbers but executes only once. All replies so far are for request ' +
+        '#0.',
       highlight: [
         { node: 'r1', note: 'new primary' },
         { message: 'view-change', to: 'r1' },
@@ -111,18 +117,20 @@ export const twoFacedPrimary: Lesson = {
       shows: [{ node: 'r1', fields: { view: 1, phase: 'primary' }, byMs: 153.6 }],
     },
     {
-      act: 'Let a backup accept both requests',
+      act: 'Let a backup accept two requests for one sequence number',
       change: { specimen: 'PB5' },
       ask: {
-        question: 'A backup now sends prepares for both requests. Can both reach a quorum?',
+        question:
+          'A buggy backup now sends prepares for two requests with the same sequence number. Can ' +
+          'both requests reach a quorum?',
         options: ['Yes', 'No, because quorums overlap'],
         answer: 'Yes',
       },
       windowMs: [0, 3],
       say:
-        'Any two quorums share a correct replica, but that helps only if it votes once. r2 ' +
-        'votes for both #0 and #1 as number 2, so each request has three votes. The checker ' +
-        'stops the run.',
+        'Any two quorums have a correct replica in common, but that helps only if this replica ' +
+        'votes once. r2 votes for both request #0 and request #1 with sequence number 2, so each ' +
+        'request has three votes. The simulator reports the violation and stops the run.',
       highlight: [
         { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #0' },
         { message: 'pre-prepare', from: 'r0', to: 'r2', note: 'number 2 is #1' },
@@ -133,28 +141,31 @@ export const twoFacedPrimary: Lesson = {
       reason: 'number 2 of view 0',
     },
     {
-      act: 'Add a second liar',
+      act: 'Add a second Byzantine replica',
       change: { scenario: 'pbft/one-liar-too-many' },
       ask: {
         question:
-          'Two of four replicas lie. How many correct replicas does a quorum of three need?',
+          'Two of the four replicas are Byzantine. How few correct replicas can a quorum of ' +
+          'three contain?',
         options: ['One', 'Two'],
         answer: 'One',
       },
       windowMs: [0, 2],
       say:
-        'The liars r0 and r2 form a quorum with r3 alone, so #0 prepares. One more lie from ' +
-        'r2 would also prepare #1 at r1. The checker stops before that, as soon as a quorum ' +
-        'has only one correct replica. Tolerating two liars takes seven replicas.',
+        'The Byzantine replicas r0 and r2 form a quorum with just one correct replica, r3, so ' +
+        'request #0 prepares at r3. If r2 also voted for request #1, that request would prepare ' +
+        'at r1 with the same sequence number. The simulator stops before that, as soon as a ' +
+        'quorum has only one correct replica. Tolerating two Byzantine replicas takes seven ' +
+        'replicas.',
       highlight: [
         { message: 'pre-prepare', from: 'r0', to: 'r3', note: 'number 2 is #0' },
         { message: 'pre-prepare', from: 'r0', to: 'r1', note: 'number 2 is #1' },
         { message: 'prepare', from: 'r2', to: 'r3', note: 'vote for #0' },
         { node: 'r2', note: 'can also vote for #1' },
         { panel: 'Sequence numbers', indexes: [2] },
-        { panel: 'Votes', note: '#1 lacks only the vote of the liar r2' },
+        { panel: 'Votes', note: 'request #1 lacks only the vote of Byzantine r2' },
       ],
-      reason: 'fewer than f + 1 honest replicas agree',
+      reason: 'fewer than f + 1 correct replicas have accepted',
     },
   ],
   challenge,

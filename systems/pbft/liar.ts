@@ -1,6 +1,7 @@
 /**
- * Byzantine replicas. A liar runs the implementation under test, and rewrites the messages that it
- * sends. It may send different messages to different nodes, but can sign only in its own name.
+ * Byzantine replicas, called liars in this file. A liar runs the implementation under test, but its
+ * outgoing messages are dropped, rewritten or forged. It may send different messages to different
+ * nodes, but can create valid signatures only in its own name.
  */
 import type { Env, MessageHandler } from '../../sim/index.ts';
 import type { Sign, Signed } from '../parts/signatures.ts';
@@ -10,8 +11,9 @@ import { Proofs } from './proofs.ts';
 import { pbftRules } from './rules.ts';
 
 /**
- * The kinds of Byzantine behaviour. A run's plan stores them as the planned operations (intents) of
- * the Byzantine replica.
+ * The kinds of Byzantine behaviour. A replica can send nothing, send nothing to half of the
+ * replicas, send conflicting proposals and votes ('two-faced'), send outdated or forged proofs
+ * ('stale'), or send wrong results to clients.
  */
 export const LIES = ['silent', 'silent to some', 'two-faced', 'stale', 'wrong replies'] as const;
 export type Lie = (typeof LIES)[number];
@@ -19,7 +21,7 @@ export type Lie = (typeof LIES)[number];
 type Outgoing = readonly [type: string, message: unknown];
 type Proposal = Signed<messages.PrePrepare>;
 
-/** Returns an `env` that makes the replica which uses it tell the given lies. */
+/** Wraps `env` so that the replica that uses it shows the Byzantine behaviours in `lies`. */
 export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign): Env {
   const liar = new Liar(env, group, sign);
   const ignored = env.random.shuffle(group.replicas).slice(0, group.replicas.length / 2);
@@ -60,14 +62,16 @@ class Liar {
   private readonly sign: Sign;
   private readonly proofs: Proofs;
   private readonly requests: Signed<messages.Request>[] = [];
-  /** The pre-prepares that the liar has received. */
+  /** The pre-prepares that this Byzantine replica has received. */
   private readonly received: Proposal[] = [];
-  /** The conflicting pre-prepare that the liar has invented for each view and sequence number. */
+  /**
+   * The conflicting pre-prepare that this replica has made up for each view and sequence number.
+   */
   private readonly proposals = new Map<string, Proposal>();
   private readonly viewChanges: Signed<messages.ViewChange>[] = [];
   /**
-   * The falsified messages with which the liar starts each view, so that all replicas get the same
-   * ones.
+   * The falsified messages that this replica sends to start a view as its primary, by view. They
+   * are cached so that all backups receive the same ones.
    */
   private readonly newViews = new Map<number, readonly Outgoing[]>();
   private readonly agreed = new Set<string>();
@@ -81,8 +85,8 @@ class Liar {
   }
 
   /**
-   * Returns a message signed twice by the liar, plus forged copies that claim to come from
-   * `others`.
+   * Returns copies of a message that try to pass for a quorum: two with this replica's valid
+   * signature, and one with a forged signature for each replica in `others`.
    */
   private inNamesOf<T>(others: readonly string[], type: string, content: T): Signed<T>[] {
     const own = this.sign(type, content);
@@ -93,16 +97,20 @@ class Liar {
     return this.inNamesOf(this.group.replicas, type, content);
   }
 
-  /** Returns a message twice in the liar's name, and once with a forged signature. */
+  /**
+   * Returns three copies of a message: two with this replica's valid signature, and one that claims
+   * to come from a random replica.
+   */
   private duplicated(type: string, content: unknown): Outgoing[] {
     const other = this.env.random.pick(this.group.replicas);
     return this.inNamesOf([other], type, content).map((one) => [type, one]);
   }
 
-  // --- two-faced --------------------------------------------------------------------------------
+  // --- conflicting proposals and votes ----------------------------------------------------------
 
   /**
-   * Assigns one sequence number to two requests. A receiver gets one of the pre-prepares, or both.
+   * Makes up a second pre-prepare with the same sequence number as `message`. Randomly returns the
+   * original, the conflicting one, or both, to be sent to one receiver.
    */
   prePrepare(message: unknown): readonly Outgoing[] {
     const honest = message as Proposal;
@@ -127,8 +135,9 @@ class Liar {
   }
 
   /**
-   * Returns the liar's responses to a received message. They are votes that agree with the sender's
-   * own, or sometimes pre-prepares, even if the liar is not the primary.
+   * Returns the extra messages that this Byzantine replica sends back to the sender of `message`.
+   * It echoes the sender's vote, so that every replica sees support for whichever request it has
+   * accepted. After a commit, it sometimes sends pre-prepares, even if it is not the primary.
    */
   agree(type: string, message: unknown, from: string): readonly Outgoing[] {
     const { random } = this.env;
@@ -165,18 +174,18 @@ class Liar {
     return [];
   }
 
-  // --- wrong replies ----------------------------------------------------------------------------
+  // --- wrong results for clients ----------------------------------------------------------------
 
   reply(message: unknown): readonly Outgoing[] {
     const { content } = message as Signed<messages.Reply>;
     return this.duplicated('reply', { ...content, result: `${content.result}invented ` });
   }
 
-  // --- stale: old and invented proofs -----------------------------------------------------------
+  // --- outdated and forged proofs ---------------------------------------------------------------
 
   /**
-   * Returns the falsified messages to send instead of a message that carries a proof or a
-   * checkpoint. Returns undefined for other messages.
+   * Returns falsified messages to send instead of a checkpoint, state transfer, view-change or
+   * new-view message. Returns undefined for other message types.
    */
   stale(type: string, message: unknown): readonly Outgoing[] | undefined {
     if (type === 'checkpoint') {
@@ -213,14 +222,18 @@ class Liar {
     );
   }
 
-  /** Returns a pre-prepare of the null request, to displace a real one. */
+  /**
+   * Returns a pre-prepare that assigns sequence number `n` to the null request (a no-op), in order
+   * to displace the real request with that number.
+   */
   private nullProposal(view: number, n: number): Proposal {
     return this.sign('pre-prepare', { view, n, digest: this.group.hash.of(null), request: null });
   }
 
   /**
-   * Falsifies a view change. It claims that nothing has prepared, that a null request prepared
-   * while the liar was primary, or that a checkpoint is stable which no replica has reached.
+   * Returns a falsified view-change message, which makes one of three false claims: that no request
+   * has prepared, that null requests prepared while this replica was primary, or that a checkpoint
+   * that it has not reached is stable.
    */
   private viewChange(content: messages.ViewChange): messages.ViewChange {
     const empty = { ...content, prepared: [] };
@@ -243,7 +256,10 @@ class Liar {
     ]);
   }
 
-  /** Falsifies a new-view message so that it drops committed requests and reuses their numbers. */
+  /**
+   * Falsifies a new-view message so that it drops committed requests and reuses their sequence
+   * numbers.
+   */
   private newView({ view, viewChanges, prePrepares }: messages.NewView): readonly Outgoing[] {
     const empty = { view, stable: [], prepared: [] };
     const own = this.sign('view-change', empty);

@@ -16,7 +16,7 @@ export interface Slot {
 
 interface SavedView {
   readonly view: number;
-  /** The message that started the last entered view. Undefined for view 0. */
+  /** The new-view message of the last view that the replica entered. Undefined for view 0. */
   readonly newView?: Signed<NewView> | undefined;
 }
 
@@ -25,10 +25,11 @@ const STABLE = 'stable checkpoint';
 
 /**
  * A replica's persistent state. The replica saves it before sending any message that depends on it.
- * The paper has no restarts, and a replica that forgot its votes would count as faulty.
+ * The paper does not cover restarts. Here a replica must remember its votes across a restart, or it
+ * would count as one of the f faulty replicas.
  */
 export class Log {
-  /** The slots above the stable checkpoint, by sequence number. */
+  /** The logged messages for each sequence number above the stable checkpoint. */
   readonly slots: Map<number, Slot> = new Map();
   /** The service's snapshots at the stable checkpoint and at later ones, by sequence number. */
   readonly copies: Map<number, string> = new Map();

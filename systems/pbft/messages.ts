@@ -1,4 +1,4 @@
-/** The messages of PBFT. The letters in the comments are the paper's. */
+/** The messages of PBFT. One-letter names in the comments, such as `t` and `P`, are the paper's. */
 import type { Signed } from '../parts/signatures.ts';
 
 /** A client's operation `o`, with a timestamp `t` that increases with each request (§4.1). */
@@ -16,14 +16,20 @@ export interface Reply {
   readonly result: string;
 }
 
-/** A prepare or commit: the request with this digest has sequence number `n` in a view (§4.2). */
+/**
+ * A prepare or commit message. It states that in `view`, the request with this digest has sequence
+ * number `n` (§4.2).
+ */
 export interface Vote {
   readonly view: number;
   readonly n: number;
   readonly digest: string;
 }
 
-/** The primary's proposal, with the request. A null request changes nothing (§4.4). */
+/**
+ * The primary's proposal of a sequence number, together with the request itself. A null request is
+ * a no-op that fills a gap after a view change (§4.4).
+ */
 export interface PrePrepare extends Vote {
   readonly request: Signed<Request> | null;
 }
@@ -40,7 +46,10 @@ export interface Prepared {
   readonly prepares: readonly Signed<Vote>[];
 }
 
-/** A request to move to `view`, with everything that may have committed earlier (§4.4). */
+/**
+ * A request to move to `view`. It includes proofs of all requests that may have committed since the
+ * sender's last stable checkpoint (§4.4).
+ */
 export interface ViewChange {
   readonly view: number;
   /** `C`: the proof of the sender's last stable checkpoint. Empty if it has none yet. */
@@ -54,11 +63,14 @@ export interface NewView {
   readonly view: number;
   /** `V`: the view changes of 2f + 1 replicas. */
   readonly viewChanges: readonly Signed<ViewChange>[];
-  /** `O`: the pre-prepares that follow from `V`. */
+  /** `O`: the pre-prepares that the new view starts with. They are computed from `viewChanges`. */
   readonly prePrepares: readonly Signed<PrePrepare>[];
 }
 
-/** The progress of a replica that is stuck, so that others can retransmit. Not in the paper. */
+/**
+ * A message in which a stuck replica reports its progress, so that the other replicas can
+ * retransmit what it has missed. It is not in the paper.
+ */
 export interface Status {
   readonly view: number;
   /** True if the replica has asked for `view`, but has not entered it. */

@@ -7,7 +7,7 @@ import { pbft } from './system.ts';
 
 testSystem(pbft, { seeds: 1, firstSeeds: { PB4: 3 } });
 
-test('a primary may reuse a number if it crashed before saving the pre-prepare', async () => {
+test('a primary may reuse a sequence number that it had not saved before a crash', async () => {
   const quiet = pbft.scenarios.find(({ name }) => name === 'pbft/quiet')!;
   const point = { node: 'r0', point: 'replica:before-save', nth: 1, downMs: 1 };
   const faults = [{ id: 'crash', kind: 'crash-point', atMs: 0, ...point }] as const;
@@ -25,7 +25,7 @@ test('seven replicas need 92 messages and five message delays', async () => {
 
 test.each([
   [{ f: 0 }, 'f'],
-  [{ silent: 2 }, 'silent: 2 is more than f (1)'],
+  [{ silent: 2 }, 'silent is 2, but PBFT tolerates only f = 1'],
 ])('the settings %j are rejected', async (params, message) => {
   await expect(runScenario(oneRequest, 1, { params })).rejects.toThrow(message);
 });

@@ -1,6 +1,6 @@
 /**
- * The validation of messages and proofs (§4.2 to §4.4). Any one replica may be faulty, so a claim
- * counts only if it carries enough signatures.
+ * Validates PBFT's messages and the proofs in them (§4.2 to §4.4). Any single replica may be
+ * faulty, so a proof is valid only if enough different replicas have signed it.
  */
 import type { Signed } from '../parts/signatures.ts';
 import type { Group } from './contract.ts';
@@ -17,15 +17,16 @@ export class Proofs {
     this.rules = rules;
   }
 
-  /** Returns the primary of a view: p = v mod |R|. */
+  /** Returns the primary of a view, which is replica number `view` modulo the replica count. */
   primaryOf(view: number): string {
     const { replicas } = this.group;
     return replicas[view % replicas.length]!;
   }
 
   /**
-   * Returns true if sequence number `n` is between the water marks (h < n <= H). The upper limit
-   * keeps a faulty primary from exhausting the sequence numbers.
+   * Returns true if sequence number `n` is above the stable checkpoint (the low water mark), and at
+   * most two checkpoint intervals beyond it (the high water mark). The upper limit keeps a faulty
+   * primary from exhausting the sequence numbers.
    */
   isInRange(n: number, stable: number): boolean {
     return n > stable && n <= stable + 2 * this.group.checkpointEvery;
@@ -43,13 +44,19 @@ export class Proofs {
     );
   }
 
-  /** Returns true if 2f backups agree with a pre-prepare. The primary's own vote is implied. */
+  /**
+   * Returns true if 2f backups have sent prepares that match a pre-prepare. The pre-prepare itself
+   * counts as the primary's vote.
+   */
   isPrepared({ content, by }: Signed<PrePrepare>, prepares: readonly Signed<Vote>[]): boolean {
     const backups = matching(content, prepares).filter((prepare) => prepare.by !== by);
     return this.rules.count(backups) >= 2 * this.group.f;
   }
 
-  /** Returns true if 2f + 1 replicas signed the same checkpoint, so f + 1 correct ones have it. */
+  /**
+   * Returns true if 2f + 1 replicas signed the same checkpoint. This proves that at least f + 1
+   * correct replicas have reached that state.
+   */
   isStable(checkpoints: readonly Signed<Checkpoint>[]): boolean {
     const { keys, f } = this.group;
     const [first] = checkpoints;
@@ -81,8 +88,8 @@ export class Proofs {
   }
 
   /**
-   * Returns true if a new-view message is valid. It must contain view changes from 2f + 1 replicas,
-   * and its pre-prepares (`O` in the paper) must follow from them.
+   * Returns true if a new-view message is valid. It must contain view-change messages from 2f + 1
+   * replicas, and its pre-prepares must equal the ones computed from those messages.
    */
   isNewView(message: Signed<NewView>): boolean {
     const { view, viewChanges, prePrepares } = message.content;
@@ -126,7 +133,7 @@ export function matching(
   );
 }
 
-/** Returns the sequence number of a checkpoint proof. The empty proof stands for 0. */
+/** Returns the sequence number of the checkpoint that `stable` proves, or 0 if it is empty. */
 export function numberOf(stable: readonly Signed<Checkpoint>[]): number {
   return stable[0]?.content.n ?? 0;
 }

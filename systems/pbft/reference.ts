@@ -3,11 +3,11 @@ import type { PbftConfig } from './contract.ts';
 import { Replica } from './replica.ts';
 import { type PbftRules, pbftRules } from './rules.ts';
 
-/** The replaceable parts of PBFT. */
+/** The components of PBFT that a user's implementation or a known bug can replace. */
 export interface PbftLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation and the client
-   * use `rules`.
+   * Creates a replica. A user's implementation exports this function, and can ignore `rules`, which
+   * exists to inject bugs into the reference replica and the client.
    */
   readonly makePbftReplica: (env: Env, config: PbftConfig, rules: PbftRules) => object;
   readonly rules: PbftRules;

@@ -70,7 +70,8 @@ export class Replica {
     const { by: client, content } = request;
     if (!group.clientKeys.verify('request', request)) return;
     if (service.hasExecuted(client, content.t)) return this.reply(client);
-    // A client contacts a backup only after a timeout, so the primary may have missed the request.
+    // Forward the request to the primary. A client contacts a backup only after a timeout, so the
+    // primary may never have received the request.
     if (from === client && !this.isPrimary) {
       env.send(proofs.primaryOf(log.view), 'request', request);
     }
@@ -140,7 +141,7 @@ export class Replica {
     if (!log.isChanging) this.advance(slot);
   }
 
-  /** Moves a sequence number to the next phase if enough replicas agree. */
+  /** Marks a sequence number as prepared or committed if it has enough matching votes. */
   protected advance(slot: Slot): void {
     const { env, log, rules, config } = this;
     const { accepted } = slot;
@@ -215,8 +216,8 @@ export class Replica {
   }
 
   /**
-   * Installs a snapshot that another replica has sent. The sender need not be trusted, because 2f +
-   * 1 replicas have signed the snapshot's digest.
+   * Installs a snapshot that another replica has sent. The sender need not be trusted, because a
+   * quorum of replicas has signed the snapshot's digest.
    */
   private onCopy({ stable, copy }: messages.Copy): void {
     if (!this.proofs.isStable(stable)) return;
@@ -273,8 +274,8 @@ export class Replica {
     if (rules.count(later) > group.f) {
       return this.startViewChange(Math.min(...later.map(({ content }) => content.view)));
     }
-    // Also count replicas that have moved on to a later view, because their view change for this
-    // view may have been lost.
+    // Wait until 2f + 1 replicas have asked for this view. Replicas that have asked for a later
+    // view count too, because their message for this view may have been lost.
     if (!isChanging || rules.count(all) <= 2 * group.f) return;
     this.timer.start();
     const others = all.filter(({ by, content }) => by !== this.env.id && content.view === view);
@@ -301,7 +302,7 @@ export class Replica {
     if (this.proofs.isNewView(message)) this.enterView(message);
   }
 
-  /** Enters a view. Its initial pre-prepares go through all three phases again. */
+  /** Enters a view, and runs the normal protocol for the pre-prepares in its new-view message. */
   private enterView(message: Signed<messages.NewView>): void {
     const { view, viewChanges, prePrepares } = message.content;
     this.log.enterView(message);
@@ -314,7 +315,7 @@ export class Replica {
 
   // --- not in the paper: retransmissions and restarts -------------------------------------------
 
-  /** Resumes from the saved log, and sends the votes of the previous incarnation again. */
+  /** Restores the state from the saved log, and resends the votes from before the restart. */
   private recover(): void {
     const { log } = this;
     const [n, copy] = [...log.copies].toSorted(([a], [b]) => b - a)[0] ?? [0];
@@ -342,7 +343,7 @@ export class Replica {
     this.env.setTimer(this.config.repeatMs, () => this.checkProgress(position));
   }
 
-  /** Retransmits what another replica may have missed. */
+  /** Handles the status message of a stuck replica by resending the messages that it may lack. */
   private onStatus({ view, isChanging, stable, executed }: messages.Status, to: string): void {
     const { env, log } = this;
     const copy = log.copies.get(log.h);

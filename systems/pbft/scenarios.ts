@@ -1,4 +1,4 @@
-/** The scenarios that PBFT has in addition to the standard ones. */
+/** The PBFT scenarios, other than the fault-injection scenarios that every system gets. */
 import {
   type ClientLoad,
   type ClientPlan,
@@ -18,16 +18,17 @@ type Params = SystemParams<GroupParams, ClientLoad>;
 type PbftScenario = SystemScenario<Params, PbftLayers, PbftObserver, PbftEvent>;
 
 /**
- * Adds the defaults of PBFT's scenarios. The network becomes fast after the fault phase, but the
- * Byzantine replicas keep lying.
+ * Fills in the defaults that PBFT's scenarios share. After the period of injected faults, the
+ * network becomes fast and reliable, but the Byzantine replicas keep misbehaving.
  */
 function pbft(scenario: PbftScenario): PbftScenario {
   return { atLeast: { operations: 75 }, run: healToLan, ...scenario };
 }
 
 /**
- * Draws the Byzantine replicas, each with some of `lies`. A lie is stored as a planned operation,
- * so shrinking can remove it.
+ * Randomly picks `count` replicas to be Byzantine, and gives each a random subset of the behaviours
+ * in `lies`. Each behaviour is stored like a client operation, so that minimizing a failing run can
+ * remove the behaviours that the failure does not need.
  */
 export function drawLiars(
   stream: DrawStream,
@@ -47,22 +48,27 @@ export function drawLiars(
 
 const chaos: PbftScenario = {
   name: 'pbft/chaos',
-  description: 'f replicas lie, while others crash and the network fails',
+  description: 'f replicas are Byzantine, while other replicas crash and the network fails',
   run: healToLan,
 };
 
 const quiet = pbft({
   name: 'pbft/quiet',
-  description: 'one client sends one request, without any faults or liars',
+  description: 'one client sends one request, without any faults or Byzantine replicas',
   defaults: { clients: 1, operations: 1, keys: 1 },
   atLeast: { operations: 1 },
   plan: () => ({ profile: 'steady' }),
 });
 
-/** A request needs five message delays, which is longer than the timeout on these networks. */
+/**
+ * Forces repeated view changes. A request needs five message delays, and this scenario's network is
+ * so slow that they add up to more than the 15 ms view-change timeout.
+ */
 const viewChanges = pbft({
   name: 'pbft/view-changes',
-  description: 'views end before any request executes, and a liar falsifies the view changes',
+  description:
+    'views time out before any request executes, and a Byzantine replica falsifies its ' +
+    'view-change messages',
   defaults: { timeoutMs: 15 },
   plan: (stream, params) => ({
     profile: stream('network').pick(['madsim', 'vopr']),
@@ -73,10 +79,15 @@ const viewChanges = pbft({
   }),
 });
 
-/** The liar repeatedly becomes primary just after some replica has missed a committed request. */
+/**
+ * The Byzantine replica r1 repeatedly becomes primary just after another replica has missed a
+ * committed request.
+ */
 const lyingSuccessor = pbft({
   name: 'pbft/lying-successor',
-  description: 'one primary after another is cut off, and r1 lies about what has prepared',
+  description:
+    'one primary after another is cut off, and the Byzantine replica r1 lies about which ' +
+    'requests have prepared',
   defaults: { timeoutMs: 40 },
   plan(stream, params) {
     const random = stream('faults');
@@ -102,7 +113,8 @@ const lyingSuccessor = pbft({
 /** Each replica in turn receives nothing for a while, and then needs a state transfer. */
 const behind = pbft({
   name: 'pbft/behind',
-  description: 'replicas that were cut off catch up, and a liar offers them an invented state',
+  description:
+    'replicas that were cut off catch up, while a Byzantine replica offers them forged snapshots',
   plan: (stream, params) => ({
     profile: 'lan',
     clients: [...drawTextClients(stream, params), ...drawLiars(stream, params, ['stale'])],
@@ -114,8 +126,8 @@ const behind = pbft({
 });
 
 /**
- * The crash points. For each one, a replica crashes on a random one of its first N visits, where N
- * is the value given here.
+ * Maps each crash point (a named place in the replica's code) to a limit N. A replica crashes the
+ * nth time that it reaches the point, where n is random and at most N.
  */
 const POINTS = {
   'replica:before-save': 40,
@@ -128,8 +140,9 @@ const POINTS = {
 const crashPoints = pbft({
   name: 'pbft/crash-points',
   description: 'replicas crash at the named crash points, and recover from their disks',
-  // Not graded, because an implementation need not name its crash points, and too few crashes
-  // happen without them.
+  // Exclude this scenario from grading. A user's implementation is not required to call
+  // `env.point`, and without those calls the scenario would not reach its minimum number of
+  // crashes.
   isGraded: false,
   atLeast: { operations: 75, crashes: 5 },
   plan(stream, params) {
@@ -142,7 +155,8 @@ const crashPoints = pbft({
         return { id: `${node} ${point}`, kind: 'crash-point', node, point, nth, atMs: 0, downMs };
       }),
     );
-    // A replica that loses its disk counts as faulty, so only a liar may lose it.
+    // A replica that loses its disk counts as faulty. To stay within f faults, wipe only the disks
+    // of replicas that are already Byzantine.
     const node = liars.map(({ id }) => id);
     const wipe = { id: 'wiped', kind: 'crash', node, atMs: 500, untilMs: 510, wipe: true } as const;
     return {
@@ -155,7 +169,8 @@ const crashPoints = pbft({
 
 const twoFaced = pbft({
   name: 'pbft/two-faced',
-  description: 'the first primary gives one number to two requests, and is replaced',
+  description:
+    'the first primary assigns one sequence number to two requests, and the backups replace it',
   plan: (stream, params) => ({
     profile: 'steady',
     clients: [
@@ -165,12 +180,16 @@ const twoFaced = pbft({
   }),
 });
 
-/** The pre-prepares arrive in time, but one kind of vote arrives after the backup's timeout. */
+/**
+ * One backup receives the pre-prepares in time, but receives either the prepares or the commits
+ * only after its view-change timer has expired.
+ */
 const lateVotes = pbft({
   name: 'pbft/late-votes',
   description: "a backup's prepares or commits arrive after it has started a view change",
-  // A stable checkpoint would discard the sequence numbers that the late votes refer to. The
-  // clients must finish early, because each new request restarts the backup's timer.
+  // Avoid checkpoints, because a stable checkpoint would discard the log entries that the late
+  // votes refer to. Use few operations, because each new request restarts the backup's view-change
+  // timer, which must expire.
   defaults: { checkpointEvery: 1000, operations: 3 },
   atLeast: { operations: 12 },
   plan(stream, { f, timeoutMs }) {
@@ -186,7 +205,8 @@ const lateVotes = pbft({
 
 const shortTimeout = pbft({
   name: 'pbft/short-timeout',
-  description: 'every message takes longer than the first timeout, so timeouts must grow',
+  description:
+    'every message takes longer than the initial view-change timeout, so the timeout must grow',
   defaults: { timeoutMs: 15, clients: 1, operations: 2, keys: 1, convergeMs: 10_000 },
   atLeast: { operations: 2 },
   plan: () => ({ network: { latencyUs: [20_000, 20_000] } }),
@@ -195,7 +215,7 @@ const shortTimeout = pbft({
 
 const conspiracy = pbft({
   name: 'pbft/one-liar-too-many',
-  description: 'f + 1 replicas lie, so two requests get the same number',
+  description: 'f + 1 replicas are Byzantine, so two requests get the same sequence number',
   expect: 'violation',
   atLeast: {},
   plan: (stream, params) => ({

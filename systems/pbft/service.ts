@@ -11,7 +11,7 @@ interface State {
   readonly replies: Record<string, Omit<Reply, 'view'>>;
 }
 
-/** The replicated service: strings that clients read and append to. */
+/** The replicated service: a key/value store whose string values clients read and append to. */
 export class Service extends JsonMachine<State> {
   constructor() {
     super({ texts: {}, replies: {} });

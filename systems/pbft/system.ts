@@ -15,14 +15,23 @@ export const pbft: Pack = defineSystem({
   file: 'systems/pbft/system.ts',
   title: 'Practical Byzantine fault tolerance',
   params: {
-    f: z.int().min(1).max(5).default(1).describe('number of liars among 3f + 1 replicas'),
+    f: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(1)
+      .describe('number of Byzantine replicas; there are 3f + 1 replicas in all'),
     checkpointEvery: z
       .int()
       .min(1)
       .max(1000)
       .default(5)
-      .describe('requests between two checkpoints'),
-    timeoutMs: settableMs(1, 150, 'how long a replica waits for a request before a view change'),
+      .describe('number of requests between two checkpoints'),
+    timeoutMs: settableMs(
+      1,
+      150,
+      'how long a replica waits for a request to execute before it starts a view change',
+    ),
     repeatMs: settableMs(1, 30, 'how long a stuck replica waits before asking for retransmissions'),
   },
   defaults: { operations: 20 },
@@ -46,6 +55,8 @@ export const pbft: Pack = defineSystem({
   measurements: [oneRequest],
   bugs,
   checkTitles: {
+    'f + 1 honest replicas keep a stable state':
+      'at least f + 1 correct replicas have the state of each stable checkpoint',
     'one request prepares for a number of a view':
       'at most one request prepares per view and sequence number',
     'one request is committed for a number': 'at most one request commits per sequence number',
@@ -54,7 +65,7 @@ export const pbft: Pack = defineSystem({
       'a replica accepts at most one request per view and sequence number',
     'an honest primary sticks to its proposals':
       'an honest primary proposes at most one request per view and sequence number',
-    'a view change tells of all that has prepared':
+    'a correct primary proposes at most one request per view and sequence number':
       'a view-change message includes every prepared request',
   },
   hints: [
@@ -64,22 +75,29 @@ export const pbft: Pack = defineSystem({
       source: 'PBFT §4.2, §4.4',
       tests: [],
       questions: [
-        'Do you count only different, verified senders, and no prepare from the primary?',
+        'When you count votes, do you verify each signature, count each sender once, and ' +
+          'ignore prepares from the primary?',
         "Do you check a pre-prepare's signer, its digest and the client's signature?",
-        'Is an accepted pre-prepare on disk before you send anything about it?',
-        'Does a backup validate every proof in a new-view message, and compute O itself?',
+        'Do you save an accepted pre-prepare to disk before you send any message that depends ' +
+          'on it?',
+        "Does a backup validate every proof in a new-view message, and recompute the message's " +
+          'pre-prepares (the set O) itself?',
       ],
     },
     {
       checks: viewChangeInvariants.map(({ name }) => name),
       guarantee:
-        'a view change lists every request that will ever prepare at its sender in earlier views',
+        'a view-change message lists every request that its sender has prepared, and the sender ' +
+        'prepares nothing more in the old view',
       source: 'PBFT §4.4',
       tests: [],
       questions: [
-        'After sending a view change, do you ignore all three phases of the old view?',
-        'Do prepared proofs survive a restart, and a view in which nothing prepares?',
-        "Do you report 'entered' after a restart, and before accepting a new view's pre-prepares?",
+        "After sending a view-change message, do you ignore the old view's pre-prepares, " +
+          'prepares and commits?',
+        'Do you keep the proofs of prepared requests across a restart, and across a view in ' +
+          'which no request prepares?',
+        "Do you report the 'entered' event after a restart, and before accepting a new view's " +
+          'pre-prepares?',
       ],
     },
     {
@@ -88,8 +106,10 @@ export const pbft: Pack = defineSystem({
       source: 'PBFT §4.3',
       tests: [],
       questions: [
-        'Does a proof need 2f + 1 valid signatures on the same number and the same digest?',
-        "Do you compare a received state's digest with its proof before you install it?",
+        'Do you require 2f + 1 valid signatures on the same sequence number and digest before ' +
+          'a checkpoint is stable?',
+        'Before you install a snapshot from another replica, do you compare its digest with ' +
+          'the one in the checkpoint proof?',
       ],
     },
   ],

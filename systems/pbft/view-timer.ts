@@ -12,7 +12,7 @@ export class ViewTimer {
   private readonly timeoutMs: (viewChanges: number) => number;
   private readonly onTimeout: () => void;
   private timer: Timer | undefined;
-  /** The request whose execution stops the timer. */
+  /** The request that the running timer is waiting for: the oldest unexecuted one. */
   private timed: Signed<Request> | undefined;
   /** The number of view changes since the last executed request. */
   private viewChanges = 0;

@@ -35,7 +35,10 @@ const TONES: Readonly<Record<ShownReplica['phase'], Tone>> = {
 const votesOf = (replica: NodeState<ShownReplica>): readonly VoteEvent[] =>
   replica.revealed<VoteEvent>('votes');
 
-/** Returns one cell per sequence number, with the digest that the replica accepted last. */
+/**
+ * Returns a replica's row in the viewer's log table. There is one cell per sequence number, which
+ * shows the digest of the request that the replica accepted last for that number.
+ */
 function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
   const cells = new Map<number, LogCell>();
   const accepted = new Map<string, string>();
@@ -53,7 +56,7 @@ function cellsOf(replica: NodeState<ShownReplica>): LogCell[] {
   return [...cells.values()].toSorted((a, b) => a.index - b.index);
 }
 
-/** Returns the recent vote with the highest view, and within it the highest sequence number. */
+/** Returns the newest vote of any replica, ordered by view and then by sequence number. */
 function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefined {
   const recent = servers.flatMap((replica) => votesOf(replica).slice(-10));
   return recent.toSorted((a, b) => a.view - b.view || a.n - b.n).at(-1);
@@ -62,7 +65,10 @@ function latestVote({ servers }: ClusterState<ShownReplica>): VoteEvent | undefi
 /** The number of recent messages that are searched for votes and replies. */
 const RECENT_MESSAGES = 120;
 
-/** Returns a counter of the replicas that have recently asked for a new view, if there are any. */
+/**
+ * Returns a quorum display of the replicas that have recently asked for a new view, or an empty
+ * array if none has.
+ */
 function readViewChanges(state: ClusterState<ShownReplica>): QuorumCounters['counters'] {
   const requests = state.messages
     .slice(-RECENT_MESSAGES)
@@ -79,7 +85,7 @@ function readViewChanges(state: ClusterState<ShownReplica>): QuorumCounters['cou
   return [counter];
 }
 
-/** Returns a quorum counter of the replicas whose reply matches the latest reply to a client. */
+/** Returns a quorum display of the replicas whose reply matches the latest reply to a client. */
 function readReplies(state: ClusterState<ShownReplica>): QuorumCounters {
   const end = state.messages.findLastIndex(({ type }) => type === 'reply') + 1;
   const replies = state.messages
@@ -101,8 +107,8 @@ function readReplies(state: ClusterState<ShownReplica>): QuorumCounters {
 }
 
 /**
- * Returns one counter for each request that has votes for the latest sequence number, and one for a
- * recent view change.
+ * Returns the quorum displays of the "Votes" panel: one for each request that has votes for the
+ * latest sequence number, and one for a recent view change.
  */
 function readVotes(state: ClusterState<ShownReplica>): QuorumCounters {
   const latest = latestVote(state);
@@ -135,7 +141,8 @@ const replicas: ClusterView = clusterView<ShownReplica>({
   layout: 'ring',
   background: ['status', 'checkpoint'],
   isHidden: (id) => id === 'auditor',
-  // A run's plan lists Byzantine replicas among its clients, so identify real clients by ID.
+  // A run's configuration stores Byzantine replicas in its list of clients. Only the real clients
+  // have IDs that start with "c".
   isClient: (id) => id.startsWith('c'),
   playground: { scenario: 'pbft/quiet', seed: '1', params: { operations: 5, chaosMs: 5000 } },
   node({ isClient, fields: { phase, view } }) {
@@ -149,7 +156,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
       if (phase === 'view change') return `${id} leaves its view, and asks for view ${view}.`;
       return `${id} enters view ${view} as ${phase === 'primary' ? 'the primary' : 'a backup'}.`;
     }
-    return executed === before.executed ? undefined : `${id} executes number ${executed}.`;
+    return executed === before.executed ? undefined : `${id} executes sequence number ${executed}.`;
   },
   requests: [
     { label: 'Append to k0', intent: { op: 'append', key: 'k0', thinkMs: 0 } },
@@ -159,7 +166,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'log',
       title: 'Sequence numbers',
-      caption: "#n = a request; solid = committed; a liar's row is empty",
+      caption: "#n is a request; solid cells are committed; a Byzantine replica's row is empty",
       read: ({ servers }) => ({
         rows: servers.map((replica) => ({ id: replica.id, cells: cellsOf(replica) })),
       }),
@@ -167,7 +174,7 @@ const replicas: ClusterView = clusterView<ShownReplica>({
     {
       kind: 'quorum',
       title: 'Votes',
-      caption: 'a vote is a pre-prepare, a prepare or a view change',
+      caption: 'a vote is a pre-prepare, prepare or view-change message',
       read: readVotes,
     },
     { kind: 'quorum', title: 'Replies', read: readReplies },
@@ -197,8 +204,8 @@ const messageLabels: MessagesView = {
       short: `pre-prepare ${content.digest} as ${content.n}`,
       told:
         by === from
-          ? `proposes request ${content.digest} to ${to} as number ${content.n}`
-          : `forwards the pre-prepare of ${by} for number ${content.n} to ${to}`,
+          ? `proposes request ${content.digest} to ${to} with sequence number ${content.n}`
+          : `forwards ${by}'s pre-prepare for sequence number ${content.n} to ${to}`,
     }),
     prepare: ({ content }: Signed<messages.Vote>) => `prepare ${content.digest} as ${content.n}`,
     commit: ({ content }: Signed<messages.Vote>) => `commit ${content.digest} as ${content.n}`,
@@ -207,17 +214,18 @@ const messageLabels: MessagesView = {
       `checkpoint ${content.n} ${content.digest}`,
     'view-change': ({ content }: Signed<messages.ViewChange>, { to }: Sent) => {
       const numbers = content.prepared.map(({ prePrepare }) => prePrepare.content.n);
-      const known = numbers.length === 0 ? 'nothing' : `numbers ${numbers.join(', ')}`;
-      const since = `${known} prepared after checkpoint ${numberOf(content.stable)}`;
+      const prepared = numbers.length === 0 ? 'nothing' : `sequence numbers ${numbers.join(', ')}`;
       return {
         short: `view change to ${content.view}`,
-        told: `asks ${to} for view ${content.view}, and reports that ${since}`,
+        told:
+          `asks ${to} to change to view ${content.view}, and reports that it has prepared ` +
+          `${prepared} since checkpoint ${numberOf(content.stable)}`,
       };
     },
     'new-view': ({ content }: Signed<messages.NewView>, { to }: Sent) => ({
       short: `new view ${content.view}`,
       told:
-        `announces view ${content.view} to ${to}, with the view changes of ` +
+        `announces view ${content.view} to ${to}, and includes the view-change messages of ` +
         content.viewChanges.map(({ by }) => by).join(', '),
     }),
     status: ({ executed }: messages.Status) => `stuck at ${executed}`,
