@@ -3,7 +3,7 @@ import type { RaftNodeConfig } from './contract.ts';
 import { StoreNode } from './node.ts';
 import type { RaftNodeLayers } from './reference.ts';
 
-/** Returns the layer for a node that ignores some of its settings. */
+/** Returns a `makeRaftNode` that injects a bug by overriding the node's config with `settings`. */
 function nodeWith(settings: Partial<RaftNodeConfig>): Pick<RaftNodeLayers, 'makeRaftNode'> {
   return {
     makeRaftNode: (env, config, rules) => new StoreNode(env, { ...config, ...settings }, rules),
@@ -16,9 +16,10 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     title: 'A new leader changes the membership before it has committed an entry of its own term',
     guarantee: 'every leader has all committed entries',
     lesson:
-      "An earlier leader's uncommitted configuration may differ from the new one by two servers, " +
-      'so their majorities need not overlap. Committing an entry first ensures that the ' +
-      'uncommitted configuration can never take effect again.',
+      'An earlier leader may have appended a configuration without committing it. That ' +
+      "configuration and the new leader's can differ by two servers, so their majorities need " +
+      'not overlap. Once the new leader has committed an entry of its own term, the earlier ' +
+      'configuration can never take effect again.',
     scenarios: ['raft-beyond/disjoint-majorities'],
     layers: { rules: { mayChange: (isConfigurationCommitted) => isConfigurationCommitted } },
   },
@@ -27,29 +28,31 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     title: 'A new leader serves reads before it has committed an entry of its own term',
     guarantee: 'a read sees every completed write',
     lesson:
-      'A new leader has every committed entry, but does not yet know which of its entries those ' +
-      'are. Its commitIndex may be too low.',
+      'A new leader has every committed entry in its log, but its commitIndex may be too low ' +
+      'until it commits an entry of its own term. A read served before then can miss a completed ' +
+      'write.',
     scenarios: ['raft-beyond/failovers'],
     layers: { rules: { knowsCommitIndex: () => true } },
   },
   {
     id: 'RB3',
-    title: 'Any reply to a heartbeat confirms a read',
+    title: 'A leader treats a reply to an old heartbeat as confirmation for a newer read',
     guarantee: 'a read sees every completed write',
     lesson:
-      'A reply to an old heartbeat proves only that the leader was accepted back then. A read ' +
-      'needs replies to heartbeats that were sent after it arrived.',
+      'A reply to an old heartbeat proves only that the follower accepted the leader at that ' +
+      'earlier time. Before serving a read, the leader needs replies to heartbeats that it sent ' +
+      'after the read arrived.',
     scenarios: ['raft-beyond/late-replies'],
     layers: { rules: { confirmedRound: (_, latest) => latest } },
   },
   {
     id: 'RB4',
-    title: 'A restarted server votes at once',
+    title: 'A restarted server votes without waiting for an election timeout',
     guarantee: "no leader is elected while another leader's lease holds",
     lesson:
-      'By acknowledging a heartbeat, a follower promises ' +
-      'not to vote for a while. That promise is ' +
-      'not on its disk, so after a restart it must assume that it has just made one.',
+      'A follower that acknowledges a heartbeat promises not to vote for one election timeout, ' +
+      "and the leader's lease depends on this. The promise is not saved to disk, so a restarted " +
+      'server must assume that it made one just before the crash.',
     scenarios: ['raft-beyond/restarted-voter'],
     layers: {
       rules: { ignoresCandidates: (sinceLeaderMs, _, electionMs) => sinceLeaderMs < electionMs },
@@ -60,46 +63,51 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     title: 'A leader keeps using its lease after it has sent TimeoutNow',
     guarantee: "no leader is elected while another leader's lease holds",
     lesson:
-      "TimeoutNow starts an election that overrides the followers' promises, so it ends the lease.",
+      'TimeoutNow starts an election in which followers vote even though they have recently ' +
+      'heard from the leader. The lease assumes that they do not, so the leader must stop using ' +
+      'its lease when it sends TimeoutNow.',
     scenarios: ['raft-beyond/transfer-unheard'],
     layers: { rules: { mayUseLease: () => true } },
   },
   {
     id: 'RB6',
-    title: "A heartbeat carries the leader's whole commitIndex",
+    title:
+      "A heartbeat carries the leader's commitIndex even if it exceeds the follower's matchIndex",
     guarantee: 'all replicas apply the same entries',
     lesson:
-      'A shared heartbeat does not compare logs. A follower may have a different entry at that ' +
-      'index, so the leader may announce only what it knows that the follower has.',
+      'Unlike AppendEntries, a heartbeat has no log consistency check. The follower may have a ' +
+      "conflicting entry at the leader's commitIndex, and would apply it. The commit index in a " +
+      "heartbeat must therefore not exceed the follower's matchIndex.",
     scenarios: ['raft-beyond/chaos'],
     layers: { rules: { heartbeatCommitIndex: (commitIndex) => commitIndex } },
   },
   {
     id: 'RB7',
-    title: 'A leader that cannot reach a majority stays in office',
-    guarantee: 'a connected majority accepts writes',
+    title: 'A leader that cannot reach a majority does not step down',
+    guarantee: 'a majority of voters that can communicate accepts writes',
     class: 'liveness',
     lesson:
-      'Followers that hear a leader ignore candidates. A ' +
-      'leader that can commit nothing must step ' +
-      'down, or it prevents the election of one that can.',
+      'A follower ignores candidates while it receives heartbeats. A leader that cannot reach a ' +
+      'majority must therefore step down, or its remaining followers can block the election of a ' +
+      'working leader.',
     scenarios: ['raft-beyond/partial-partition'],
     layers: { rules: { keepsLeading: () => true } },
   },
   {
     id: 'RB8',
-    title: 'A server ignores the term in a rejected pre-vote',
-    guarantee: 'a connected majority elects a leader',
+    title: 'A server ignores the higher term in a reply that rejects its pre-vote',
+    guarantee: 'a majority of voters that can communicate elects a leader',
     class: 'liveness',
     lesson:
-      'Pre-votes do not raise terms. If the only server with a complete log has too low a term, ' +
-      'a rejection is its only way to learn the current one.',
+      'A server does not increment its term when a pre-vote fails. If the only server with an ' +
+      'up-to-date log has an old term, the other servers keep rejecting it. It must adopt the ' +
+      'higher term from their replies, or no leader is ever elected.',
     scenarios: ['raft-beyond/stuck-term'],
     layers: { rules: { adoptsTermOfRejection: () => false } },
   },
   {
     id: 'RB9',
-    title: 'Every group sends its own heartbeats',
+    title: 'Every Raft group sends its own heartbeat messages',
     guarantee: 'the number of heartbeats does not grow with the number of groups',
     class: 'performance',
     lesson: 'With thousands of groups, separate heartbeats keep an idle cluster busy.',
@@ -113,20 +121,21 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     guarantee: 'adding a server does not make the group unavailable',
     class: 'performance',
     lesson:
-      'A fourth voter raises the majority from two to three. Until it has the log, the group ' +
-      'cannot commit if any other server fails.',
+      'Adding a fourth voter raises the majority from two to three. Until the new voter has ' +
+      'caught up with the log, the group cannot commit if any other server fails.',
     scenarios: ['raft-beyond/slow-joiner'],
     seam: 'contract',
     layers: nodeWith({ usesLearners: false }),
   },
   {
     id: 'RB11',
-    title: 'A server keeps a configuration whose entry has been overwritten',
+    title: 'A server keeps using a configuration after its log entry has been overwritten',
     guarantee: 'a server uses the latest configuration in its log',
     class: 'liveness',
     lesson:
-      'A configuration takes effect before it is committed, so a server must be able to return ' +
-      'to the previous one. Otherwise it counts majorities of a group that never existed.',
+      'A configuration takes effect before it is committed, so its log entry can still be ' +
+      'overwritten. The server must then return to the previous configuration. Otherwise it ' +
+      'computes majorities from a set of voters that the group never agreed on.',
     scenarios: ['raft-beyond/truncated-change'],
     layers: { rules: { truncatesConfiguration: () => false } },
   },
@@ -136,8 +145,9 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     guarantee: 'a server uses the latest configuration in its log',
     class: 'liveness',
     lesson:
-      'The latest configuration may be uncommitted. If its entry is overwritten, the server ' +
-      'falls back to the snapshot, and finds the same configuration there.',
+      'The latest configuration may be uncommitted. If its log entry is overwritten, the server ' +
+      'falls back to the configuration in its snapshot. That must be the older configuration, ' +
+      'not a copy of the overwritten one.',
     scenarios: ['raft-beyond/truncated-change'],
     layers: { rules: { snapshotConfiguration: (_, latest) => latest } },
   },

@@ -1,4 +1,4 @@
-/** Configurations as log entries (§4.1), and the majorities that they define. */
+/** Cluster configurations stored as log entries (§4.1), and helpers for computing majorities. */
 import type { Durable, State } from '../../raft/core/state.ts';
 import type { Configuration } from './contract.ts';
 
@@ -14,11 +14,11 @@ export type Entry =
  */
 export interface Snapshot {
   readonly configuration: Configuration;
-  /** The service's own snapshot. */
+  /** The snapshot of the replicated service (the state machine), as the service serialized it. */
   readonly service: string;
 }
 
-/** A configuration, and the index of its entry or of the snapshot that holds it. */
+/** A configuration, with the log index of the entry or snapshot that it comes from. */
 export interface LoggedConfiguration extends Configuration {
   readonly index: number;
 }

@@ -1,4 +1,7 @@
-/** The interfaces between a node and its replicas, and between a replica and its extensions. */
+/**
+ * Internal interfaces: what a node provides to its replicas, and what a replica provides to the
+ * code for elections, membership changes and leadership.
+ */
 import type { Input } from '../../raft/core/input.ts';
 import type { State } from '../../raft/core/state.ts';
 import type { Env } from '../../sim/index.ts';
@@ -22,7 +25,7 @@ export interface ReplicaContext {
   readonly node: NodeContext;
   readonly id: string;
   readonly group: number;
-  /** The state of the lab's Raft core. */
+  /** The state of the basic Raft implementation (raft/core) that this replica extends. */
   readonly state: State;
   /** The latest configuration in the log, whether or not it is committed. */
   readonly configuration: LoggedConfiguration;
@@ -42,7 +45,7 @@ export interface ReplicaContext {
   stepDown(): void;
 }
 
-/** Returns the outcome of a request that the leader will not perform. */
+/** Returns the reply to an administrative request that the leader rejects. */
 export function rejected(reason: string): Outcome {
   return { status: 'rejected', reason };
 }

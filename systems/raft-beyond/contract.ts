@@ -1,7 +1,7 @@
 /**
- * @module The contract of production Raft. An implementation exports `makeRaftNode`. Faultlab
- *   provides the clients and an administrator. `faultlab init raft-beyond FOLDER` writes a skeleton
- *   and a handout.
+ * @module The interface that an implementation of Raft with production features must provide. It
+ *   exports `makeRaftNode`. Faultlab provides the clients, including an administrator that requests
+ *   membership changes. `faultlab init raft-beyond FOLDER` writes starter code and instructions.
  */
 import type { Env } from '../../sim/index.ts';
 
@@ -23,7 +23,10 @@ export interface ReadRequest {
   readonly mode: ReadMode;
 }
 
-/** The arguments of the RPC `append`. A retry keeps its `number`, and must take effect once. */
+/**
+ * The arguments of the RPC `append`. A retry has the same `number`, and the append must take effect
+ * only once.
+ */
 export interface AppendRequest {
   readonly group: number;
   readonly client: string;
@@ -48,7 +51,10 @@ export type Outcome =
   /** The leader will not perform this administrative request. */
   | { readonly status: 'rejected'; readonly reason: string };
 
-/** The events that a node may report. An implementation reports either all event types or none. */
+/**
+ * The events that a node may report, so that the simulator can check Raft's invariants. An
+ * implementation must report either all event types or none.
+ */
 export type RaftEvent =
   /** The node won an election. `lastIndex` and `lastTerm` describe its log at that moment. */
   | {
@@ -58,7 +64,10 @@ export type RaftEvent =
       readonly lastIndex: number;
       readonly lastTerm: number;
     }
-  /** The node applied an entry of `entryTerm`, while its own current term was `term`. */
+  /**
+   * The node applied a log entry that was created in `entryTerm`. `term` is the node's current
+   * term.
+   */
   | {
       readonly type: 'applied';
       readonly group: number;
@@ -80,21 +89,24 @@ export interface ReplicaStatus extends Configuration {
 
 /** The settings of a node. */
 export interface RaftNodeConfig {
-  /** All nodes, including those that are in no group yet. */
+  /** The names of all nodes, including those that are not yet members of any Raft group. */
   readonly nodes: readonly string[];
   /**
    * The initial voters of each group. The first voter in each list should campaign when the cluster
    * starts.
    */
   readonly groups: readonly (readonly string[])[];
-  /** The shortest election timeout. The longest is twice as long. */
+  /** The minimum election timeout, in ms. The maximum is twice as long. */
   readonly electionMs: number;
   readonly heartbeatMs: number;
-  /** If false, each group sends its own heartbeat messages. */
+  /**
+   * If true, a node combines the heartbeats of all Raft groups that it leads into one message per
+   * peer. If false, each group sends its own messages.
+   */
   readonly sharesHeartbeats: boolean;
   /** If false, a new server becomes a voter at once, without catching up as a learner. */
   readonly usesLearners: boolean;
-  /** Reports an event to the invariants. */
+  /** Reports a protocol event to the simulator, which uses it to check invariants. */
   readonly report: (event: RaftEvent) => void;
 }
 
@@ -106,7 +118,7 @@ export interface RaftNode {
 /** Starts a node from its disk. It must serve the RPCs `read`, `append` and `admin`. */
 export type MakeRaftNode = (env: Env, config: RaftNodeConfig) => RaftNode;
 
-/** Every clock runs at most this fraction too fast or too slow. */
+/** The maximum clock drift that leases must tolerate: a clock may run 10% fast or slow. */
 export const MAX_DRIFT = 0.1;
 
 /** The names that a node may pass to `env.point`, so that scenarios can crash it there. */

@@ -1,11 +1,12 @@
 /**
- * Elections that do not disrupt a working leader: pre-vote (§9.6) and protected leaders (§4.2.3).
+ * Elections that do not disrupt a working leader. A candidate first runs a pre-vote (§9.6), and a
+ * server ignores candidates while it is hearing from a leader (§4.2.3).
  */
 import { raftRules, type RequestVoteArgs, type RequestVoteReply } from '../../raft/index.ts';
 import { isMajority } from './configuration.ts';
 import type { ReplicaContext } from './context.ts';
 
-/** A replica's election timer, and its decisions about candidates. */
+/** A replica's election logic: the election timer, pre-votes, and when to ignore candidates. */
 export class Elections {
   private readonly replica: ReplicaContext;
   private readonly restartedAt: number;
@@ -18,7 +19,7 @@ export class Elections {
   private timeoutMs: number | undefined;
   /** The servers that have granted the current pre-vote. Undefined if none is in progress. */
   private preVotes: Set<string> | undefined;
-  /** The term of the election that `TimeoutNow` started. */
+  /** The term of the last election that this replica started because of a `TimeoutNow` request. */
   private transferTerm = 0;
 
   constructor(replica: ReplicaContext) {
@@ -38,7 +39,10 @@ export class Elections {
     this.preVotes = undefined;
   }
 
-  /** Records a message from the current leader. The replica now ignores candidates for a while. */
+  /**
+   * Records a message from the current leader, which makes this replica ignore candidates for one
+   * election timeout.
+   */
   onLeaderMessage(): void {
     this.restartTimer();
     this.heardLeaderAt = this.timerStartedAt;
@@ -54,8 +58,8 @@ export class Elections {
   }
 
   /**
-   * Starts a pre-vote, which asks the voters whether this replica could win an election. A server
-   * that cannot win therefore never raises its term.
+   * Starts a pre-vote, which asks the voters whether this replica could win an election. The
+   * replica increments its term only if a majority agrees.
    */
   startPreVote(): void {
     this.restartTimer();
@@ -75,8 +79,8 @@ export class Elections {
     for (const voter of configuration.voters.filter((one) => one !== id)) {
       node.call(voter, 'PreVote', args, (reply: RequestVoteReply) => {
         if (reply.voteGranted) count(voter);
-        // Adopt the higher term of a rejection. Otherwise the only server with a complete log could
-        // be stuck in too low a term.
+        // If the voter rejected the pre-vote with a higher term, adopt that term. Otherwise this
+        // replica's pre-votes would keep failing, even if no other server has an up-to-date log.
         else if (node.rules.adoptsTermOfRejection()) this.replica.observeTerm(reply.term);
       });
     }
@@ -90,7 +94,10 @@ export class Elections {
     return { term: state.currentTerm, voteGranted: couldWin && !this.ignoresCandidates };
   }
 
-  /** Starts an election at once, because the leader of `term` is handing over (§3.10). */
+  /**
+   * Starts an election immediately, because the leader of `term` is transferring its leadership to
+   * this replica (§3.10).
+   */
   onTimeoutNow(term: number): void {
     if (term !== this.replica.state.currentTerm || !this.mayCampaign) return;
     this.transferTerm = term + 1;
@@ -98,8 +105,8 @@ export class Elections {
   }
 
   /**
-   * Returns true if the election for `term` is part of a leadership transfer. Voters must not
-   * ignore such an election.
+   * Returns true if the election for `term` is part of a leadership transfer. Voters take part in
+   * such an election even if they have recently heard from the leader.
    */
   isTransferElection(term: number): boolean {
     return term === this.transferTerm;

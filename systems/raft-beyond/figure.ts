@@ -3,7 +3,7 @@ import type { Figure, Tester } from '../../harness/index.ts';
 import type { RaftScenario } from './scenarios.ts';
 import { makeAdministrator, makeClient, type RaftParams } from './workload.ts';
 
-/** The time by which all groups have elected their leaders and committed their first entries. */
+/** The time by which all Raft groups should have a leader and a committed entry, in ms. */
 const SETTLED_MS = 1000;
 
 /** Counts the messages of idle groups for one second. */
@@ -18,7 +18,7 @@ export const idle: RaftScenario = {
     await t.sleep(SETTLED_MS);
     const before = counters.calls;
     await t.sleep(1000);
-    // The simulator counts calls. Nothing is lost, so each call is one request and one reply.
+    // The counter counts RPCs. No message is lost here, so each RPC is two messages.
     t.count('messages/s', 2 * (counters.calls - before));
   },
 };
@@ -27,8 +27,11 @@ const GROUPS = [5, 10, 100, 1000];
 
 export const heartbeats: Figure = {
   name: 'heartbeats',
-  title: 'Messages per second of idle groups of three on five nodes',
-  source: '2G(r - 1)/H for G groups of r, and 2P/H with sharing, for P pairs of nodes',
+  title: 'Messages per second of idle Raft groups, with three replicas each on five nodes',
+  source:
+    'with H seconds between heartbeats, G groups of r replicas send 2G(r - 1)/H messages per ' +
+    'second; with shared heartbeats they send 2P/H, where P is the number of ordered node pairs ' +
+    'that exchange heartbeats',
   kind: 'formula',
   brokenBy: 'RB9',
   scenario: idle.name,
@@ -41,7 +44,8 @@ export const heartbeats: Figure = {
       name: 'shared heartbeats',
       set: {},
       tolerance: 0,
-      // The first five groups use 10 ordered pairs of nodes. Ten or more groups use all 20.
+      // Each ordered pair of nodes that exchanges heartbeats costs 20 messages per second. Five
+      // groups use 10 such pairs, and ten or more groups use all 20.
       points: GROUPS.map((groups) => [groups, groups < 10 ? 200 : 400]),
     },
     {
@@ -57,13 +61,21 @@ function longestOperationMs({ history }: Tester<unknown, unknown>): number {
   return Math.max(...history.lines.map((line) => line.completedUs! - line.invokedUs)) / 1000;
 }
 
-/** A fourth server joins over a slow link, and one of the three others crashes at once. */
+/**
+ * A fourth server joins a group and needs `catchUpMs` to receive the log. One of the three original
+ * servers crashes just after the join starts.
+ */
 export const joining: RaftScenario<RaftParams & { readonly catchUpMs?: number }> = {
   name: 'raft-beyond/joining',
   description: 'measures the longest time without writes while a fourth server joins',
   once: true,
   params: {
-    catchUpMs: z.int().min(0).max(2000).default(600).describe('time until s3 receives the log'),
+    catchUpMs: z
+      .int()
+      .min(0)
+      .max(2000)
+      .default(600)
+      .describe('how long the joining server, s3, takes to receive the log, in ms'),
   },
   defaults: { nodes: 4, groups: 1, changes: 0 },
   checks: [],
@@ -105,8 +117,9 @@ export const learners: Figure = {
   name: 'learners',
   title: 'Time without writes when a fourth server joins and one of the other three fails',
   source:
-    'the time to catch up for an immediate voter, and at most an election timeout for a learner, ' +
-    'in the situation of Figure 4.4 (a) of Ongaro, 2014',
+    'the situation of Figure 4.4 (a) in Ongaro, 2014. If the new server votes immediately, ' +
+    'writes stop until it has caught up. If it first joins as a learner, they stop for at most ' +
+    'one election timeout',
   kind: 'bound',
   brokenBy: 'RB10',
   scenario: joining.name,
@@ -130,12 +143,17 @@ export const learners: Figure = {
   ],
 };
 
-/** Scenarios that assert the two properties that the figures plot, so that `grade` checks them. */
+/**
+ * Pass/fail versions of the two measurements in this file, so that `faultlab grade` checks that
+ * heartbeats are shared and that a joining server does not block writes.
+ */
 export const costs: readonly RaftScenario[] = [
   {
     name: 'raft-beyond/idle-cost',
     basedOn: idle.name,
-    description: '100 idle groups send no more heartbeats than there are pairs of nodes',
+    description:
+      '100 idle groups must share heartbeats, sending at most one per pair of nodes in each ' +
+      'interval',
     defaults: { groups: 100 },
     async run(t) {
       const { nodes, heartbeatMs } = t.params;
@@ -143,7 +161,8 @@ export const costs: readonly RaftScenario[] = [
       await t.sleep(5 * SETTLED_MS);
       const before = counters.messages;
       await t.sleep(10 * heartbeatMs);
-      // The factor 2 allows an implementation to send its replies as separate messages.
+      // Allow 11 heartbeats per ordered pair of nodes, because a window of 10 intervals can contain
+      // 11. Double that, because an implementation may send its replies as separate messages.
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
       t.expectWithin('groups share their heartbeats', sent <= limit, () => {

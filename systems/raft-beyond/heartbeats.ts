@@ -4,7 +4,10 @@ import type { NodeContext } from './context.ts';
 import type { Leadership, Round } from './leadership.ts';
 import type { Replica } from './replica.ts';
 
-/** One group's part of a heartbeat message. The reply has the follower's term for each beat. */
+/**
+ * One Raft group's part of a combined heartbeat message. The reply to the message contains the
+ * follower's current term for each group.
+ */
 export type Beat = readonly [group: number, term: number, commitIndex: number];
 
 /** A heartbeat message to one node, with the leader state that is needed to handle its reply. */
@@ -61,8 +64,9 @@ export function onBeat(replica: Replica, leaderId: number, [, term, commitIndex]
   const isNews =
     term > state.currentTerm || leaderId !== state.leaderId || commitIndex > state.commitIndex;
   if (isNews) {
-    // The leader knows that the logs match up to `commitIndex`, so the beat is equivalent to an
-    // empty AppendEntries that passes the consistency check at that index.
+    // The leader sends a `commitIndex` only up to where this follower's log is known to match its
+    // own. The heartbeat can therefore be handled as an empty AppendEntries that passes the
+    // consistency check at that index.
     const prevLogIndex = Math.min(commitIndex, state.log.lastIndex);
     const prevLogTerm = state.log.term(prevLogIndex) ?? 0;
     const args = { term, leaderId, prevLogIndex, prevLogTerm, leaderCommit: commitIndex };

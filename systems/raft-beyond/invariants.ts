@@ -2,7 +2,10 @@ import type { EventInvariant } from '../../harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { RaftEvent, RaftNode, ReplicaStatus } from './contract.ts';
 
-/** Tracks the nodes of one run and counts their events, using only what the contract exposes. */
+/**
+ * The simulator's global view of a run: it finds leaders and counts events. It uses only the public
+ * `RaftNode` interface, so it works with any implementation.
+ */
 export class RaftObserver {
   /** The number of elections that have been won. */
   elections = 0;
@@ -54,7 +57,7 @@ const electionSafety: RaftInvariant = {
       leaders.set(`${group} ${term}`, first);
       return first === node
         ? undefined
-        : `${first} and ${node} both won term ${term} of group ${group}`;
+        : `${first} and ${node} both became the leader of group ${group} in term ${term}`;
     };
   },
 };
@@ -74,9 +77,12 @@ const stateMachineSafety: RaftInvariant = {
       const first = applied.get(`${group} ${index}`) ?? { node, entryTerm };
       applied.set(`${group} ${index}`, first);
       if (first.entryTerm === entryTerm) return undefined;
-      const other = `${first.node} applied one of term ${first.entryTerm}`;
-      const entry = `an entry of term ${entryTerm} at index ${index} of group ${group}`;
-      return { message: `${node} applied ${entry}, but ${other}`, kind: 'applied entries differ' };
+      return {
+        message:
+          `${node} applied an entry of term ${entryTerm} at index ${index} of group ${group}, ` +
+          `but ${first.node} applied an entry of term ${first.entryTerm} at that index`,
+        kind: 'applied entries differ',
+      };
     };
   },
 };
@@ -97,9 +103,12 @@ const leaderCompleteness: RaftInvariant = {
       for (const [term, { index, entryTerm }] of byTerm) {
         if (term >= event.term || (event.lastIndex >= index && event.lastTerm >= entryTerm))
           continue;
-        const entry = `the committed entry ${index} of term ${entryTerm}`;
-        const message = `${node} won term ${event.term} of group ${event.group} without ${entry}`;
-        return { message, kind: 'a leader lacks a committed entry' };
+        return {
+          message:
+            `${node} became the leader of group ${event.group} in term ${event.term} ` +
+            `without the committed entry ${index} of term ${entryTerm}`,
+          kind: 'a leader lacks a committed entry',
+        };
       }
       return undefined;
     };
@@ -116,8 +125,8 @@ const leaseSafety: RaftInvariant = {
       if (type === 'elected' && term > (leader?.term ?? 0)) newest.set(group, { node, term });
       if (type !== 'leaseRead' || leader === undefined || leader.term <= term) return undefined;
       return (
-        `${node} read with its lease of term ${term}, after ` +
-        `${leader.node} won term ${leader.term}`
+        `${node} served a read using its lease from term ${term}, after ${leader.node} had ` +
+        `become the leader in term ${leader.term}`
       );
     };
   },

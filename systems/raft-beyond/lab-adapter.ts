@@ -1,6 +1,7 @@
 /**
- * Gives one group of production Raft the interface of lab 3, so that the later labs' services can
- * run on it. Those services number only their own commands, so the adapter translates log indexes.
+ * Adapts one Raft group of this implementation to the Raft interface of lab 3, so that the services
+ * of the later labs can run on it. Those services expect consecutive indexes for their commands,
+ * but this log also has no-op and configuration entries, so the adapter translates indexes.
  */
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
@@ -14,14 +15,14 @@ import { extensionRules } from './rules.ts';
 type CountedSnapshot = readonly [commands: number, data: string];
 
 /**
- * Settings that meet the lab's limits: at most ten heartbeats per second, and a new leader within
- * five seconds.
+ * Settings that meet the limits of the Raft lab's tests: at most ten heartbeats per second, and a
+ * new leader within five seconds.
  */
 const SETTINGS = { electionMs: 400, heartbeatMs: 100, sharesHeartbeats: true, usesLearners: true };
 
 /**
- * Creates a Raft server with pre-vote, check-quorum and leader protection (§4.2.3). The membership
- * of its group is fixed.
+ * Creates a Raft server for a group with fixed membership. It uses pre-vote and check-quorum, and
+ * ignores candidates while it hears from a leader (§4.2.3).
  */
 export const makeProductionRaft: MakeRaft = Object.assign<MakeRaft, object>(
   (env, peers, _me, persister, apply) => {
@@ -89,8 +90,8 @@ class LabService implements Service {
   restore(_index: number, counted: string): void {
     const [commands, snapshot] = JSON.parse(counted) as CountedSnapshot;
     this.logIndexes.clear();
-    // Skip a snapshot that adds only empty entries, because the service must not get an index
-    // twice.
+    // The snapshot may add only no-op entries, and no new commands. Do not deliver it in that case,
+    // because the service has already received its index.
     if (commands === this.commands) return;
     this.commands = commands;
     const term = this.replica.state.log.snapshotTerm;
@@ -99,9 +100,9 @@ class LabService implements Service {
 }
 
 /**
- * Adapts the lab's persister to the storage interface of a replica. A service reads its snapshot
- * directly from the persister, so the adapter's own part of the snapshot is stored as the first
- * line of the Raft state.
+ * Adapts the lab's persister to the storage interface of a replica. The service reads the snapshot
+ * directly from the persister, so the snapshot must contain only the service's data. The
+ * configuration and the command count are stored in the first line of the Raft state instead.
  */
 function storageOn(persister: Persister): Storage {
   const splitState = (): [header: string, state: string] => {

@@ -63,7 +63,8 @@ export class Leadership {
     if (!node.rules.keepsLeading(hasHeardMajority)) return replica.stepDown();
     this.transfer.tick(nowMs);
     this.changes.tick(nowMs);
-    // Heartbeats carry no entries, so the core retransmits to the followers that are behind.
+    // Heartbeats carry no log entries. If a follower is behind, trigger the Raft core's own
+    // heartbeat timeout, which makes it resend the missing entries.
     const isBehind = (id: string): boolean => replica.matchIndexOf(id) < state.log.lastIndex;
     if (membersOf(configuration).some(isBehind)) replica.step({ type: 'HeartbeatTimeout' });
   }
@@ -94,7 +95,7 @@ export class Leadership {
     return { number: ++this.round, sentAt: nowMs };
   }
 
-  /** Records that a follower still accepted this leader when it received a heartbeat. */
+  /** Records a follower's reply to a heartbeat, and serves any reads that the reply confirms. */
   onHeartbeatReply(from: string, { number, sentAt }: Round, nowMs: number): void {
     let contact = this.contacts.get(from);
     if (contact === undefined) {
@@ -109,9 +110,9 @@ export class Leadership {
   }
 
   /**
-   * Passes `done` a log index that covers every write that completed before this call. That index
-   * is commitIndex, provided that no newer leader exists, which the leader verifies with its lease
-   * or with a round of heartbeats.
+   * Passes `done` a log index that covers every write that completed before this call. The index is
+   * commitIndex, but the leader must first verify that no newer leader exists. It does so with its
+   * lease, or by waiting for a round of heartbeats.
    */
   readIndex(mayUseLease: boolean, done: OnReadIndex): void {
     const { replica } = this;

@@ -6,22 +6,27 @@ const lostWrite: Lesson = {
   source: 'Ongaro 2014, §4.1',
   text:
     'Two configurations that differ by one server always have overlapping majorities, so adding ' +
-    'or removing one server at a time looks safe. It needs one more rule, which was found in 2015.',
+    'or removing one server at a time looks safe. But a bug found in 2015 showed that a new ' +
+    'leader must also commit an entry of its own term before it changes the membership.',
   run: { scenario: 'raft-beyond/disjoint-majorities', seed: '1', specimen: 'RB1' },
   steps: [
     {
-      act: 'Add s4, but tell only s4',
+      act: 'Add server s4, and let only s4 receive the new configuration',
       ask: {
         question:
-          's0 appends a configuration with s4, but cannot commit it. Which one does s0 use?',
-        options: ['The old one, until the commit', 'The new one, at once'],
-        answer: 'The new one, at once',
+          'The leader s0 appends a configuration that adds s4, but cannot commit it. Which ' +
+          'configuration does s0 use?',
+        options: [
+          'The old configuration, until the new one is committed',
+          'The new configuration, immediately',
+        ],
+        answer: 'The new configuration, immediately',
       },
       windowMs: [299, 380],
       say:
-        'A server uses the latest configuration in its log, ' +
-        'committed or not. s0 and s4 now count ' +
-        'five voters, while the other three still count four.',
+        'A server uses the latest configuration in its log, even if it is not committed. The ' +
+        'configuration of s0 and s4 now has five voters, while that of the other three servers ' +
+        'still has four.',
       highlight: [
         { panel: 'Logs', ids: ['s0', 's4'], indexes: [2], note: 'not committed' },
         { message: 'AppendEntries', from: 's0', note: 'add s4' },
@@ -32,17 +37,24 @@ const lostWrite: Lesson = {
     {
       act: 'Let the next leader remove s0',
       ask: {
-        question: 's1 wins term 2 and removes s0. How many servers must then store a write?',
+        question:
+          's1 becomes the leader in term 2, and removes s0 from its four voters. How many ' +
+          'servers must then store a write to commit it?',
         options: ['Two', 'Three'],
         answer: 'Two',
       },
       windowMs: [380, 1590],
       say:
-        'The network drops all entries for s3. But the voters are now s1, s2 and s3, so s1 ' +
-        'and s2 alone commit the change and a write. This buggy leader did not wait for an ' +
-        'entry of its own term to reach three of the old four.',
+        'The network drops all log entries for s3. But the voters are now s1, s2 and s3, so s1 ' +
+        'and s2 alone commit the removal and a write. The bug is that s1 did not first commit an ' +
+        'entry of its own term on three of the four original voters.',
       highlight: [
-        { panel: 'Logs', ids: ['s1', 's2'], indexes: [3, 4], note: 'committed by two of three' },
+        {
+          panel: 'Logs',
+          ids: ['s1', 's2'],
+          indexes: [3, 4],
+          note: 'committed by two of three voters',
+        },
         { panel: 'Configurations', ids: ['s1', 's2'] },
         { node: 's3' },
         { message: 'AppendEntries', from: 's1', to: 's3', note: 'entries dropped' },
@@ -53,15 +65,20 @@ const lostWrite: Lesson = {
     {
       act: 'Reconnect s0 with s3',
       ask: {
-        question: 's0, s3 and s4 can communicate. None of them has the write. Can one be elected?',
-        options: ['No, a majority has the write', 'Yes, they are three of five'],
-        answer: 'Yes, they are three of five',
+        question:
+          's0, s3 and s4 can communicate, but none of them has the committed write. Can one of ' +
+          'them be elected?',
+        options: [
+          'No, every majority includes a server that has the write',
+          'Yes, s0, s3 and s4 are a majority of five voters',
+        ],
+        answer: 'Yes, s0, s3 and s4 are a majority of five voters',
       },
       windowMs: [1590, 3600],
       say:
-        's0 counts five voters, so s0, s3 and s4 elect it. s1 counted three, so s1 and s2 ' +
-        'committed the write. These majorities do not overlap, and the new leader lacks the ' +
-        'acknowledged write.',
+        "s0's configuration has five voters, so the votes of s0, s3 and s4 elect it. s1's " +
+        'configuration has three voters, so s1 and s2 were enough to commit the write. These two ' +
+        'majorities do not overlap, and the new leader lacks an acknowledged write.',
       highlight: [
         { node: 's0', note: 'wins term 3' },
         { message: 'RequestVote.reply', to: 's0', note: 'vote' },
@@ -79,15 +96,18 @@ const lostWrite: Lesson = {
       act: 'Commit an entry of the new term first',
       change: { specimen: undefined },
       ask: {
-        question: 'The correct s1 first needs its no-op on three servers. What does it do?',
-        options: ['It removes s0 anyway', 'It neither removes s0 nor commits the write'],
-        answer: 'It neither removes s0 nor commits the write',
+        question:
+          'Without the bug, the new leader s1 must first commit a no-op entry on three servers, ' +
+          'but its entries reach only s2. What does s1 do?',
+        options: ['s1 removes s0 anyway', 's1 neither removes s0 nor commits the write'],
+        answer: 's1 neither removes s0 nor commits the write',
       },
       windowMs: [380, 1590],
       say:
-        'The network still drops all entries for s3, so s1 waits, and each retry of c0 adds ' +
-        'an uncommitted write. Waiting is safe: if three of the old four stored the no-op of ' +
-        'term 2, s0 could no longer win an election.',
+        'The network still drops all log entries for s3, so s1 cannot commit its no-op and does ' +
+        'not remove s0. Each retry by client c0 adds another uncommitted write. This is why the ' +
+        'wait helps: once three of the four original voters store the no-op of term 2, s0 can no ' +
+        'longer win an election.',
       highlight: [
         { node: 's1', note: 'needs a third copy' },
         { node: 's3' },
@@ -96,7 +116,7 @@ const lostWrite: Lesson = {
           panel: 'Logs',
           ids: ['s1', 's2'],
           indexes: [2],
-          note: 'on two of four voters, so nothing is committed',
+          note: 'stored on only two of four voters, so not committed',
         },
       ],
     },
@@ -104,10 +124,10 @@ const lostWrite: Lesson = {
 };
 
 const challenge: Challenge = {
-  title: 'Read from a leader that has handed over',
+  title: 'Read from a leader that has transferred its leadership',
   text:
-    'This leader keeps using its lease after it has sent TimeoutNow. Make it read with its lease ' +
-    'after another server has been elected.',
+    'With this bug, a leader keeps using its lease after it has sent TimeoutNow to transfer its ' +
+    'leadership. Make it serve a read using its lease after another server has been elected.',
   run: {
     scenario: 'raft-beyond/quiet',
     seed: '1',
@@ -119,7 +139,8 @@ const challenge: Challenge = {
   startMs: 300,
   hints: [
     'TimeoutNow must reach s1, but s0 must not learn of the election that follows.',
-    'Request a transfer, and step until TimeoutNow has arrived. Then separate s0 and read.',
+    'Request a leadership transfer, and step until TimeoutNow has arrived. Then partition s0 ' +
+      'from the other servers, and request a read.',
   ],
   diff: {
     file: 'systems/raft-beyond/rules.ts',
@@ -132,9 +153,9 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'get', key: 'k0', thinkMs: 0 }, atMs: 350 },
   ],
   debrief:
-    'The followers had promised not to vote, but TimeoutNow ' +
-    'overrides that promise. The old leader ' +
-    'never heard of the election, and its lease had not expired.',
+    "The lease relied on the followers' promise not to vote, but TimeoutNow overrides that " +
+    'promise. The old leader never heard of the election, so it kept serving reads until its ' +
+    'lease expired.',
 };
 
 const slowClock: Lesson = {
@@ -142,23 +163,25 @@ const slowClock: Lesson = {
   title: 'A lease with a slow clock',
   source: 'Ongaro 2014, §6.4',
   text:
-    'A leader can serve a read without a log entry if it ' +
-    'knows that no newer leader exists. It can ' +
-    'ask a majority, or it can rely on a lease, which is faster but depends on the clocks.',
+    'A leader can serve a read without a log entry if it knows that no newer leader exists. It ' +
+    'can confirm this with a round of heartbeats, or it can rely on a lease. A lease is faster, ' +
+    'but assumes that clock drift is bounded.',
   run: { scenario: 'raft-beyond/slow-clock', seed: '1' },
   steps: [
     {
       act: 'Cut the leader off',
       ask: {
-        question: 's0 has just been cut off with c0. May it still serve reads?',
+        question:
+          'The leader s0 and the client c0 have just been partitioned from the other servers. ' +
+          'May s0 still serve reads?',
         options: ['No', 'Yes, for almost an election timeout'],
         answer: 'Yes, for almost an election timeout',
       },
       windowMs: [299, 340],
       say:
-        'A follower ignores candidates for 1000 ms after a ' +
-        'heartbeat. s0 therefore reads alone for ' +
-        '818 ms, which leaves a margin for clocks that drift by 10%.',
+        'A follower ignores candidates for 1000 ms after a heartbeat, so no other leader can be ' +
+        'elected in that time. s0 serves reads without contacting its followers for 818 ms, ' +
+        'which leaves a margin for clocks that drift by 10%.',
       highlight: [
         { message: 'read.reply', from: 's0', note: 'read served' },
         { panel: 'Configurations', ids: ['s0'], note: 'the lease lets s0 reply alone' },
@@ -169,14 +192,16 @@ const slowClock: Lesson = {
       act: 'Let the clocks drift by 50%',
       ask: {
         question:
-          "The clock of s0 is slow, and the others' are fast. What does c0 read after c1 appends?",
+          'The old leader s0 has a slow clock, and the other servers have fast clocks. What does ' +
+          'client c0 read from s0 after client c1 has written through a new leader?',
         options: ['The new value', 'A stale value', 'Nothing'],
         answer: 'A stale value',
       },
       windowMs: [340, 1841],
       say:
         'The followers have elected a new leader and committed a write, but by its own clock s0 ' +
-        'still holds its lease. The code is correct. Its assumption about the clocks is not.',
+        'still holds its lease, so it returns a stale value. The code has no bug, but the clocks ' +
+        'drift by more than the 10% that it assumes.',
       highlight: [
         { node: 's0', note: 'slow clock' },
         { message: 'append.reply', from: 's1', note: 'write committed' },
@@ -187,18 +212,19 @@ const slowClock: Lesson = {
       reason: 'c0',
     },
     {
-      act: 'Ask a majority instead',
+      act: 'Confirm reads with heartbeats instead of a lease',
       change: { scenario: 'raft-beyond/slow-clock-round' },
       ask: {
-        question: 'Now each read waits for a round of heartbeats. What does c0 read?',
+        question:
+          'Now the partitioned leader s0 must confirm each read with a round of heartbeats. What ' +
+          'does client c0 read?',
         options: ['The new value', 'A stale value', 'Nothing'],
         answer: 'Nothing',
       },
       windowMs: [299, 1870],
       say:
-        'No follower replies to s0, so the read waits. This ' +
-        'costs a round trip per read, but it is ' +
-        'safe with any clocks.',
+        'No follower replies to s0, so s0 never serves the read. Confirming reads with ' +
+        'heartbeats costs a round trip, but is safe however much the clocks drift.',
       highlight: [
         { node: 'c0', note: 'waiting' },
         { message: 'Heartbeat', from: 's0' },

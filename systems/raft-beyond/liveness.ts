@@ -4,17 +4,20 @@ import type { Configuration } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';
 import type { RaftSettings } from './workload.ts';
 
-/** The groups get this many election timeouts to settle after the clients have finished. */
+/**
+ * How long the Raft groups may take to converge after the clients have finished, in election
+ * timeouts.
+ */
 const SETTLE_TIMEOUTS = 20;
 
 function describeConfiguration({ voters, learners }: Configuration): string {
   const list = (servers: readonly string[]): string => servers.toSorted().join(', ');
-  return `the voters [${list(voters)}] and learners [${list(learners)}]`;
+  return `voters [${list(voters)}] and learners [${list(learners)}]`;
 }
 
 /**
- * Asserts that in every group all transfers end, and that all members apply the leader's entries
- * and adopt its configuration.
+ * Asserts that every Raft group converges: leadership transfers end, and all members apply the
+ * leader's entries and adopt its configuration.
  */
 export async function expectGroupsSettle(
   t: Tester<RaftSettings, unknown>,
@@ -29,7 +32,7 @@ export async function expectGroupsSettle(
     t.expectInTime(check, problem === undefined, () => `${problem} after ${limitMs} ms`);
   };
   for (let group = 0; group < groups; group++) {
-    await expectSoon('a transfer ends', () => {
+    await expectSoon('every leadership transfer ends', () => {
       const leader = observer.leaderOf(group);
       if (leader?.isTransferring !== true) return undefined;
       return `${leader.id} is still transferring the leadership of group ${group}`;
@@ -48,11 +51,14 @@ export async function expectGroupsSettle(
     await expectSoon('the members agree on the configuration', () => {
       const leader = observer.leaderOf(group);
       if (leader === undefined) return `group ${group} still has no leader`;
-      const expected = describeConfiguration(leader);
+      const leaderConfig = describeConfiguration(leader);
       for (const id of membersOf(leader)) {
-        const actual = describeConfiguration(observer.statusOf(id, group) ?? leader);
-        if (actual === expected) continue;
-        return `the leader ${leader.id} of group ${group} has ${expected}, but ${id} has ${actual}`;
+        const memberConfig = describeConfiguration(observer.statusOf(id, group) ?? leader);
+        if (memberConfig === leaderConfig) continue;
+        return (
+          `in group ${group}, the leader ${leader.id} has the configuration ${leaderConfig}, but ` +
+          `${id} has ${memberConfig}`
+        );
       }
       return undefined;
     });

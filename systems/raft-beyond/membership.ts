@@ -25,7 +25,7 @@ interface LeaderState {
 
 const OK: Outcome = { status: 'ok', value: '' };
 
-/** The membership changes of one leader. */
+/** Runs the membership changes that one leader is asked to make, one at a time. */
 export class MembershipChanges {
   private readonly replica: ReplicaContext;
   private readonly leader: LeaderState;
@@ -67,8 +67,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Rejects the pending addition if the learner's catch-up round has taken too long. The server
-   * remains a learner.
+   * Rejects a pending request to add a server if that server is taking too long to catch up with
+   * the log. The server remains a learner.
    */
   tick(nowMs: number): void {
     const { server, round } = this.change ?? {};
@@ -104,7 +104,9 @@ export class MembershipChanges {
   private obstacleTo(server: string): Outcome | undefined {
     const { configuration, state, node, hasCommittedInTerm } = this.replica;
     if (this.change !== undefined && this.change.server !== server) {
-      return rejected(`the change of ${this.change.server} is still pending`);
+      return rejected(
+        `an earlier request to add or remove ${this.change.server} is still in progress`,
+      );
     }
     const mayChange = node.rules.mayChange(
       configuration.index <= state.commitIndex,
@@ -120,8 +122,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Advances a learner's catch-up. The learner is ready once a round takes less than an election
-   * timeout.
+   * Checks the progress of a learner that is catching up. Promotes it to a voter once it completes
+   * a round of log replication in less than an election timeout.
    */
   private continueCatchUp(change: Change): void {
     const { server, round } = change;
@@ -134,7 +136,9 @@ export class MembershipChanges {
       this.startRound(change, round!.number + 1);
       this.continueCatchUp(change);
     } else {
-      this.finish(rejected(`${server} was still too slow after ${MAX_ROUNDS} rounds`));
+      this.finish(
+        rejected(`${server} has not caught up after ${MAX_ROUNDS} rounds of log replication`),
+      );
     }
   }
 

@@ -20,7 +20,10 @@ interface ForGroup {
 /** Returns the storage and the state machine of one group's replica. */
 export type OpenGroup = (group: number) => { readonly storage: Storage; readonly service: Service };
 
-/** The RPC timeout, as a multiple of the election timeout. Retransmissions do not wait for it. */
+/**
+ * The RPC timeout, as a multiple of the election timeout. A request may be retransmitted before its
+ * earlier RPC has timed out.
+ */
 const CALL_TIMEOUTS = 4;
 
 export class MultiRaft implements NodeContext {
@@ -39,7 +42,8 @@ export class MultiRaft implements NodeContext {
       const { storage, service } = open(group);
       return new Replica(this, group, storage, service);
     });
-    // A random phase keeps the nodes from checking their election timers at the same instants.
+    // Start the periodic timer at a random offset, so that the nodes do not all check their
+    // election timeouts at the same instants.
     env.setTimer(env.random.between(1, 1000 * config.heartbeatMs) / 1000, () => this.tick());
     if (env.incarnation === 1) env.setTimer(1, () => this.campaignInNewGroups());
   }
@@ -103,7 +107,10 @@ export class MultiRaft implements NodeContext {
     this.urgent.add(this.replicas[group]!);
   }
 
-  /** Gives one of the lab's RPCs to the core, and replies once the core's changes are on disk. */
+  /**
+   * Passes a RequestVote, AppendEntries or InstallSnapshot RPC to the group's Raft core, and
+   * replies once the resulting state changes are on disk.
+   */
   private passToCore(type: Method, args: ForGroup): LaterReply {
     const replica = this.replicas[args.group]!;
     const reply = new LaterReply();

@@ -62,7 +62,7 @@ export class StoreNode implements RaftNode {
     };
   }
 
-  /** The replica of the first group, which the playground displays. */
+  /** This node's replica of Raft group 0, the only group that the viewer shows. */
   get firstReplica(): Replica {
     return this.raft.replicas[0]!;
   }
@@ -105,7 +105,8 @@ export class StoreNode implements RaftNode {
     }
     if (index % SNAPSHOT_ENTRIES !== 0) return;
     const snapshot = store.snapshot();
-    // Compact the log in a later event, because the replica is in the middle of a core step.
+    // Compact the log from a timer. The replica is still delivering committed entries, and
+    // compaction must not change its log until it has finished.
     this.raft.env.setTimer(0, () => this.raft.replicas[group]!.compact(index, snapshot));
   }
 }

@@ -10,7 +10,10 @@ testSystem(raftBeyond);
 
 const quiet = raftBeyond.scenarios.find(({ name }) => name === 'raft-beyond/quiet')!;
 
-/** Makes the requests 10 ms apart while s2 and s4 are down, and returns their outcomes. */
+/**
+ * Sends administrative requests 10 ms apart while the servers s2 and s4 are down, and returns their
+ * outcomes.
+ */
 async function outcomesOf(...requests: Omit<AdminRequest, 'group'>[]): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   const run = async (t: Tester<unknown, object>): Promise<void> => {
@@ -38,7 +41,7 @@ test.each([
       { op: 'add', server: 's4' },
       { op: 'add', server: 's3' },
     ],
-    'the change of s4 is still pending',
+    'an earlier request to add or remove s4 is still in progress',
   ],
 ] as const)('%j is rejected with the reason', async (requests, reason) => {
   expect((await outcomesOf(...requests)).at(-1)).toEqual({ status: 'rejected', reason });
@@ -49,7 +52,7 @@ test('a server can be added while a minority is down', async () => {
 });
 
 test.each([
-  [{ replicas: 4, nodes: 3 }, 'replicas: 4 voters need 4 nodes, not 3'],
+  [{ replicas: 4, nodes: 3 }, 'replicas is 4, but there are only 3 nodes'],
   [{ heartbeatMs: 200 }, 'heartbeatMs: 200 is more than a third of electionMs (300)'],
 ])('the settings %j are rejected', async (params, message) => {
   await expect(runScenario(quiet, 1, { params })).rejects.toThrow(message);

@@ -3,10 +3,11 @@ import type { RaftNode, RaftNodeConfig } from './contract.ts';
 import { StoreNode } from './node.ts';
 import { type ExtensionRules, extensionRules } from './rules.ts';
 
-/** The replaceable parts of production Raft. */
+/** The components of this system that a user's implementation or a known bug can replace. */
 export interface RaftNodeLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Creates a node. A user's implementation exports this function, and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makeRaftNode: (env: Env, config: RaftNodeConfig, rules: ExtensionRules) => RaftNode;
   readonly rules: ExtensionRules;

@@ -1,7 +1,8 @@
 /**
- * One replica of one group. It runs the lab's Raft core unchanged, and makes the latest
- * configuration decide who receives the log and what counts as a majority. Sections refer to
- * Ongaro, "Consensus: Bridging Theory and Practice", 2014.
+ * One replica of one Raft group. It wraps the basic Raft implementation in raft/core, and adds
+ * membership changes: the latest configuration decides which servers receive the log and which
+ * count toward a majority. Section numbers refer to Ongaro, "Consensus: Bridging Theory and
+ * Practice", 2014.
  */
 import { Core } from '../../raft/core/core.ts';
 import type { Effects } from '../../raft/core/effects.ts';
@@ -112,8 +113,8 @@ export class Replica implements ReplicaContext {
 
   observeTerm(term: number): void {
     if (term <= this.state.currentTerm) return;
-    // Feed the core a dummy reply. The core adopts the term of any reply, and this one has no other
-    // effect.
+    // The Raft core has no input that only updates the term. Pass it a fake rejected vote with the
+    // new term, which makes it adopt that term and has no other effect.
     const args = { term: 0, candidateId: this.state.me, lastLogIndex: 0, lastLogTerm: 0 };
     const reply = { term, voteGranted: false };
     this.step({ type: 'Reply', method: 'RequestVote', from: this.state.me, args, reply });
@@ -194,8 +195,9 @@ export class Replica implements ReplicaContext {
   }
 
   /**
-   * Sends an RPC that the Raft core has requested. The core addresses every node, so this method
-   * drops vote requests to non-voters and log entries to non-members.
+   * Sends an RPC that the Raft core has requested. The core knows nothing about configurations and
+   * sends to every node, so this method drops vote requests to non-voters and log entries to
+   * non-members.
    */
   private send({ to: index, method, args }: Request): void {
     const { node, group, configuration, elections } = this;
@@ -229,7 +231,10 @@ export class Replica implements ReplicaContext {
     leadership?.end();
   }
 
-  /** Returns the lab's rules, except that only the voters of the latest configuration count. */
+  /**
+   * Returns the Raft core's decision functions, changed so that only the voters of the latest
+   * configuration count toward a majority.
+   */
   private coreRules(): RaftRules {
     const { nodes } = this.node.config;
     return {

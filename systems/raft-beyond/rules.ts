@@ -1,8 +1,8 @@
 import type { Configuration } from './contract.ts';
 
 /**
- * The protocol rules that the extensions add to those of the lab's Raft. Tests override one of them
- * to inject a bug.
+ * The decisions that this implementation adds to basic Raft. They are separate functions so that a
+ * known bug can override one of them.
  */
 export interface ExtensionRules {
   /**
@@ -24,13 +24,15 @@ export interface ExtensionRules {
   /** Returns true if a leader's commitIndex is known to include every committed entry (§6.4). */
   knowsCommitIndex(hasCommittedInTerm: boolean): boolean;
   /**
-   * Returns the number of the heartbeat round that a reply confirms. A reply confirms only the
-   * round that it replies to (§6.4).
+   * Returns the heartbeat round for which a follower's reply confirms the leadership. This must be
+   * `repliedTo`, the round that the follower replied to, and not the leader's `latest` round
+   * (§6.4).
    */
   confirmedRound(repliedTo: number, latest: number): number;
   /**
-   * Returns true if a follower ignores candidates (§4.2.3). A follower also does so just after a
-   * restart, because it may have acknowledged a heartbeat on which a leader's lease depends.
+   * Returns true if a follower must ignore candidates, because it has heard from a leader within an
+   * election timeout (§4.2.3). It must also ignore them for that long after a restart, because a
+   * leader's lease may depend on a heartbeat that it acknowledged before the crash.
    */
   ignoresCandidates(sinceLeaderMs: number, sinceRestartMs: number, electionMs: number): boolean;
   /**
@@ -44,10 +46,11 @@ export interface ExtensionRules {
    */
   heartbeatCommitIndex(commitIndex: number, matchIndex: number): number;
   /**
-   * Returns true if a leader stays in office. It must hear from a majority (check-quorum, §6.2).
+   * Returns true if a leader may continue to lead. It must step down if it has not recently heard
+   * from a majority (check-quorum, §6.2).
    */
   keepsLeading(hasHeardMajority: boolean): boolean;
-  /** Returns true if a server adopts the higher term of a rejected pre-vote. */
+  /** Returns true if a server whose pre-vote is rejected adopts a higher term in the reply. */
   adoptsTermOfRejection(): boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The scenarios that production Raft has in addition to the standard ones. Each sets up one of the
- * rare situations in which real libraries have had bugs. In all of them s0 is the first leader.
+ * The scenarios that are specific to Raft's production features. Most set up a rare situation in
+ * which real Raft libraries have had bugs. In all of them, s0 is the first leader.
  */
 import {
   type ClientPlan,
@@ -69,13 +69,15 @@ function cutOffLeader(atMs: number): FaultAction {
 const healAt2s: RaftScenario['run'] = (_, cluster) => cluster.healAndFinish(2000);
 
 /**
- * s0 adds s4, and only s4 receives that entry. s1 is elected without the entry and removes s0, and
- * only s2 receives that removal. Now {s0, s3, s4} and {s1, s2} are both majorities, of different
- * configurations.
+ * The leader s0 adds s4, but only s4 receives that configuration. Then s1 is elected and removes
+ * s0, but only s2 receives that configuration. Now {s0, s3, s4} is a majority of the first
+ * configuration, {s1, s2} is a majority of the second, and the two do not overlap.
  */
 const disjointMajorities: RaftScenario = {
   name: 'raft-beyond/disjoint-majorities',
-  description: 'two leaders each start a membership change, and the first one then returns',
+  description:
+    'two successive leaders each start a membership change, and then the first leader is ' +
+    'reconnected',
   defaults: { ...THREE_NODES, nodes: 5, replicas: 4, usesLearners: false },
   plan() {
     const [first, second] = [{ atMs: START_MS, untilMs: 1600 }, { atMs: 1600 }];
@@ -113,25 +115,29 @@ const disjointMajorities: RaftScenario = {
   run: (_, cluster) => cluster.healAndFinish(3600),
 };
 
-/** The number of writes in a burst. It exceeds the reference implementation's snapshot interval. */
+/**
+ * The number of writes that clients send at once. It is large enough to make the reference
+ * implementation take a snapshot.
+ */
 const BURST = 35;
 
 /**
- * s0 sends a burst of writes, is cut off, and appends a configuration that no other server gets.
- * The late replies let s0 commit the writes and take a snapshot. A new leader then overwrites the
- * configuration's entry.
+ * The leader s0 replicates a burst of writes. Its outgoing links then fail, and it appends a
+ * configuration that no other server receives. Delayed replies let s0 commit the writes and take a
+ * snapshot. Finally, a new leader overwrites the configuration's log entry on s0.
  */
 const truncatedChange: RaftScenario = {
   name: 'raft-beyond/truncated-change',
   description:
-    'a leader appends a configuration and takes a snapshot, and the entry is overwritten',
+    'a leader appends a configuration and takes a snapshot, and then a new leader overwrites ' +
+    'that configuration',
   defaults: { ...THREE_NODES, nodes: 4, usesLearners: false },
   plan: () => ({
     profile: 'steady',
     clients: [
       ...fleet('c', BURST).map((id, i): ClientPlan => {
         const [read, append] = lateWriter(id, START_MS).intents;
-        // Separate keys keep the history cheap to check.
+        // Give each client its own key, so that the linearizability check stays fast.
         return {
           id,
           settings: {},
@@ -163,8 +169,9 @@ const truncatedChange: RaftScenario = {
   }),
   async run(t, cluster) {
     await t.sleep(1600);
-    // Check before the faults end. After that, the administrator repeats the membership change,
-    // which would hide a disagreement about the configuration.
+    // Check that the servers agree before the network heals. Once it heals, the administrator's
+    // retry of the membership change succeeds, which would hide a disagreement about the
+    // configuration.
     await expectGroupsSettle(t, cluster.observer);
     await cluster.healAndFinish(t.world.now());
   },
@@ -220,12 +227,12 @@ const lateReplies: RaftScenario = {
 
 const restartedVoter: RaftScenario = {
   name: 'raft-beyond/restarted-voter',
-  description:
-    "the only follower that upholds the leader's lease restarts, and forgets its promise",
+  description: "the leader's lease depends on one follower not voting, and that follower restarts",
   defaults: { ...THREE_NODES, reads: 'lease' },
   plan(stream) {
     const atMs = stream('restart').between(700, 1100);
-    // Without writes, s1 stays up to date and can therefore be elected.
+    // No client writes before the restart, so that the log of the disconnected s1 stays up to date
+    // and s1 can win an election.
     const [reader] = readerAndWriter(stream);
     return {
       clients: [reader!, lateWriter('c1', atMs)],
@@ -254,38 +261,52 @@ const transferUnheard: RaftScenario = {
   run: healAt2s,
 };
 
-/** Returns a `run` that asserts that the last client's append completes while the faults last. */
+/**
+ * Returns a scenario's `run` function, which asserts that the clients finish their writes by a
+ * deadline, while the faults are still active.
+ */
 function expectWriteBy(
   deadlineMs: (params: RaftParams) => number,
 ): NonNullable<RaftScenario['run']> {
   return async (t, cluster) => {
     const limitMs = deadlineMs(t.params);
-    await t.expectDone('a connected majority accepts writes', limitMs, t.clientsDone(), () => {
-      return (
-        'a majority of the voters can communicate, but a ' +
-        `write is still pending at ${limitMs} ms`
-      );
-    });
+    await t.expectDone(
+      'a majority of voters that can communicate accepts writes',
+      limitMs,
+      t.clientsDone(),
+      () => {
+        return (
+          'a majority of the voters can communicate, but a ' +
+          `write is still pending at ${limitMs} ms`
+        );
+      },
+    );
     await cluster.healAndFinish(t.world.now());
   };
 }
 
 const partialPartition: RaftScenario = {
   name: 'raft-beyond/partial-partition',
-  description: 'the leader reaches only one follower, which the others need for a majority',
+  description:
+    "the leader can reach only one follower, and the other servers need that follower's vote to " +
+    'elect a new leader',
   defaults: { ...THREE_NODES, nodes: 4, replicas: 4 },
   plan: () => ({
     clients: [lateWriter('c0', START_MS + 10)],
     faults: [{ id: 'links', kind: 'cut', atMs: START_MS, between: ['s0', ['s1', 's3']] }],
   }),
-  // The deadline leaves time for check-quorum, and for a few elections with split votes.
+  // The deadline leaves time for the old leader to step down, and for a few split votes.
   run: expectWriteBy(({ electionMs }) => START_MS + 10 * electionMs),
 };
 
-/** s0 has the longer log, and s2 has the higher term. s1, which caused that term, is down. */
+/**
+ * s0 has the longer log, and s2 has the higher term. s2 got that term by voting for s1, which has
+ * since crashed.
+ */
 const stuckTerm: RaftScenario = {
   name: 'raft-beyond/stuck-term',
-  description: 'of two running servers, one has the longer log and the other the higher term',
+  description:
+    'only two servers are running; one has the longer log, and the other has the higher term',
   defaults: THREE_NODES,
   plan() {
     const phase = { atMs: START_MS, untilMs: 1300 };
@@ -319,16 +340,24 @@ const returningFollower: RaftScenario = {
     await t.sleep(2400);
     const before = describeLeader();
     await cluster.healAndFinish(3500);
-    t.expectInTime('a returning follower disrupts nothing', describeLeader() === before, () => {
-      return `the leader was ${before}, but after s2 returned it is ${describeLeader()}`;
-    });
+    t.expectInTime(
+      'a reconnected follower does not depose the leader',
+      describeLeader() === before,
+      () => {
+        return (
+          `the leader was ${before}, but after the partitioned follower s2 reconnected, it is ` +
+          `${describeLeader()}`
+        );
+      },
+    );
   },
 };
 
 const slowClock: RaftScenario = {
   name: 'raft-beyond/slow-clock',
   description:
-    "the clocks drift by 50% instead of 10%, so a cut-off leader's lease reads are stale",
+    'the clocks drift by 50% although leases allow for only 10%, so a partitioned leader serves ' +
+    'stale reads',
   expect: 'violation',
   defaults: { ...THREE_NODES, reads: 'lease', electionMs: 1000 },
   // Disable the invariants, so that the run continues until a client sees the stale value.
@@ -356,7 +385,7 @@ export const scenarios: readonly RaftScenario[] = [
   },
   {
     name: 'raft-beyond/quiet',
-    description: 'clients read and append without any faults or changes',
+    description: 'clients read and append without any faults or membership changes',
     defaults: { changes: 0 },
     plan: () => ({ profile: 'steady' }),
     run: (_, cluster) => cluster.healAndFinish(),
@@ -380,7 +409,9 @@ export const scenarios: readonly RaftScenario[] = [
   {
     name: 'raft-beyond/slow-clock-round',
     basedOn: slowClock.name,
-    description: 'the same clock drift does no harm to reads that use a round of heartbeats',
+    description:
+      'the clocks drift by 50%, but reads stay correct because they are confirmed by heartbeats ' +
+      'instead of leases',
     expect: 'pass',
     defaults: { reads: 'round' },
   },

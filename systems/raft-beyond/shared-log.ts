@@ -16,7 +16,9 @@ interface GroupRecord {
 export class SharedLog {
   private readonly env: Env;
   private readonly log: WriteAheadLog<readonly GroupRecord[]>;
-  /** The records that were on disk at the start, by group, from the last snapshot on. */
+  /**
+   * The records that were read from disk on startup, by group, from each group's last snapshot on.
+   */
   private readonly recovered = new Map<number, GroupRecord[]>();
   /** The writes that wait for the next fsync. */
   private batch: { readonly change: GroupRecord; readonly done: () => void }[] = [];
@@ -32,7 +34,7 @@ export class SharedLog {
     }
   }
 
-  /** Returns one group's part of the log. */
+  /** Returns the storage interface through which one Raft group reads and writes this log. */
   storageOf(group: number): Storage {
     return {
       recover: () => {

@@ -20,9 +20,9 @@ import { revealReplica, views } from './view.ts';
 import { makeClient, type RaftSettings, raftWorkload } from './workload.ts';
 
 /**
- * Returns the initial voters of each group. Leaders are assigned to the nodes round-robin.
- * Alternate passes take the followers from the nodes after and before the leader, so that all pairs
- * of nodes share groups.
+ * Returns the initial voters of each group, with the leader first. Leaders are assigned to the
+ * nodes round-robin. A leader's followers are the nodes after it in one round, and the nodes before
+ * it in the next, which spreads the groups over more pairs of nodes.
  */
 function placeGroups(
   ids: readonly string[],
@@ -49,10 +49,27 @@ export const raftBeyond: Pack = defineSystem({
     groups: z.int().min(1).max(10_000).default(2).describe('number of Raft groups'),
     electionMs: settableMs(10, 300, 'shortest election timeout'),
     heartbeatMs: settableMs(1, 50, 'interval between heartbeats'),
-    reads: z.enum(['round', 'lease', 'both']).default('both').describe('how reads are confirmed'),
-    changes: z.int().min(0).max(100).default(10).describe('number of changes and transfers'),
-    sharesHeartbeats: z.boolean().default(true).describe('groups share their heartbeat messages'),
-    usesLearners: z.boolean().default(true).describe('a new server first catches up as a learner'),
+    reads: z
+      .enum(['round', 'lease', 'both'])
+      .default('both')
+      .describe(
+        'how a leader confirms its leadership for a read: by a round of heartbeats, ' +
+          'by its lease, or by either at random',
+      ),
+    changes: z
+      .int()
+      .min(0)
+      .max(100)
+      .default(10)
+      .describe('number of membership changes and leadership transfers to request'),
+    sharesHeartbeats: z
+      .boolean()
+      .default(true)
+      .describe('combine the heartbeats of all Raft groups into one message per pair of nodes'),
+    usesLearners: z
+      .boolean()
+      .default(true)
+      .describe('let a new server catch up as a non-voting learner before it becomes a voter'),
   },
   defaults: { operations: 25, thinkMs: 120 },
   sizes: ['groups'],
@@ -61,8 +78,12 @@ export const raftBeyond: Pack = defineSystem({
   workload: raftWorkload,
   observer(t) {
     const { nodes, replicas, electionMs, heartbeatMs } = t.params;
-    if (replicas > nodes)
-      t.refuse(`replicas: ${replicas} voters need ${replicas} nodes, not ${nodes}`);
+    if (replicas > nodes) {
+      t.refuse(
+        `replicas is ${replicas}, but there are only ${nodes} nodes; lower replicas or raise ` +
+          'nodes',
+      );
+    }
     if (3 * heartbeatMs > electionMs) {
       t.refuse(`heartbeatMs: ${heartbeatMs} is more than a third of electionMs (${electionMs})`);
     }
@@ -90,7 +111,8 @@ export const raftBeyond: Pack = defineSystem({
   timeouts: ({ electionMs }) => ({ election: electionMs, longestElection: 2 * electionMs }),
   selectors: { leader: (_, { observer }) => observer.leaderOf(0)?.id },
   chaos: () => ({
-    // A second clock fault on the same node could exceed the drift that leases assume.
+    // Allow at most one clock fault per run. Two on the same node could add up to more than the 10%
+    // drift that leases tolerate.
     kinds: { ...replicatedKinds, clock: 1 },
     aimed: [
       {
@@ -118,7 +140,8 @@ export const raftBeyond: Pack = defineSystem({
       questions: [
         'When does a configuration take effect, and what happens if its entry is truncated?',
         'What must a new leader have committed before it changes the configuration?',
-        'Which entries may a heartbeat declare committed, if it does not compare logs?',
+        'A heartbeat has no log consistency check. What is the highest commit index that it ' +
+          'can safely carry?',
       ],
     },
     {
@@ -127,8 +150,10 @@ export const raftBeyond: Pack = defineSystem({
       source: 'Ongaro 2014, §4.1',
       tests: [],
       questions: [
-        'Which configuration applies after the entry of the latest one is overwritten?',
-        'Which configuration does a snapshot store, if the log has a later one?',
+        'Which configuration does a server use after the log entry of its latest configuration ' +
+          'is overwritten?',
+        "Does a snapshot store the configuration at the snapshot's index, even if the log has " +
+          'a later configuration?',
       ],
     },
     {
@@ -137,28 +162,40 @@ export const raftBeyond: Pack = defineSystem({
       source: 'Ongaro 2014, §6.4.1',
       tests: [],
       questions: [
-        'From which moment does the lease count, and does it allow for clock drift?',
-        'What does a follower remember after a restart? What does TimeoutNow override?',
+        'Does the lease start when a heartbeat is sent or when its reply arrives? Does it ' +
+          'allow for clock drift?',
+        'Does a restarted follower wait for an election timeout before it votes? Does a leader ' +
+          'stop using its lease once it has sent TimeoutNow?',
       ],
-    },
-    {
-      checks: ['a connected majority accepts writes', 'a returning follower disrupts nothing'],
-      guarantee: 'a leader is replaced if and only if it cannot reach a majority',
-      source: 'Ongaro 2014, §4.2.3, §6.2, §9.6',
-      tests: [],
-      questions: ['When does a leader step down?', 'When does a server raise or adopt a term?'],
     },
     {
       checks: [
-        'a transfer ends',
+        'a majority of voters that can communicate accepts writes',
+        'a reconnected follower does not depose the leader',
+      ],
+      guarantee: 'a leader is replaced if and only if it cannot reach a majority',
+      source: 'Ongaro 2014, §4.2.3, §6.2, §9.6',
+      tests: [],
+      questions: [
+        'Does a leader step down when it cannot reach a majority?',
+        'Does a server increment its term only after it wins a pre-vote, and adopt the higher ' +
+          'term in a rejection?',
+      ],
+    },
+    {
+      checks: [
+        'every leadership transfer ends',
         'every replica catches up',
         'a joining server does not delay writes',
       ],
-      guarantee: 'changes finish or fail, and do not stop the group',
+      guarantee:
+        'membership changes and leadership transfers either finish or fail, and never leave the ' +
+        'group unavailable',
       source: 'Ongaro 2014, §3.10, §4.2.1',
       tests: [],
       questions: [
-        'Which timeout ends a transfer?',
+        'Does the leader abort a leadership transfer that takes longer than an election ' +
+          'timeout?',
         'Do learners get the log without counting as voters?',
       ],
     },

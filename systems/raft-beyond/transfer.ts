@@ -57,7 +57,9 @@ export class Transfer {
   tick(nowMs: number): void {
     const { electionMs } = this.replica.node.config;
     if (this.attempt === undefined || nowMs - this.attempt.startedAt < electionMs) return;
-    this.finish(rejected(`${this.attempt.target} did not take over within ${electionMs} ms`));
+    this.finish(
+      rejected(`${this.attempt.target} did not become the leader within ${electionMs} ms`),
+    );
   }
 
   /**

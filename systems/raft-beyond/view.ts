@@ -62,9 +62,9 @@ export function revealReplica(t: Tester<unknown, unknown>, env: Env, node: RaftN
 }
 
 /**
- * The cache of `replicaOf`. For each node's list of recorded states, it holds the number of
- * elements already searched and the latest state found. Most elements are undefined, which means
- * that the state did not change.
+ * Caches the results of `replicaOf`. The key is a node's list of recorded states, in which
+ * undefined means "unchanged". The value holds how many elements have been searched, and the latest
+ * state among them.
  */
 const searched = new WeakMap<object, { length: number; replica: ShownReplica | undefined }>();
 
@@ -139,7 +139,9 @@ const cluster: ClusterView = clusterView({
     {
       kind: 'log',
       title: 'Logs',
-      caption: 'colour = term, digits = a configuration with these voters, solid = committed',
+      caption:
+        'colours are terms; "012" is a configuration with voters s0, s1 and s2; solid entries ' +
+        'are committed',
       read: ({ servers }) => ({
         rows: servers.map((server) => {
           const { entries = [], snapshotIndex = 0, commitIndex = 0 } = replicaOf(server) ?? {};
@@ -186,7 +188,10 @@ const messageLabels: MessagesView = {
     'InstallSnapshot.reply': () => 'ok',
     Heartbeat: () => 'heartbeat',
     'Heartbeat.reply': () => 'ok',
-    TimeoutNow: () => ({ short: 'TimeoutNow', told: 'tells its successor to campaign at once' }),
+    TimeoutNow: () => ({
+      short: 'TimeoutNow',
+      told: 'tells the target of the leadership transfer to start an election immediately',
+    }),
     'TimeoutNow.reply': () => 'ok',
     ReadIndex: () => 'read index?',
     'ReadIndex.reply': ({ index }: { index?: number }) => `index ${index ?? 'unknown'}`,

@@ -1,4 +1,7 @@
-/** Clients that read and append, and administrators that change the groups. */
+/**
+ * The workload: clients that read and append, and an administrator that requests membership changes
+ * and leadership transfers.
+ */
 import { z } from 'zod';
 import {
   type ClientLoad,
@@ -28,7 +31,7 @@ export interface RaftSettings {
 
 export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
 
-/** A call's timeout adapts to the network, within these limits. */
+/** The bounds of a client's RPC timeout, which is twice the duration of its previous call. */
 const TIMEOUT_MS = { min: 50, max: 600 };
 const RETRY_MS = 5;
 
@@ -56,7 +59,8 @@ class Router {
       const outcome = await this.callOnce(nodes[position]!, method, request);
       if (outcome !== undefined && outcome.status !== 'retry') return outcome;
       position = (position + 1) % nodes.length;
-      // Any member can serve reads, so a reader stays with its node for as long as that replies.
+      // Remember which node to try first next time. Any member can serve reads, so a reader
+      // switches nodes only after a timeout, and not after a `retry` reply.
       if (method !== 'read' || outcome === undefined) positions.set(route, position);
       await env.sleep(RETRY_MS);
     }
@@ -106,7 +110,7 @@ const adminIntent = z.strictObject({
   thinkMs: z.number().min(0).max(3_600_000),
 });
 
-/** An administrator gives up a request after this many calls. */
+/** The maximum number of RPCs that the administrator sends for one request before giving up. */
 const ADMIN_ATTEMPTS = 60;
 
 const COUNTERS: Readonly<Record<AdminRequest['op'], string>> = {
@@ -131,7 +135,10 @@ export function makeAdministrator(
 
 const strings = stringWorkload();
 
-/** The string workload, plus the administrator `a0`. */
+/**
+ * The standard read/append workload, plus a client `a0` that requests random membership changes and
+ * leadership transfers.
+ */
 export const raftWorkload: Workload<ClientLoad, TextClerk> = {
   ...strings,
   drawClients(stream, params: RaftParams, needs) {
@@ -158,7 +165,9 @@ export const raftWorkload: Workload<ClientLoad, TextClerk> = {
     const intents = t.intentsOf(client, adminIntent);
     const stray = intents.find(({ group }) => group >= tester.params.groups);
     if (stray !== undefined)
-      t.refuse(`${client.id} changes group ${stray.group}, which does not exist`);
+      t.refuse(
+        `administrator ${client.id} has a request for group ${stray.group}, which does not exist`,
+      );
     t.addClient(client.id, async (env) => {
       const administer = makeAdministrator(tester, env);
       for (const { thinkMs, ...request } of intents) {
