@@ -85,20 +85,25 @@ function withOwner(Table: typeof Owner): RayLayers {
 export const bugs: readonly Bug<RayLayers>[] = [
   {
     id: 'RY1',
-    title: 'A task releases the futures that it returns at once',
+    title:
+      'A task releases a future that it returns before the receiver has registered a reference',
     guarantee: 'no value is removed while a future refers to it',
     lesson:
-      "The sender of a future must keep its reference until the owner has counted the receiver's " +
-      'reference. Otherwise the value can be freed while the future is in flight.',
+      "A task that returns a future must keep its own reference until the future's owner has " +
+      "counted the receiver's reference. Otherwise the reference count can drop to zero while " +
+      'the future is in flight, and its value is freed too early.',
     scenarios: ['ray/quiet'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new HastyWorker(...args) },
   },
   {
     id: 'RY2',
-    title: 'Futures inside a result are not counted',
+    title: "Futures nested inside a task's result are not reference-counted",
     guarantee: 'no value is removed while a future refers to it',
-    lesson: 'A stored result that contains a future is a reference, even if no task is using it.',
+    lesson:
+      'If a stored result contains a future, it must hold a reference to that future, even while ' +
+      "no task is using the result. Otherwise the future's value is freed before a later task " +
+      'reads it.',
     scenarios: ['ray/quiet'],
     seam: 'contract',
     layers: withOwner(UncountingOwner),
@@ -106,9 +111,12 @@ export const bugs: readonly Bug<RayLayers>[] = [
   {
     id: 'RY3',
     class: 'liveness',
-    title: 'A task keeps waiting for the future of a dead owner',
+    title: 'A task keeps waiting for a future whose owner has died',
     guarantee: 'a job ends as long as the driver and one worker are running',
-    lesson: 'Only the owner knew how to compute the value. The borrower must fail and run again.',
+    lesson:
+      "Only a future's owner knows where its value is and how to recompute it. If the owner " +
+      'dies, a task that is waiting for the future must fail, so that its caller can run it ' +
+      'again.',
     scenarios: ['ray/dead-owner'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new WaitingWorker(...args) },
@@ -116,9 +124,11 @@ export const bugs: readonly Bug<RayLayers>[] = [
   {
     id: 'RY4',
     class: 'liveness',
-    title: 'Reconstruction is not recursive',
+    title: 'An owner reconstructs a lost value, but not the lost arguments of its task',
     guarantee: 'a lost value can be computed again',
-    lesson: 'The arguments of a lost value may be lost too, so they must be reconstructed first.',
+    lesson:
+      "A lost value is reconstructed by running its task again. The task's arguments may have " +
+      'been lost too, so they must be reconstructed first.',
     scenarios: ['ray/lost-object'],
     seam: 'contract',
     layers: withOwner(ShallowOwner),
@@ -126,9 +136,12 @@ export const bugs: readonly Bug<RayLayers>[] = [
   {
     id: 'RY5',
     class: 'liveness',
-    title: "A value's place is only the name of a worker",
+    title:
+      "An owner records a value's location by worker name only, and misses the worker's restart",
     guarantee: 'an owner notices that a value is lost',
-    lesson: 'A worker that restarts quickly has the same name, but its store is empty.',
+    lesson:
+      'A worker that restarts quickly has the same name, but has lost all stored values. A ' +
+      "value's location must therefore also identify the worker's incarnation.",
     scenarios: ['ray/lost-object'],
     seam: 'contract',
     layers: withOwner(NameOnlyOwner),
@@ -137,7 +150,9 @@ export const bugs: readonly Bug<RayLayers>[] = [
     id: 'RY6',
     title: "The owner forgets a task's arguments when its result is ready",
     guarantee: 'a reconstructed value equals the lost one',
-    lesson: 'The arguments are the lineage of the value. They are needed again if it is lost.',
+    lesson:
+      'A task and its arguments are the lineage of its result. The owner must keep them, because ' +
+      'it has to run the task again if the result is lost.',
     scenarios: ['ray/lost-object'],
     seam: 'contract',
     layers: withOwner(ForgetfulOwner),
@@ -157,11 +172,12 @@ export const bugs: readonly Bug<RayLayers>[] = [
   {
     id: 'RY8',
     class: 'liveness',
-    title: 'A registration that completes after its task has ended is never released',
+    title: 'A reference is leaked if its task ends while the reference is being registered',
     guarantee: 'every value is removed once nothing refers to it',
     lesson:
-      'A task is abandoned when its caller dies. The owner of a future that the task was about ' +
-      'to borrow still counts that reference, so the task must release it when the reply arrives.',
+      "A task is cancelled when its caller dies. If the task has just asked a future's owner to " +
+      'count a new reference, the owner still counts it. The worker must release that reference ' +
+      "when the owner's reply arrives, or the value is never freed.",
     scenarios: ['ray/dead-caller'],
     seam: 'contract',
     layers: { makeRayWorker: (...args) => new LeakingWorker(...args) },

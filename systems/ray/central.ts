@@ -3,8 +3,8 @@ import { type Address, DRIVER, type Session } from './session.ts';
 import { Worker } from './worker.ts';
 
 /**
- * A worker for the design that ownership replaces, in which one central table on the driver owns
- * every future. It is only a baseline for measurements, and needs in-order message delivery.
+ * A worker for a centralized design, in which one table on the driver tracks every future. It is
+ * only a baseline against which to measure ownership, and needs in-order message delivery.
  */
 export class CentralTableWorker extends Worker {
   constructor(session: Session, config: RayConfig) {

@@ -1,7 +1,7 @@
 /**
- * @module The contract of Ray. An implementation exports `makeRayWorker`. Faultlab provides the
- *   programs, failure detection and reliable requests. `faultlab init ray FOLDER` writes a skeleton
- *   and a handout.
+ * @module The interface that a Ray implementation must provide. It exports `makeRayWorker`.
+ *   Faultlab provides the application programs, failure detection and reliable RPC. `faultlab init
+ *   ray FOLDER` writes starter code and instructions.
  */
 import type { Address, Session } from './session.ts';
 
@@ -11,13 +11,16 @@ export type { Address, Session };
 export interface Future {
   /** An ID that is unique within the run. A task that runs again creates new futures. */
   readonly id: string;
-  /** The worker that called the task. */
+  /** The worker that submitted the task. It tracks the future's value and reference count. */
   readonly owner: Address;
   /** The name of the task. */
   readonly task: string;
 }
 
-/** A call of a user's function. It is plain data, so a message can carry it. */
+/**
+ * The description of a task: an application function and its arguments. It is plain data, so it can
+ * be sent in a message.
+ */
 export interface TaskSpec {
   readonly name: string;
   readonly fn: string;
@@ -26,13 +29,20 @@ export interface TaskSpec {
   readonly args: readonly Future[];
 }
 
-/** The result of a task. The error of a user's function is a result like any other. */
+/**
+ * The result of a task. If the task's function throws, the result has `error` set, and is stored
+ * and passed on like any other value.
+ */
 export interface Value {
   readonly data: number;
-  /** The futures inside the value. A task that receives the value borrows them. */
+  /**
+   * The futures nested inside the value. A task that receives the value must register a reference
+   * with each future's owner, which is called borrowing the future.
+   */
   readonly futures: readonly Future[];
   /**
-   * True if the value is 100 KB or more. It then stays in the store of the worker that computed it.
+   * True if the value represents 100 KB or more. A large value stays in the object store of the
+   * worker that computed it, whereas a small value is sent to its owner.
    */
   readonly isLarge: boolean;
   readonly error?: string;
@@ -49,9 +59,9 @@ export interface TaskContext {
 /** The settings of a worker. */
 export interface RayConfig {
   /**
-   * Runs a user's function, and passes its result to `done` in a later event.
+   * Runs a task's function, and passes its result to `done` asynchronously.
    * @param args the values of `spec.args`
-   * @returns a function that abandons the execution
+   * @returns a function that cancels the execution
    */
   execute(
     spec: TaskSpec,
@@ -61,7 +71,9 @@ export interface RayConfig {
   ): () => void;
 }
 
-/** A worker, or the driver. */
+/**
+ * The Ray runtime on one node. It runs on every worker, and on the driver, which starts the jobs.
+ */
 export interface RayWorker {
   /** Executes a job's main function on this node. It is called only on the driver. */
   runMain(spec: TaskSpec, done: (value: Value) => void): void;
@@ -69,7 +81,10 @@ export interface RayWorker {
   countValues(): number;
 }
 
-/** Creates a worker without any state. It is called once per session, also on the driver. */
+/**
+ * Creates a worker without any state. It is called on every node, including the driver, and again
+ * whenever a node rejoins after it has crashed or been declared dead.
+ */
 export type MakeRayWorker = (session: Session, config: RayConfig) => RayWorker;
 
 /** The names that a worker may pass to `env.point`, so that scenarios can crash it there. */

@@ -1,4 +1,7 @@
-/** The directory, which runs on the driver's node and decides which workers are alive. */
+/**
+ * The directory: a membership service on the driver's node that uses heartbeats to decide which
+ * workers are alive.
+ */
 import type { Env } from '../../sim/index.ts';
 import { type Address, DRIVER, type Envelope, nodeOf, Session, type View } from './session.ts';
 
@@ -9,9 +12,9 @@ interface Heartbeat {
 }
 
 export class Directory {
-  /** The driver's own session. */
+  /** The driver's RPC endpoint. */
   readonly session: Session;
-  /** The number of worker sessions that the directory has declared dead. */
+  /** The number of times that the directory has declared a worker dead. */
   deaths = 0;
   private view: View = { version: 0, members: [DRIVER] };
   private readonly live = new Map<string, { readonly address: Address; heardMs: number }>();
@@ -69,7 +72,10 @@ export class Directory {
   }
 }
 
-/** Registers a worker with the directory, and calls `start` for each of its sessions. */
+/**
+ * Registers a worker with the membership service, and keeps sending heartbeats. Calls `start` with
+ * a new RPC session when the worker joins, and again whenever it rejoins after being declared dead.
+ */
 export function joinCluster(env: Env, timeoutMs: number, start: (session: Session) => void): void {
   let session: Session | undefined;
   let version = 0;

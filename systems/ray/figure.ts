@@ -35,7 +35,7 @@ function addCluster(
   return observer;
 }
 
-/** Runs one job, and waits until its references have been released. */
+/** Runs one job, and then waits briefly so that the workers can release its futures. */
 async function runJob(
   t: Tester<unknown, RayLayers>,
   { nodes }: RayObserver,
@@ -50,12 +50,19 @@ async function runJob(
 
 export const load: Scenario = defineScenario({
   name: 'ray/load',
-  description: 'counts the requests at the busiest node while each worker calls 100 tasks',
+  description:
+    'counts the requests that the busiest node handles while each worker submits 100 tasks',
   once: true,
   layers: rayLayers,
   params: z.object({
     workers: z.int().min(1).max(100).default(4).describe('number of workers'),
-    table: z.enum(['ownership', 'central']).default('ownership').describe('who owns the futures'),
+    table: z
+      .enum(['ownership', 'central'])
+      .default('ownership')
+      .describe(
+        'where futures are tracked: on the worker that submitted the task (ownership), or in one ' +
+          'table on the driver (central)',
+      ),
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
@@ -75,7 +82,14 @@ export const rebuild: Scenario = defineScenario({
   once: true,
   layers: rayLayers,
   params: z.object({
-    blocks: z.int().min(4).max(400).default(8).describe('number of blocks to load and map'),
+    blocks: z
+      .int()
+      .min(4)
+      .max(400)
+      .default(8)
+      .describe(
+        'number of data blocks in the job; each is loaded by one task and transformed by another',
+      ),
   }),
   plan: () => ({
     profile: 'steady',
@@ -85,7 +99,7 @@ export const rebuild: Scenario = defineScenario({
   run: (t, observer) => runJob(t, observer, 'reuse', t.params.blocks),
 });
 
-const SOURCE = 'Derived from the protocol of Wang et al., NSDI 2021; not a plot of the paper';
+const SOURCE = 'Derived from the protocol in Wang et al., NSDI 2021; the paper has no such figure';
 const WORKERS = [1, 2, 4, 8, 16, 32];
 
 const loadFigure: Figure = {
@@ -104,15 +118,17 @@ const loadFigure: Figure = {
       name: 'ownership',
       set: { table: 'ownership' },
       tolerance: 0,
-      // Each worker handles one execute request for its parent task, plus an execute, a locate and
-      // a release request per child task.
+      // Each worker runs one parent task, which submits `CALLS_PER_WORKER` child tasks. The worker
+      // handles one `execute` request for the parent, and three requests per child: `execute`,
+      // `locate` and `release`.
       points: WORKERS.map((workers) => [workers, 3 * CALLS_PER_WORKER + 1] as const),
     },
     {
       name: 'central table',
       set: { table: 'central' },
       tolerance: 0,
-      // The driver handles a create, a locate and a release for every task of the job.
+      // The driver handles three requests for every task of the job: `create`, `locate` and
+      // `release`.
       points: WORKERS.map((workers) => [workers, 3 * (CALLS_PER_WORKER + 1) * workers] as const),
     },
   ],
@@ -134,7 +150,8 @@ const rebuildFigure: Figure = {
       name: 'lost values and their lost arguments',
       set: {},
       tolerance: 0,
-      // A quarter of the mapped blocks are lost, each with the loaded block that it came from.
+      // The crashed worker held a quarter of the blocks. Two tasks run again for each of those
+      // blocks: the one that loads it and the one that transforms it.
       points: [4, 8, 16, 32, 64].map((blocks) => [blocks, (2 * blocks) / REBUILD_WORKERS] as const),
     },
   ],

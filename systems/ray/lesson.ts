@@ -7,16 +7,17 @@ const reuse = { ...params, program: 'reuse' };
 const challenge: Challenge = {
   title: 'Make reconstruction return a wrong value',
   text:
-    "This owner forgets a task's arguments as soon as the result is ready. Make the job return " +
-    'a result that differs from that of a sequential run.',
+    "With this bug, a future's owner forgets the task's arguments as soon as the result is " +
+    'ready. Make the job return a result that differs from that of a sequential run.',
   run: { ...run, params: reuse },
   bug: 'RY6',
   goal: { check: 'results equal those of a sequential run' },
   maxMoves: 2,
   startMs: 20,
   hints: [
-    'The arguments matter again only if a finished task must run a second time.',
-    'The job sums the mapped blocks twice. Destroy one of them between the two sums.',
+    "The owner needs a finished task's arguments only if it must run that task a second time.",
+    'The job sums the results of its map tasks twice. Between the two sums, crash a worker ' +
+      'that stores one of those results.',
   ],
   diff: {
     file: 'systems/ray/owner.ts',
@@ -25,8 +26,9 @@ const challenge: Challenge = {
   },
   solution: [{ do: 'crash', node: 'w1', atMs: 100 }],
   debrief:
-    'The owner ran the lost map task without its argument. It may remove a value that has no ' +
-    'references, but it must keep the lineage of every value that is still in use.',
+    'The result of a map task was lost, and its owner ran the task again without its argument. ' +
+    'An owner may free a value that has no references, but it must keep the lineage (the task ' +
+    'and its arguments) of every value that is still in use.',
 };
 
 export const ownership: Lesson = {
@@ -34,22 +36,25 @@ export const ownership: Lesson = {
   title: 'Who is responsible for a future?',
   source: 'Ownership (NSDI 2021)',
   text:
-    'Tasks call other tasks and pass futures around. Some node must know where each value is, ' +
-    'when to remove it, and how to compute it again. Ray gives this job to the caller.',
+    "Tasks call other tasks and pass futures around. Some node must know where each future's " +
+    'value is, when to free it, and how to recompute it. In Ray, this is the worker that called ' +
+    "the task, which is the future's owner.",
   run,
   steps: [
     {
       act: 'Call a task from another task',
       ask: {
         question:
-          'The task produce, on w0, calls the task block, which runs on w1. Who owns block?',
+          'The task "produce" runs on worker w0 and calls the task "block", which runs on worker ' +
+          'w1. Which node owns the future for the result of "block"?',
         options: ['The driver', 'w0, the caller', 'w1, which stores the value'],
         answer: 'w0, the caller',
       },
       windowMs: [0, 32.2],
       say:
-        'The value of block stays in the store of w1. But w0 made the call, so w0 records its ' +
-        'location, its references and its lineage. The driver is not involved in the call.',
+        'The result of "block" is stored on w1. But w0 called the task, so w0 owns the future: ' +
+        "it records the value's location, its references and how to recompute it. The driver is " +
+        'not involved in the call.',
       highlight: [
         { message: 'request', from: 'driver', to: 'w0' },
         { message: 'request', from: 'w0', to: 'w1' },
@@ -63,14 +68,16 @@ export const ownership: Lesson = {
       change: { params: reuse, moves: [{ do: 'crash', node: 'w1', atMs: 100 }] },
       ask: {
         question:
-          'The driver owns load1 and map1, which were on w1. sum2 needs map1. What runs again?',
+          'Worker w1 crashes, and loses the results of the tasks load1 and map1. map1 takes ' +
+          'load1 as its argument, and the task sum2 still needs map1. Which tasks run again?',
         options: ['Only map1', 'load1 and map1', 'The whole job'],
         answer: 'load1 and map1',
       },
       windowMs: [99, 554.7],
       say:
-        'The owner is alive, so it still has the lineage. It runs map1 again, and first load1, ' +
-        'because that argument was lost too. The values on the other workers are reused.',
+        'The driver owns both lost results and is alive, so it knows how to recompute them. It ' +
+        'first runs load1 again, because map1 needs it as an argument, and then map1. The values ' +
+        'on the other workers are reused.',
       highlight: [
         { panel: 'Tasks', ids: ['c0.0/load1', 'c0.0/map1'], note: 'reconstructed' },
         { node: 'driver', note: 'has the lineage' },
@@ -82,21 +89,25 @@ export const ownership: Lesson = {
       change: { moves: [{ do: 'crash', node: 'w0', atMs: 80 }] },
       ask: {
         question:
-          'Back to step 1. The task consume has borrowed the future of block, whose value is ' +
-          'safe on w1. Its owner w0 crashes. Can consume still use it?',
-        options: ['Yes, the value exists', 'No, it fails and runs again'],
-        answer: 'No, it fails and runs again',
+          'This is the job from step 1 again. The task "consume" holds the future for the result ' +
+          'of "block", which is stored on w1. The future\'s owner, w0, crashes. Can "consume" ' +
+          'still use the future?',
+        options: [
+          'Yes, because the value is still stored on w1',
+          'No, the task "consume" fails and runs again',
+        ],
+        answer: 'No, the task "consume" fails and runs again',
       },
       windowMs: [79, 671.6],
       say:
-        'Only w0 knew about the future, so consume fails on w1. The driver, which is the ' +
-        'nearest live caller, runs produce again and gets a new future. It then runs consume ' +
-        'on w2, which passes the new block to the task map.',
+        'Only the owner w0 knew where the future\'s value was, so "consume" fails on w1. The ' +
+        'driver, which called "produce", runs that task again and gets a new future. It then ' +
+        'runs "consume" on w2, which passes the new future to the task "map".',
       highlight: [
         {
           panel: 'Tasks',
           ids: ['c0.0/block', 'c0.0/produce', 'c0.0/consume'],
-          note: 'block and produce ran twice; consume failed once',
+          note: '"block" and "produce" ran twice; "consume" failed once',
         },
         { node: 'w0', note: 'owned block' },
         { node: 'w1', note: 'consume failed here' },

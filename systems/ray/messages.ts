@@ -8,7 +8,7 @@ export interface Place {
   readonly key: string;
 }
 
-/** A finished task's small value, or the place of its large value. */
+/** A finished task's result: the value itself if it is small, or its location if it is large. */
 export type Result =
   { readonly value: Value } | { readonly place: Place; readonly futures: readonly Future[] };
 
@@ -52,7 +52,10 @@ export function forAll<T, R>(
   }
 }
 
-/** The futures that one task or one stored value refers to. Their owners count each reference. */
+/**
+ * The references to futures that one task or one stored value holds. Each future's owner counts
+ * these references, and frees the future's value when none is left.
+ */
 export class References {
   private readonly session: Session;
   private readonly held: Future[] = [];
@@ -72,7 +75,8 @@ export class References {
   borrow(futures: readonly Future[], done: (areAlive: boolean) => void): void {
     const register = (future: Future, registered: (isAlive: boolean) => void): void =>
       this.session.request(future.owner, 'hold', { id: future.id }, (reply) => {
-        // The release is sent only after this reply, so that it cannot overtake the registration.
+        // Record the reference only now that the owner has replied. Otherwise a `release` request
+        // could overtake this `hold` request.
         if (reply !== undefined) this.add(future);
         registered(reply !== undefined);
       });

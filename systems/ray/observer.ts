@@ -10,9 +10,11 @@ import type {
 import type { Directory } from './directory.ts';
 import { type Machine, runTask } from './programs.ts';
 
-/** Runs the users' functions for all workers, and checks the task executions that it observes. */
+/**
+ * Runs the task functions for all workers, and checks that no task runs twice without a failure.
+ */
 export class RayObserver extends TaskMonitor {
-  /** The latest session of each node, with its worker. */
+  /** Each node's newest RPC session and Ray worker, by node name. */
   readonly nodes: Map<string, { session: Session; worker: RayWorker }> = new Map();
   directory: Directory | undefined;
   private readonly tester: Tester<unknown, unknown>;
@@ -22,7 +24,7 @@ export class RayObserver extends TaskMonitor {
     this.tester = t;
   }
 
-  /** Creates the worker of a session. */
+  /** Creates and records the Ray worker for a node that has just joined the cluster. */
   start(session: Session, makeRayWorker: MakeRayWorker): RayWorker {
     const worker = makeRayWorker(session, this.configOf(session));
     this.nodes.set(session.env.id, { session, worker });

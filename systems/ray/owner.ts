@@ -1,4 +1,7 @@
-/** The ownership table: it schedules tasks, counts references and reconstructs lost values. */
+/**
+ * A worker's ownership table, which tracks the futures that the worker owns. It schedules their
+ * tasks, counts their references and reconstructs lost values.
+ */
 import type { Future, TaskSpec } from './contract.ts';
 import {
   forAll,
@@ -15,17 +18,17 @@ import type { Address, Session } from './session.ts';
 export const RETRY_MS = 20;
 
 /**
- * An entry of the ownership table. It is kept after its value is dropped, because `spec` is needed
- * to reconstruct the values that depend on it.
+ * The owner's record of one future. It is kept even after the future's value is freed, because its
+ * task may have to run again to reconstruct another value that depends on it.
  */
 export interface Entry {
   readonly id: string;
   spec: TaskSpec;
   isRunning: boolean;
   result: Result | undefined;
-  /** The references that the value holds to the futures nested inside it. */
+  /** The references that this future's value holds to other futures nested inside it. */
   inner: References | undefined;
-  /** The addresses that hold a reference to this future, with one element per reference. */
+  /** The workers that hold a reference to this future. A worker appears once per reference. */
   holders: Address[];
   readonly waiters: ((reply: ResultReply) => void)[];
 }
@@ -33,7 +36,7 @@ export interface Entry {
 export class Owner {
   protected readonly session: Session;
   private readonly table = new Map<string, Entry>();
-  /** The entries that have a value. */
+  /** The table entries whose value currently exists. */
   private readonly ready = new Set<Entry>();
   private attempts = 0;
 
@@ -56,7 +59,10 @@ export class Owner {
     session.onChange(() => this.onViewChange());
   }
 
-  /** Adds a future with one reference from `holder`, and starts its task. */
+  /**
+   * Adds a future to the table, with one reference held by the worker `holder`, and starts its
+   * task.
+   */
   create(id: string, spec: TaskSpec, holder: Address): void {
     const state = { isRunning: false, result: undefined, inner: undefined };
     const entry: Entry = { id, spec, ...state, holders: [holder], waiters: [] };
@@ -68,7 +74,7 @@ export class Owner {
     return this.ready.size;
   }
 
-  /** Runs the task of a value that is needed again, after it was lost or released. */
+  /** Runs a future's task again, because its value was lost or freed and is now needed. */
   protected reconstruct(entry: Entry): void {
     this.start(entry);
   }
@@ -78,14 +84,20 @@ export class Owner {
     this.dropValue(entry);
   }
 
-  /** Returns true if the value was on a dead worker, or contains the future of a dead owner. */
+  /**
+   * Returns true if a result is no longer usable: either it was stored on a worker that has died,
+   * or it contains a future whose owner has died.
+   */
   protected isLost(result: Result): boolean {
     const { session } = this;
     if ('place' in result && session.isDead(result.place.worker)) return true;
     return futuresIn(result).some(({ owner }) => session.isDead(owner));
   }
 
-  /** Registers a new value as a holder of the futures inside it. */
+  /**
+   * Registers references to the futures nested inside a task's result, so that their values are not
+   * freed while the result exists.
+   */
   protected holdInner(inner: References, futures: readonly Future[], done: () => void): void {
     inner.borrow(futures, done);
   }
@@ -130,7 +142,10 @@ export class Owner {
     inner.release();
   }
 
-  /** Borrows the task's arguments, and then runs the task, retrying until it has an outcome. */
+  /**
+   * Registers references to the task's arguments, and then runs the task. Retries until the task
+   * finishes or the owner of an argument dies.
+   */
   private start(entry: Entry): void {
     entry.isRunning = true;
     const args = new References(this.session);

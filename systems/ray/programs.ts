@@ -1,8 +1,11 @@
-/** The users' functions, and a sequential interpreter for them. */
+/**
+ * The application programs that run on Ray, and a sequential interpreter that computes their
+ * expected results.
+ */
 import { callTask, type Job, type JobOutcome, type JobPrograms } from '../../harness/index.ts';
 import type { Future, TaskContext, TaskSpec, Value } from './contract.ts';
 
-/** The arguments of a user's function. A deterministic function does not call `random`. */
+/** The inputs of a task's function. A deterministic function does not call `random`. */
 interface Call {
   readonly params: readonly number[];
   readonly args: readonly Value[];
@@ -30,12 +33,15 @@ const small = (data: number, futures: Future[] = []): Value => ({ data, futures,
 const large = (data: number): Value => ({ data, futures: [], isLarge: true });
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
 
-/** Combines values so that a missing, repeated or misplaced one changes the result. */
+/** Hashes a list of values, so that a missing, repeated or reordered value changes the result. */
 function combine(values: readonly Value[]): number {
   return values.reduce((sum, { data }) => (sum * 31 + data) % 1_000_003, 1);
 }
 
-/** Loads and maps some blocks, and sums them twice, with a pause in which blocks may be lost. */
+/**
+ * A program that loads and transforms `width` blocks of data, and sums the results twice. It pauses
+ * between the two sums, so that a crash can destroy blocks that the second sum needs.
+ */
 function* sumTwice({ params: [seed, width], call }: Call, load: string): Steps {
   const blocks = range(width!).map((i) => call(`load${i}`, load, [seed! + i]));
   const mapped = blocks.map((block, i) => call(`map${i}`, 'map', [], [block]));
@@ -50,14 +56,17 @@ function* getAll(futures: readonly Future[]): Steps {
   return small(combine(values));
 }
 
-/** Passes the result of one task to another, which borrows the future inside that result. */
+/**
+ * A program in which the task `produce` returns a future, and the task `consume` uses that future
+ * although another worker owns it.
+ */
 function produceAndConsume({ params: [seed], call }: Call): Steps {
   return getAll([call('consume', 'consume', [], [call('produce', 'produce', [seed!])])]);
 }
 
 /**
- * The main functions of the jobs. They run on the driver, and never borrow futures because they
- * have no caller.
+ * The main function of each program, by program name. A main function runs on the driver. It has no
+ * caller, so it never receives futures that another worker owns.
  */
 const mains: Readonly<Record<string, (call: Call) => Steps>> = {
   reuse: (call) => sumTwice(call, 'load'),
@@ -104,7 +113,7 @@ function* stepsOf(fn: string, call: Call): Steps {
   return 'data' in result ? result : yield* result;
 }
 
-/** Runs a user's function. If one of its inputs is an error, the result is that error. */
+/** Runs a task's function. If one of its inputs is an error, the result is that error. */
 export function runTask(
   { name, fn, params }: TaskSpec,
   args: readonly Value[],

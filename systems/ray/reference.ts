@@ -1,7 +1,7 @@
 import type { MakeRayWorker } from './contract.ts';
 import { Worker } from './worker.ts';
 
-/** The replaceable parts of Ray. */
+/** The components of Ray that a user's implementation or a known bug can replace. */
 export interface RayLayers {
   readonly makeRayWorker: MakeRayWorker;
 }

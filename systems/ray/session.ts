@@ -3,12 +3,12 @@ import type { Env } from '../../sim/index.ts';
 
 /**
  * The name of one session of a node, such as `w0#3`. A worker gets a new address after a crash, and
- * after the directory has declared it dead. The number is the version of the membership view in
- * which the session started.
+ * after the membership service has declared it dead. The number is the version of the membership
+ * view in which the session started.
  */
 export type Address = string;
 
-/** A membership view: the directory's versioned list of the live sessions. */
+/** A membership view: a versioned list of the addresses of the live nodes. */
 export interface View {
   readonly version: number;
   readonly members: readonly Address[];
@@ -63,7 +63,8 @@ export class Session {
   }
 
   /**
-   * Returns true if this node knows that the session at `address` has ended, which is permanent.
+   * Returns true if this node knows that the worker at `address` has crashed or been declared dead.
+   * A dead address never becomes live again.
    */
   isDead(address: Address): boolean {
     const { version, members } = this.view;

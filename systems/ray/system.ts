@@ -19,7 +19,7 @@ import { rayLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 
-/** All values must be removed within this many ms after the last job. */
+/** The deadline for freeing all stored values after the last job has finished, in ms. */
 const CLEAN_UP_MS = 10_000;
 
 export const ray: Pack = defineSystem({
@@ -28,7 +28,11 @@ export const ray: Pack = defineSystem({
   title: 'Ray',
   params: {
     workers: z.int().min(1).max(200).default(3).describe('number of workers'),
-    timeoutMs: settableMs(200, 400, 'silence after which a worker is declared dead'),
+    timeoutMs: settableMs(
+      200,
+      400,
+      'how long a worker may miss heartbeats before it is declared dead',
+    ),
   },
   sizes: ['workers'],
   layers: rayLayers,
@@ -66,9 +70,11 @@ export const ray: Pack = defineSystem({
     const cleanUp = async (): Promise<void> => {
       while (leaking().length > 0) await t.sleep(100);
     };
-    await t.expectDone('all values are removed in the end', CLEAN_UP_MS, cleanUp(), () => ({
+    await t.expectDone('all values are freed after the last job', CLEAN_UP_MS, cleanUp(), () => ({
       kind: 'a value was never removed',
-      message: `values remain on ${leaking().join(', ')} ${CLEAN_UP_MS} ms after the last job`,
+      message:
+        `${CLEAN_UP_MS} ms after the last job finished, these nodes still have values that were ` +
+        `never freed: ${leaking().join(', ')}`,
     }));
   },
   scenarios,
@@ -76,23 +82,29 @@ export const ray: Pack = defineSystem({
   bugs,
   hints: [
     {
-      checks: ['no value is removed while it is in use', 'all values are removed in the end'],
+      checks: ['no value is removed while it is in use', 'all values are freed after the last job'],
       guarantee: 'a value exists exactly as long as something refers to it',
       source: "the system's handout",
       tests: [],
       questions: [
-        'Who holds a future while the result that contains it is in flight?',
-        'Can a release overtake the request that registers the same reference?',
-        'What if a task is abandoned while the registration of a reference is in flight?',
-        'Who removes the references and the values of a dead worker?',
+        'When a task returns a future, which node holds a reference to it while the result is ' +
+          'in flight?',
+        'Can the request that releases a reference overtake the request that registers it?',
+        'If a task is cancelled while it is registering a reference, is that reference still ' +
+          'released?',
+        'When a worker dies, do the other nodes drop the references that it held and the ' +
+          'values that it owned?',
       ],
     },
     {
-      checks: ['the caller owns a future'],
-      guarantee: 'the driver is not involved in the calls of other tasks',
+      checks: ['the worker that submits a task owns its future'],
+      guarantee: 'the driver is not involved when one task submits another',
       source: "the system's handout",
       tests: [],
-      questions: ['Does context.call record the future on the calling worker?'],
+      questions: [
+        'Does context.call() make the calling worker, rather than the driver, the owner of the ' +
+          'new future?',
+      ],
     },
   ],
   figures,

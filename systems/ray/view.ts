@@ -29,7 +29,8 @@ const cluster = clusterView<ShownNode>({
   narrate: ({ fields: { dead } }, before) =>
     dead === undefined || dead === before.dead
       ? undefined
-      : `The directory declares ${nodeOf(dead)} dead. Its futures and stored values are lost.`,
+      : `The driver declares ${nodeOf(dead)} dead. The futures that it owned and the values that ` +
+        'it stored are lost.',
   playground: {
     scenario: 'ray/quiet',
     seed: '1',
@@ -44,8 +45,8 @@ const cluster = clusterView<ShownNode>({
     {
       ...taskGraphPanel('Tasks'),
       caption:
-        'finished tasks of the latest job and where they ran; arrow = a result and the task ' +
-        'that uses it; orange = finished twice',
+        "the latest job's finished tasks and where they ran; an arrow leads from a task to one " +
+        'that uses its result; orange tasks finished twice',
     },
     {
       kind: 'shards',

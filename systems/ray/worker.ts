@@ -11,13 +11,16 @@ import {
 import { Owner, RETRY_MS } from './owner.ts';
 import type { Address, Session } from './session.ts';
 
-/** A task that is running here, or whose owner has not confirmed its result yet. */
+/**
+ * A task that is running on this worker, or that has finished but whose owner has not yet confirmed
+ * receipt of the result.
+ */
 export interface Execution {
   readonly key: string;
   readonly caller: Address;
   readonly references: References;
   readonly reply: (reply: ResultReply) => void;
-  /** Stops the user's function. */
+  /** Cancels the task's function. */
   cancel: () => void;
 }
 
@@ -46,7 +49,8 @@ export class Worker implements RayWorker {
         reply({});
       },
     });
-    // Tasks and values share the fate of their owner, because no other node knows about them.
+    // When a worker dies, cancel the tasks and delete the values that it owned. No other node
+    // tracks them, so nothing else would ever free them.
     session.onChange(() => {
       for (const [key, { caller }] of this.executions) if (session.isDead(caller)) this.end(key);
       for (const [key, one] of this.store) if (session.isDead(one.owner)) this.store.delete(key);
@@ -70,7 +74,10 @@ export class Worker implements RayWorker {
     return this.session.address;
   }
 
-  /** Fails a task that needs a future whose owner has died. The task's owner then runs it again. */
+  /**
+   * Fails a task because it needs a future whose owner has died. The worker that submitted the task
+   * then runs it again.
+   */
   protected onOwnerDied(execution: Execution): void {
     if (!this.executions.has(execution.key)) return;
     this.end(execution.key);
@@ -78,8 +85,9 @@ export class Worker implements RayWorker {
   }
 
   /**
-   * Returns true if a finished task must keep its references until the task's owner confirms that
-   * it has borrowed the futures inside the result.
+   * Returns true if a finished task must keep its references until its owner sends `confirm`. This
+   * is needed if the result contains futures, because the owner must first register its own
+   * references to them.
    */
   protected awaitsConfirmation(value: Value): boolean {
     return value.futures.length > 0;
@@ -152,7 +160,10 @@ export class Worker implements RayWorker {
     });
   }
 
-  /** Fetches a value if it is large, and borrows the futures inside it. */
+  /**
+   * Passes a result's value to `done`. First fetches the value from another worker if it is large,
+   * and registers references to the futures nested inside it.
+   */
   private load(
     execution: Execution,
     future: Future,
