@@ -5,7 +5,7 @@ import { InvalidationDaemon } from './daemon.ts';
 import type { MemcacheLayers } from './reference.ts';
 import { LookAsideWebServer } from './web-server.ts';
 
-/** A cache that accepts every set, like memcached without leases. */
+/** A cache that accepts every `set` request without checking its lease token. */
 export class TokenIgnoringCache extends CacheServer {
   protected override isValid(): boolean {
     return true;

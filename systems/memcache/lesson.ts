@@ -120,7 +120,7 @@ export const staleForever: Lesson = {
         { message: 'delete', from: 'us-daemon', to: 'eu-a0' },
         { message: 'select.reply', from: 'eu-db', note: 'old value: empty' },
         { message: 'set', from: 'c1' },
-        { node: 'eu-db', note: 'gets the write last' },
+        { node: 'eu-db', note: 'gets the write late' },
         {
           panel: 'Copies',
           ids: ['eu-db', 'eu-a0'],

@@ -131,8 +131,8 @@ export const scenarios: readonly MemcacheScenario[] = [
   {
     name: 'memcache/one-marker',
     description:
-      'two writes share one remote marker per key, as in the paper, so replicating the first ' +
-      'write removes the marker that the second still needs',
+      'with one remote marker per key, as in the paper, replicating the first of two writes ' +
+      'removes the marker that the second write still needs',
     expect: 'violation',
     layers: { markerOf: ({ key }) => key },
     ...scripted(

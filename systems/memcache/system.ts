@@ -167,7 +167,9 @@ export const memcache: Pack = defineSystem({
     },
     {
       checks: [ONE_DATABASE_READ_CHECK, CACHE_DOWN_CHECK],
-      guarantee: 'the cache protects the database, and the loss of a cache server blocks no reader',
+      guarantee:
+        'the cache shields the database from concurrent misses, and a failed cache server blocks ' +
+        'no reader',
       source: 'Scaling Memcache at Facebook §3.2.1, §3.3',
       tests: [],
       questions: [

@@ -66,8 +66,8 @@ const regions: ClusterView = clusterView<Shown>({
     if (item === undefined) return undefined;
     if (item.isCached) return `${id} caches ${item.key} = ${JSON.stringify(item.value)}.`;
     return item.token === null
-      ? `${id} deletes ${item.key} and voids its lease.`
-      : `${id} misses ${item.key}, and issues lease ${item.token}.`;
+      ? `${id} deletes ${item.key} and invalidates its lease token.`
+      : `${id} has a miss for ${item.key}, and issues lease token ${item.token}.`;
   },
   playground: {
     scenario: 'memcache/stale-set',

@@ -103,7 +103,8 @@ export class GroupClient {
   ): void {
     const { env, number } = this;
     const request: Partial<Request> = text === undefined ? { key } : { key, text };
-    // A separate assignment makes whole runs 5% faster than setting the field in the literal.
+    // Assign `number` here rather than in the object literal above, because that was measured to
+    // make simulations 5% faster.
     request.number = number;
     this.done = done;
     this.send = () => {

@@ -109,8 +109,8 @@ export interface Participant {
   /** Called for each new view that includes this participant, as a full or joining member. */
   adopt(view: View, before: View): void;
   /**
-   * True if the participant has the group's whole state. If the participant is still joining (the
-   * view's `newcomer`), the master then makes it a full member.
+   * True if this participant has a full copy of the group's data. The membership service promotes a
+   * joining node to a full member once this is true.
    */
   readonly isReady: boolean;
 }

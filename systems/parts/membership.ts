@@ -8,7 +8,10 @@ import { serveMachine } from './service.ts';
 export interface Group {
   /** The masters: the nodes that run the membership service. */
   readonly masters: readonly string[];
-  /** How long a member may act without hearing from the masters, in ms. */
+  /**
+   * The duration of a member's lease: how long it may act without hearing from the membership
+   * service, in ms.
+   */
   readonly leaseMs: number;
   /** The time after which a member retransmits an unacknowledged message, in ms. */
   readonly repeatMs: number;
@@ -66,7 +69,10 @@ export type MembershipRequest =
 /** The replicated state of the membership service. */
 interface State {
   view: View;
-  /** The members that have a full copy of the group's data. The last of them is never removed. */
+  /**
+   * The members that have a full copy of the group's data. If only one is left, it is never
+   * removed.
+   */
   ready: readonly string[];
   /** The number of leases that each member has been granted. */
   renewals: Readonly<Record<string, number>>;

@@ -64,8 +64,8 @@ export class Stream<T extends Numbered> {
   }
 
   /**
-   * Sets the retransmission timer, unless it is already set. When it fires, it retransmits the
-   * unacknowledged items that were already buffered when it was set.
+   * Sets the retransmission timer, unless it is already set. When the timer fires, the stream
+   * resends each item that has been unacknowledged since the timer was set.
    */
   private scheduleRetransmission(): void {
     if (this.isTimerSet) return;

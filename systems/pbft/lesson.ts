@@ -110,7 +110,7 @@ export const twoFacedPrimary: Lesson = {
           panel: 'Sequence numbers',
           ids: ['r1', 'r2', 'r3'],
           indexes: [4, 5],
-          note: 'the waiting requests, proposed by r1',
+          note: 'the requests #1 and #2, proposed by the new primary r1',
         },
         { panel: 'Votes', ids: ['View change to 1'] },
       ],

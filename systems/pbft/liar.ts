@@ -51,7 +51,8 @@ export function lying(env: Env, lies: readonly Lie[], group: Group, sign: Sign):
     receive,
     send: (to: string, type: string, message: unknown) =>
       sendAll(to, replaced(type, message) ?? [[type, message]]),
-    // Ignore the replica's own display fields, so that the viewer keeps showing it as Byzantine.
+    // Discard the state that the wrapped replica publishes for the viewer, so that the viewer keeps
+    // showing the replica as Byzantine.
     show: () => {},
   });
 }

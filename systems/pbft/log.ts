@@ -7,7 +7,10 @@ import { numberOf } from './proofs.ts';
 export interface Slot {
   /** The pre-prepare that was accepted in the current view. */
   accepted?: Signed<PrePrepare> | undefined;
-  /** The proof that a request prepared with this sequence number, from the highest such view. */
+  /**
+   * The proof that a request prepared with this sequence number. If one prepared in several views,
+   * this is the proof from the highest view.
+   */
   prepared?: Prepared | undefined;
   committed?: PrePrepare | undefined;
   readonly prepare: Signed<Vote>[];

@@ -1,7 +1,7 @@
 /** The messages of PBFT. One-letter names in the comments, such as `t` and `P`, are the paper's. */
 import type { Signed } from '../parts/signatures.ts';
 
-/** A client's operation `o`, with a timestamp `t` that increases with each request (§4.1). */
+/** A client's request. The timestamp `t` increases with each request of that client (§4.1). */
 export interface Request {
   readonly t: number;
   readonly key: string;
@@ -9,7 +9,9 @@ export interface Request {
   readonly text?: string | undefined;
 }
 
-/** The reply to request `t`. The result `r` is the key's value before the operation. */
+/**
+ * The reply to the request with timestamp `t`. `result` is the key's value before the operation.
+ */
 export interface Reply {
   readonly view: number;
   readonly t: number;
@@ -54,14 +56,14 @@ export interface ViewChange {
   readonly view: number;
   /** `C`: the proof of the sender's last stable checkpoint. Empty if it has none yet. */
   readonly stable: readonly Signed<Checkpoint>[];
-  /** `P`: a proof for each later sequence number that has prepared at the sender. */
+  /** `P`: a proof for each sequence number that the sender prepared after its checkpoint. */
   readonly prepared: readonly Prepared[];
 }
 
 /** The message with which a new primary starts its view (§4.4). */
 export interface NewView {
   readonly view: number;
-  /** `V`: the view changes of 2f + 1 replicas. */
+  /** `V`: the view-change messages of 2f + 1 replicas. */
   readonly viewChanges: readonly Signed<ViewChange>[];
   /** `O`: the pre-prepares that the new view starts with. They are computed from `viewChanges`. */
   readonly prePrepares: readonly Signed<PrePrepare>[];
@@ -84,6 +86,6 @@ export interface Status {
 /** A state transfer to a replica that is behind a stable checkpoint (§4.3). */
 export interface Copy {
   readonly stable: readonly Signed<Checkpoint>[];
-  /** The service's snapshot at that checkpoint. */
+  /** The service's snapshot at the checkpoint that `stable` proves. */
   readonly copy: string;
 }

@@ -204,7 +204,10 @@ export class Replica {
     if (this.proofs.isStable(same)) this.stabilize(same);
   }
 
-  /** Advances the low water mark `h`, which makes room for more sequence numbers. */
+  /**
+   * Makes a checkpoint stable. This advances the low water mark `h`, so that the primary can assign
+   * more sequence numbers.
+   */
   private stabilize(stable: readonly Signed<messages.Checkpoint>[]): void {
     const { env, log } = this;
     if (numberOf(stable) <= log.h) return;

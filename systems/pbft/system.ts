@@ -64,8 +64,8 @@ export const pbft: Pack = defineSystem({
     'a replica sticks to what it has accepted':
       'a replica accepts at most one request per view and sequence number',
     'an honest primary sticks to its proposals':
-      'an honest primary proposes at most one request per view and sequence number',
-    'a correct primary proposes at most one request per view and sequence number':
+      'a correct primary proposes at most one request per view and sequence number',
+    'a view change tells of all that has prepared':
       'a view-change message includes every prepared request',
   },
   hints: [

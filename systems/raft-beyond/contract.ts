@@ -104,7 +104,10 @@ export interface RaftNodeConfig {
    * peer. If false, each group sends its own messages.
    */
   readonly sharesHeartbeats: boolean;
-  /** If false, a new server becomes a voter at once, without catching up as a learner. */
+  /**
+   * If true, a new server catches up as a non-voting learner before it becomes a voter. If false,
+   * it becomes a voter immediately.
+   */
   readonly usesLearners: boolean;
   /** Reports a protocol event to the simulator, which uses it to check invariants. */
   readonly report: (event: RaftEvent) => void;

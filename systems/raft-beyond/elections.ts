@@ -125,8 +125,8 @@ export class Elections {
   }
 
   /**
-   * True if this replica may start an election. Voters may, and so may a removed server until its
-   * removal is committed, because it may still be needed as the leader (§4.2.2).
+   * True if this replica may start an election. Every voter may. A removed server also may until
+   * its removal is committed, because it may be the only server that can win (§4.2.2).
    */
   private get mayCampaign(): boolean {
     const { id, configuration, state } = this.replica;

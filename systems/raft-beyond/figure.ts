@@ -18,7 +18,7 @@ export const idle: RaftScenario = {
     await t.sleep(SETTLED_MS);
     const before = counters.calls;
     await t.sleep(1000);
-    // The counter counts RPCs. No message is lost here, so each RPC is two messages.
+    // `counters.calls` counts RPCs. No message is lost here, so each RPC is a request and a reply.
     t.count('messages/s', 2 * (counters.calls - before));
   },
 };

@@ -1,4 +1,7 @@
-/** The Raft layer of one node: one replica per group, with a shared timer and shared heartbeats. */
+/**
+ * Runs many Raft groups on one node. The node has one replica per group, and the replicas share a
+ * timer and heartbeat messages.
+ */
 import type { Input } from '../../raft/core/input.ts';
 import type { Method } from '../../raft/core/messages.ts';
 import type { RequestVoteArgs } from '../../raft/index.ts';

@@ -26,7 +26,7 @@ export type RaftScenario<P = RaftParams> = SystemScenario<
   RaftEvent
 >;
 
-/** The time at which the faults of a scripted scenario start. */
+/** The time at which the faults of a scripted scenario start, in ms. */
 const START_MS = 300;
 const REQUESTS = ['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot', 'Heartbeat'];
 const THREE_NODES = { nodes: 3, groups: 1, keys: 1, changes: 0 } as const;
@@ -346,7 +346,7 @@ const returningFollower: RaftScenario = {
       () => {
         return (
           `the leader was ${before}, but after the partitioned follower s2 reconnected, it is ` +
-          `${describeLeader()}`
+          describeLeader()
         );
       },
     );

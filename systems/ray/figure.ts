@@ -104,7 +104,7 @@ const WORKERS = [1, 2, 4, 8, 16, 32];
 
 const loadFigure: Figure = {
   name: 'load',
-  title: 'Requests at the busiest node, with ownership and with a central table',
+  title: 'Requests at the busiest node, with futures tracked by their owners or centrally',
   source: SOURCE,
   kind: 'formula',
   brokenBy: 'RY7',

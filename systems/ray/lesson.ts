@@ -85,7 +85,7 @@ export const ownership: Lesson = {
       ],
     },
     {
-      act: 'Crash the owner instead',
+      act: 'Crash the worker that owns a future',
       change: { moves: [{ do: 'crash', node: 'w0', atMs: 80 }] },
       ask: {
         question:
