@@ -172,8 +172,8 @@ const messageLabels: MessagesView = {
   words: {
     prepare: ({ content }: Envelope<'prepare'>) => `prepare ${formatNumber(content.n)}`,
     promise({ seq, content: { n, accepted } }: Envelope<'promise'>, { to }: Sent) {
-      const promise =
-        `promises ${to} to accept no proposal below ${formatNumber(n)} ` + `in instance ${seq}`;
+      const number = formatNumber(n);
+      const promise = `promises ${to} to accept no proposal below ${number} in instance ${seq}`;
       if (accepted === undefined) return { short: 'promise', told: promise };
       const earlier = formatNumber(accepted.n);
       const told = `${promise}, and reports that it has accepted proposal ${earlier}`;
