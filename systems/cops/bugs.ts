@@ -40,7 +40,7 @@ class ForgetfulClient extends ClientLibrary {
   }
 }
 
-/** A client whose get transaction is only a set of parallel gets. */
+/** A buggy client that implements a get transaction as parallel gets, with no second round. */
 export class OneRoundClient extends ClientLibrary {
   override getTransaction(keys: readonly string[]): Promise<(string | null)[]> {
     return Promise.all(keys.map((key) => this.get(key)));
@@ -54,7 +54,8 @@ class NewestVersionClient extends ClientLibrary {
 }
 
 const VISIBILITY = 'a write becomes visible only after the writes that it depends on';
-const SNAPSHOT = 'no value of a get transaction depends on a newer version of another of its keys';
+const SNAPSHOT =
+  'a get transaction returns a causally consistent snapshot of the keys that it reads';
 
 export const bugs: readonly Bug<CopsLayers>[] = [
   {
@@ -81,18 +82,22 @@ export const bugs: readonly Bug<CopsLayers>[] = [
   },
   {
     id: 'CO3',
-    title: 'Gets do not add to the context',
+    title: 'A client does not record the versions that it reads as dependencies',
     guarantee: VISIBILITY,
-    lesson: 'A put also depends on what its client has read, and only the client knows that.',
+    lesson:
+      'A put depends on every version that its client has read. Only the client knows which ' +
+      'versions those are, so it must send them with the put.',
     scenarios: ['cops/album'],
     seam: 'contract',
     layers: { makeCopsClient: (...args) => new ForgetfulClient(...args) },
   },
   {
     id: 'CO4',
-    title: 'Versions come from the wall clock',
+    title: 'Version numbers come from the wall clock instead of a Lamport clock',
     guarantee: 'a put wins over every version that its client has seen',
-    lesson: "If another server's clock is ahead, a later put gets a lower version and is lost.",
+    lesson:
+      'The highest version of a key wins. If a server with a fast clock wrote the current ' +
+      'value, a later put at another server gets a lower version, and is lost.',
     scenarios: ['cops/clock-skew'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new WallClockServer(...args) },
@@ -102,8 +107,9 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     title: 'A get transaction has only one round',
     guarantee: SNAPSHOT,
     lesson:
-      'Each get is correct, but the servers execute the gets at different times. One result can ' +
-      'therefore depend on a newer version of another key than the transaction has read.',
+      'The servers execute the gets of a transaction at different times. The value of key A ' +
+      'may therefore depend on a newer version of key B than the transaction has read. A ' +
+      'second round must fetch that version of B.',
     scenarios: ['cops/access-list', 'cops/chaos'],
     seam: 'contract',
     layers: { makeCopsClient: (...args) => new OneRoundClient(...args) },
@@ -112,7 +118,10 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     id: 'CO6',
     title: 'The second round of a get transaction reads the newest version',
     guarantee: SNAPSHOT,
-    lesson: 'The newest version can have new dependencies, which would need a third round.',
+    lesson:
+      'The second round must read exactly the version that the results of the first round ' +
+      'depend on. A newer version can have further dependencies, which would need a third ' +
+      'round.',
     scenarios: ['cops/access-list'],
     seam: 'contract',
     layers: { makeCopsClient: (...args) => new NewestVersionClient(...args) },
@@ -122,17 +131,21 @@ export const bugs: readonly Bug<CopsLayers>[] = [
     title: 'A dependency is forgotten as soon as it is committed everywhere',
     guarantee: SNAPSHOT,
     lesson:
-      'A get transaction that is still running may have read an older version of the key that a ' +
-      'write depends on. It needs the dependency to detect that, and to read the key again.',
+      'Suppose that a write to key A depends on a write to key B. A slow get transaction may ' +
+      'have read B before both writes, and A after them. It needs the dependency to notice ' +
+      'that its value of B is too old.',
     scenarios: ['cops/access-list'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new EarlyForgettingServer(...args) },
   },
   {
     id: 'CO8',
-    title: 'The announced Lamport time is not restored after a restart',
+    title: 'A restarted server forgets the Lamport time that it announced for the checkpoint',
     guarantee: SNAPSHOT,
-    lesson: 'A new put can get a version below the checkpoint, so dependencies on it are dropped.',
+    lesson:
+      'Clients drop dependencies on versions below the global checkpoint. If a restart sets a ' +
+      "server's Lamport clock back, a new put can get such a low version, and dependencies on " +
+      'that put are dropped too early.',
     scenarios: ['cops/restarted-clock'],
     seam: 'contract',
     layers: { makeCopsServer: (...args) => new TimeForgettingServer(...args) },

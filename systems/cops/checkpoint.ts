@@ -3,11 +3,17 @@ import type { Env } from '../../sim/index.ts';
 /** The interval at which each server sends its checkpoint announcement, in ms. */
 const ANNOUNCE_MS = 100;
 
-/** A server's periodic message to all others. */
+/** The message that each server periodically sends to all servers to compute the checkpoint. */
 export interface Announcement {
-  /** The lowest version that the server has yet to replicate, or that it may still assign. */
+  /**
+   * The lowest version of the sender's puts that some datacenter has not acknowledged. If all are
+   * acknowledged, this is a lower bound for the version of the sender's next put.
+   */
   readonly oldestPending: number;
-  /** The server's Lamport time. Without it, an idle server would hold the checkpoint back. */
+  /**
+   * The sender's Lamport time. Receivers advance their clocks to this time. Otherwise the clock of
+   * an idle server would stop, and so would its `oldestPending` and the global checkpoint.
+   */
   readonly time: number;
 }
 
@@ -23,8 +29,8 @@ export interface CheckpointHost {
  */
 export class Checkpoint {
   /**
-   * The checkpoint as it was `delayMs` ago. No get transaction needs dependencies on lower
-   * versions.
+   * The value that the global checkpoint had `delayMs` ago. Dependencies on lower versions can be
+   * dropped, because every get transaction that could need them has ended.
    */
   stableBelow: number = 0;
 

@@ -1,12 +1,15 @@
-/** The client library: the context (§4.3) and get transactions (§4.6). */
+/**
+ * The COPS client library. It tracks the client's causal dependencies (the context, §4.3), and runs
+ * get transactions (§4.6).
+ */
 import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { type CopsClient, type CopsConfig, serverOf } from './contract.ts';
 import type { Dependency, GetReply, PutReply, Write } from './messages.ts';
 
 /**
- * The fraction of `transTimeMs` that a get transaction may use. The rest is a margin for clock
- * drift.
+ * The fraction of the time limit `transTimeMs` after which a client abandons an attempt of a get
+ * transaction. The remaining time is a safety margin for clock drift.
  */
 const USABLE_TRANS_TIME = 0.9;
 
@@ -14,9 +17,9 @@ export class ClientLibrary implements CopsClient {
   private readonly env: Env;
   private readonly config: CopsConfig;
   /**
-   * The nearest dependencies: this client's last put, and the versions that it has read since. Two
-   * versions of one key are both kept, because the higher one may be concurrent with the lower one,
-   * and then does not imply its dependencies.
+   * The nearest dependencies: this client's last put, and the versions that it has read since. The
+   * list can hold two versions of the same key. The two may be concurrent writes, so the higher
+   * version cannot replace the lower one.
    */
   private nearest: Dependency[] = [];
   /** COPS-GT only: the highest version of each key in this client's causal past. */
@@ -64,8 +67,8 @@ export class ClientLibrary implements CopsClient {
         return write;
       });
       const writes = await Promise.all(second);
-      // Restart if the deadline has passed, because servers may have discarded old versions by
-      // then, and writers may have dropped their dependencies on those versions.
+      // Use the results only if the deadline has not passed, and otherwise start again. After the
+      // deadline, servers and writers may have dropped dependencies that this transaction needs.
       if (isComplete && this.env.monotonic() < deadlineMs)
         return writes.map((one) => this.observe(one));
       this.env.probe('a get transaction restarted');
@@ -73,8 +76,8 @@ export class ClientLibrary implements CopsClient {
   }
 
   /**
-   * The second round of a get transaction. It asks for exactly the version that is needed, because
-   * a newer one could have dependencies that the first round did not satisfy.
+   * Fetches one key in the second round of a get transaction. It requests exactly the version that
+   * the first round's results depend on, because a newer version could have further dependencies.
    */
   protected getMissing(key: string, version: number): Promise<Write | null> {
     this.env.probe('a get transaction needed a second round');
@@ -85,7 +88,7 @@ export class ClientLibrary implements CopsClient {
     return (await this.send<GetReply>('get_by_version', { key, version })).write;
   }
 
-  /** Adds a version that was read to the context, and returns its value. */
+  /** Records a write that the client has read as a dependency of later puts. Returns its value. */
   protected observe(write: Write | null): string | null {
     if (write === null) return null;
     const { key, version, value, all } = write;

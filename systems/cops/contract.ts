@@ -20,7 +20,7 @@ export interface CopsConfig {
   readonly repeatMs: number;
 }
 
-/** The client library with one context (§4.3). It has one operation in progress at a time. */
+/** A COPS client with a single causal context (§4.3). Callers run one operation at a time. */
 export interface CopsClient {
   /** Returns the key's value, or null if the key has not been written. */
   get(key: string): Promise<string | null>;

@@ -6,13 +6,14 @@ import type { PutRequest } from './messages.ts';
 import { copsLayers } from './reference.ts';
 
 /**
- * The one-way latency between the datacenters. The example of §6.3 keeps a dependency for 6 s, of
- * which 5 s are `trans_time`. The other second is a round trip between the datacenters, plus up to
- * 100 ms until the next checkpoint announcement.
+ * The one-way latency between the datacenters, chosen so that a dependency is retained for 6 s, as
+ * in the example of §6.3. That is 5 s of `trans_time`, 900 ms for a round trip between the
+ * datacenters, and up to 100 ms until the next checkpoint announcement.
  */
 const ONE_WAY_MS = 450;
 /**
- * The time interval in which puts are measured. Before it, the client's context is still growing.
+ * The start and end of the measurement. It starts after 6 s, because the client's list of
+ * dependencies grows until the first ones expire.
  */
 const [FROM_MS, UNTIL_MS] = [6500, 7500];
 
@@ -61,8 +62,8 @@ const RATES = [10, 30, 100];
 
 export const dependencyFigure: Figure = {
   name: 'dependencies',
-  title: 'Dependencies per put, if each is kept for 6 s',
-  source: 'Lloyd et al., SOSP 2011, §6.3: 100 puts/s for 6 s are 600 dependencies',
+  title: 'Dependencies per put, if each dependency is retained for 6 s',
+  source: 'Lloyd et al., SOSP 2011, §6.3: at 100 puts/s, 6 s of retention give 600 dependencies',
   kind: 'formula',
   brokenBy: 'CO7',
   scenario: dependencies.name,

@@ -5,14 +5,16 @@ const run: RunSpec = { scenario: 'cops/album', seed: '1' };
 const challenge: Challenge = {
   title: 'Show an album entry without its photo',
   text:
-    'These servers commit replicated writes without dep_check. A photo is put at 10 ms, and an ' +
-    'album entry that refers to it at 30 ms. Make c2, which reads at 200 ms, see only the entry.',
+    'These servers commit replicated writes without dep_check. Clients in the US write a photo ' +
+    'at 10 ms, and an album entry that refers to the photo at 30 ms. Client c2 reads both in ' +
+    'Europe at 200 ms. Make c2 see the album entry but not the photo.',
   run: { ...run, edits: { withoutFaults: true } },
   bug: 'CO1',
   goal: { check: 'consistency level' },
   maxMoves: 2,
   hints: [
-    'The photo and the album are stored on different servers, so they cross the ocean separately.',
+    'The photo and the album are stored on different servers, so they are replicated from the ' +
+      'US to Europe over different links.',
     'Cut the link between us0 and eu0 before the photo arrives.',
   ],
   diff: {
@@ -28,54 +30,61 @@ const challenge: Challenge = {
 
 export const photoAndAlbum: Lesson = {
   name: 'photo-and-album',
-  title: 'Causes before effects, without a log',
+  title: 'Causal order without a shared log',
   source: 'COPS §4.4, §4.6',
   text:
-    'Each datacenter spreads its keys over several servers, ' +
-    'which replicate independently. No log ' +
-    'orders their writes. How does COPS keep an album from referring to a missing photo? ' +
-    'The clients c0 and c1 are in the US, and c2 is in Europe.',
+    'Each datacenter spreads its keys over several servers, which replicate independently. No ' +
+    'shared log orders their writes. How does COPS keep an album from referring to a missing ' +
+    'photo? The clients c0 and c1 are in the US, and c2 is in Europe.',
   run,
   steps: [
     {
       act: 'Let the album entry overtake the photo',
       ask: {
-        question: 'The album entry reaches eu1 first. What does c2 get when it reads the album?',
-        options: ['The new entry', 'The old, empty album', 'Nothing until the photo arrives'],
+        question:
+          'The album entry reaches server eu1 in Europe before the photo reaches eu0. What ' +
+          'does client c2 get when it reads the album from eu1?',
+        options: ['The new entry', 'The old, empty album', 'No reply until the photo arrives'],
         answer: 'The old, empty album',
       },
       windowMs: [0, 230],
       say:
-        'c1 read the photo before it wrote the entry, so the ' +
-        'entry depends on the photo. eu1 asks ' +
-        'eu0 for it, and holds the entry back. Gets do not wait: they return the older state.',
+        'c1 read the photo before it wrote the album entry, so the entry depends on the photo. ' +
+        'eu1 sends a dep_check for the photo to eu0, and hides the entry until eu0 replies. ' +
+        'Gets never wait, so c2 reads the old album.',
       highlight: [
         { message: 'replicate', from: 'us0', note: 'photo, delayed' },
         { message: 'replicate', from: 'us1', note: 'album entry' },
         { message: 'dep_check' },
         { message: 'get_by_version.reply', from: 'eu1', note: 'album: empty' },
-        { panel: 'Visible values', ids: ['album'], note: 'received, but not visible in Europe' },
+        {
+          panel: 'Visible values',
+          ids: ['album'],
+          note: 'the new album entry has arrived in Europe, but is not visible yet',
+        },
         { panel: 'Operations', ids: ['c2 #1'] },
       ],
     },
     {
       act: 'Deliver the photo',
       ask: {
-        question: 'The photo now reaches eu0. Who tells eu1 that it may commit the entry?',
-        options: ['us1, which sent it', 'eu0, in the same datacenter'],
-        answer: 'eu0, in the same datacenter',
+        question:
+          'The photo now reaches eu0. Which server notifies eu1 that it may commit the album ' +
+          'entry?',
+        options: ['us1, which sent the album entry', 'eu0, which stores the photo in Europe'],
+        answer: 'eu0, which stores the photo in Europe',
       },
       windowMs: [440, 470],
       say:
-        'eu0 commits the photo and replies to the waiting ' +
-        'dep_check. Only then is the entry visible.',
+        'eu0 commits the photo and replies to the dep_check from eu1. Only then does eu1 make ' +
+        'the album entry visible.',
       highlight: [
         { message: 'dep_check.reply', note: 'I have the photo' },
         { node: 'eu1', note: 'shows the entry' },
         {
           panel: 'Visible values',
           ids: ['photo', 'album'],
-          note: 'both are now visible in Europe',
+          note: 'the photo and the album entry are now visible in Europe',
         },
       ],
     },
@@ -84,25 +93,29 @@ export const photoAndAlbum: Lesson = {
       change: { scenario: 'cops/access-list', specimen: 'CO5' },
       ask: {
         question:
-          'c0 restricts the access list, and then adds private ' +
-          'photos. Can c1 see the public list ' +
-          'together with the private album?',
+          "Client c0 restricts an album's access list to friends, and then adds private " +
+          'photos. Can two separate gets by c1 return the old, public access list and the ' +
+          'private album?',
         options: ['Yes', 'No, because the store is causal'],
         answer: 'Yes',
       },
       windowMs: [90, 2120],
       say:
-        'c1 read the list (acl) as "public". c0 then wrote "friends" and the "private" album, ' +
-        'which the slow second get returned. c1 uses the two gets as one snapshot, but that ' +
-        'pair never existed, so the checker rejects it.',
+        'c1 read the access list (acl) while it was "public". c0 then set the list to ' +
+        '"friends" and the album to "private". The second get of c1 was slow, and returned ' +
+        '"private". The album was never private while the list was public, so the two results ' +
+        'are not a valid snapshot.',
       highlight: [
         { message: 'get_by_version.reply', from: 'us0', to: 'c1', note: 'acl: public' },
         { message: 'get_by_version.reply', from: 'us1', to: 'c1', note: 'album: private' },
-        { panel: 'Visible values', note: 'c0 has since cleaned the album and reopened the list' },
+        {
+          panel: 'Visible values',
+          note: 'c0 has since removed the private photos and opened the access list to everyone',
+        },
         {
           panel: 'Operations',
           ids: ['c1 #1', 'c0 #2', 'c0 #4'],
-          note: 'c1 got the list from before c0 #2, and the album from after c0 #4',
+          note: 'c1 read the access list before operation c0 #2, and the album after c0 #4',
         },
       ],
       reason: 'c1',
@@ -111,14 +124,17 @@ export const photoAndAlbum: Lesson = {
       act: 'Use a get transaction',
       change: { scenario: 'cops/access-list' },
       ask: {
-        question: 'The private album depends on the list "friends". Which list does c1 fetch now?',
+        question:
+          'The private album depends on the version "friends" of the access list. Which ' +
+          'version of the list does c1 fetch in the second round?',
         options: ['Exactly "friends"', 'The newest, "everyone"'],
         answer: 'Exactly "friends"',
       },
       windowMs: [2090, 2120],
       say:
-        'The second round asks for the exact version that the album depends on. The newest list ' +
-        'depends on a cleaned album, so it would expose the private one again.',
+        'The second round fetches exactly the version that the album depends on, "friends". ' +
+        'The newest access list, "everyone", was written after the private photos were ' +
+        'removed. Combining it with the private album would expose those photos.',
       highlight: [
         { message: 'get_by_version', from: 'c1', to: 'us0', note: 'get acl "friends"' },
         { message: 'get_by_version.reply', from: 'us0', to: 'c1' },

@@ -1,9 +1,9 @@
 /** The versions and messages of COPS (§4.2 to §4.6). */
 
 /**
- * The factor that separates the two parts of a version, which is
- * `Lamport time * SERVER_NUMBERS + server number` (§4.4). Versions are therefore unique, and their
- * order extends the causal order.
+ * The maximum number of servers. A version number is `Lamport time * SERVER_NUMBERS + server index`
+ * (§4.4). The server index makes it unique, and the Lamport time makes it higher than the versions
+ * that it depends on.
  */
 export const SERVER_NUMBERS = 100;
 
@@ -13,23 +13,29 @@ export interface Dependency {
   readonly version: number;
 }
 
-/** A stored version. */
+/** One version of a key together with its value, as a server stores it. */
 export interface Write extends Dependency {
   readonly value: string;
   /** COPS-GT only: the highest version of each key in this write's causal past. */
   readonly all: readonly Dependency[];
 }
 
-/** A write on its way to another datacenter. `sn` counts the puts of its server. */
+/**
+ * A write that is replicated to another datacenter. `sn` is its sequence number among the puts that
+ * its origin server has accepted.
+ */
 export interface ReplicatedWrite extends Write {
   readonly sn: number;
-  /** The dependencies that imply all others. Only these are checked before a commit. */
+  /**
+   * The write's direct dependencies. They transitively imply all of its other dependencies, so a
+   * server checks only these before it commits the write.
+   */
   readonly nearest: readonly Dependency[];
 }
 
 export interface PutRequest extends Pick<ReplicatedWrite, 'key' | 'value' | 'nearest' | 'all'> {
   readonly client: string;
-  /** The number of the put among those of its client. A retry keeps it. */
+  /** The client's sequence number for this put. A retry uses the same number. */
   readonly number: number;
 }
 

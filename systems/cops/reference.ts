@@ -2,7 +2,7 @@ import { ClientLibrary } from './client.ts';
 import type { MakeCopsClient, MakeCopsServer } from './contract.ts';
 import { CopsServer } from './server.ts';
 
-/** The replaceable parts of COPS. */
+/** The factories for COPS servers and clients. A known bug or a user's code can replace them. */
 export interface CopsLayers {
   readonly makeCopsServer: MakeCopsServer;
   readonly makeCopsClient: MakeCopsClient;

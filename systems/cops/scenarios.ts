@@ -1,4 +1,4 @@
-/** The scenarios that COPS has in addition to the standard ones. */
+/** The COPS-specific scenarios. `defineSystem` adds the standard ones, such as `cops/chaos`. */
 import {
   type ClientLoad,
   expectPrompt,
@@ -58,7 +58,8 @@ export const scenarios: readonly CopsScenario[] = [
   },
   {
     name: 'cops/cut-off',
-    description: 'all datacenters are cut off from each other, and every operation stays local',
+    description:
+      'the datacenters are cut off from each other, and each must still serve its clients quickly',
     defaults: { chaosMs: 4000 },
     atLeast: { operations: 100 },
     plan(_, params) {
@@ -91,7 +92,8 @@ export const scenarios: readonly CopsScenario[] = [
   },
   {
     name: 'cops/concurrent-puts',
-    description: 'a dependency is delayed, while a concurrent, higher version of its key arrives',
+    description:
+      'a write is delayed by its dependency, and a concurrent put of the same key overtakes it',
     plan: () => ({
       ...steadyRegions,
       clients: scriptedSessions(
@@ -141,12 +143,14 @@ export const scenarios: readonly CopsScenario[] = [
   },
   {
     name: 'cops/restarted-clock',
-    description: 'a server restarts and accepts a put at once, during a slow get transaction',
+    description:
+      'a server restarts and immediately accepts a put, while a slow get transaction is running',
     defaults: { datacenters: 2, chaosMs: 8000 },
     plan: () => ({
       ...steadyRegions,
-      // The album's puts move the checkpoint past every version on the disk of us0. The restart
-      // comes more than `transTimeMs` later, when dependencies below the checkpoint are dropped.
+      // The puts to `album` advance the global checkpoint beyond every version stored on us0. us0
+      // restarts more than `transTimeMs` later. By that time, clients drop all dependencies on
+      // versions below that checkpoint.
       clients: scriptedSessions(
         [US, put('acl', 'public', 10), ...fleet('draft', 4).map((draft) => put('album', draft))],
         [US, { op: 'snapshot', keys: ['acl', 'album'], atMs: 6000 }],

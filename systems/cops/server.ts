@@ -18,13 +18,16 @@ import {
 } from './messages.ts';
 import { VersionStore } from './version-store.ts';
 
-/** A commit on disk. `put` is set if a client of this datacenter made the write. */
+/**
+ * The disk record of a committed write. `put` identifies the client's request, and is set only if
+ * this server accepted the write directly from a client.
+ */
 interface CommitRecord {
   readonly write: ReplicatedWrite;
   readonly put?: Pick<PutRequest, 'client' | 'number'>;
 }
 
-/** The link to the equivalent server in another datacenter. */
+/** The replication state for one peer: the server with the same keys in another datacenter. */
 interface Link {
   readonly stream: Stream<ReplicatedWrite>;
   readonly receiver: StreamReceiver<ReplicatedWrite>;
@@ -40,7 +43,8 @@ export class CopsServer {
   protected readonly config: CopsConfig;
   protected readonly store: VersionStore;
   /**
-   * The servers of all datacenters. A server's index is the low part of the versions it assigns.
+   * The servers of all datacenters. For any version, `version % SERVER_NUMBERS` is the index in
+   * this list of the server that assigned the version.
    */
   private readonly servers: readonly string[];
   private readonly links = new Map<string, Link>();
@@ -100,7 +104,7 @@ export class CopsServer {
     return this.time + 1;
   }
 
-  /** Calls `done` once the local servers have committed all of the dependencies. */
+  /** Calls `done` once the servers of this datacenter have committed all given dependencies. */
   protected checkDependencies([first, ...rest]: readonly Dependency[], done: () => void): void {
     if (first === undefined) return done();
     const next = (): void => this.checkDependencies(rest, done);
@@ -110,9 +114,10 @@ export class CopsServer {
   }
 
   /**
-   * Returns true if exactly this version has been committed here. A higher version of the key is
-   * not enough: it may be concurrent, and then says nothing about this version's dependencies. The
-   * writes of one server are committed in order, so the last one from the version's origin decides.
+   * Returns true if this server has committed exactly this version. Finding a higher version of the
+   * key is not enough, because that may be a concurrent write with other dependencies. Writes from
+   * the same origin server commit in order, so it suffices to compare `version` with the last write
+   * committed from its origin.
    */
   protected isCommitted({ version }: Dependency): boolean {
     return version <= (this.lastFrom.get(this.originOf(version))?.version ?? 0);
@@ -167,7 +172,7 @@ export class CopsServer {
     };
   }
 
-  /** Commits the first write of a peer's queue once its dependencies are met, and continues. */
+  /** Commits the writes queued from `peer` in order, each once its dependencies are committed. */
   private commitNext(peer: string, queue: ReplicatedWrite[]): void {
     const write = queue[0]!;
     this.checkDependencies(write.nearest, () => {
@@ -211,7 +216,10 @@ export class CopsServer {
     this.dependencyChecks.recheck();
   }
 
-  /** Replays the commits on disk. Acknowledgements are not saved, so all puts are sent again. */
+  /**
+   * Replays the commit records on disk after a restart. The server does not persist which writes
+   * its peers have acknowledged, so it replicates all of its own puts again.
+   */
   private recover(): void {
     const { disk } = this.env;
     this.time = this.loadAnnouncedTime();
@@ -226,7 +234,8 @@ export class CopsServer {
 
   private announce(): Announcement {
     const { time } = this;
-    // The announcement promises that no later put gets a lower version, even after a restart.
+    // Persist the Lamport time before announcing it. Other servers rely on every later put of this
+    // server having a higher Lamport time, even after a restart.
     if (time > this.savedTime) this.env.disk.save('time', String((this.savedTime = time)));
     const pending = [...this.links.values()].map(
       ({ stream }) => stream.unacknowledged[0]?.version ?? Infinity,

@@ -40,7 +40,7 @@ export const cops: Pack = defineSystem({
       .describe('number of datacenters'),
     servers: z.int().min(1).max(8).default(2).describe('number of servers per datacenter'),
     transactions: z.boolean().default(true).describe('run COPS-GT, which has get transactions'),
-    transTimeMs: settableMs(1, 5000, 'longest attempt of a get transaction'),
+    transTimeMs: settableMs(1, 5000, 'time limit for one attempt of a get transaction'),
   },
   defaults: { keys: 4, operations: 30 },
   sizes: ['servers', 'datacenters'],
@@ -55,8 +55,8 @@ export const cops: Pack = defineSystem({
     const { transTimeMs } = t.params;
     if (transTimeMs < REPEAT_MS) {
       t.refuse(
-        `transTimeMs: ${transTimeMs} is too short for two ` +
-          `rounds of gets; use at least ${REPEAT_MS}`,
+        `transTimeMs: ${transTimeMs} is too short for two rounds of gets; use at least ` +
+          `${REPEAT_MS}`,
       );
     }
     return undefined;

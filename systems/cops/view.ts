@@ -58,7 +58,7 @@ const datacenters: ClusterView = clusterView<ShownServer>({
       return `${id} commits ${stored.key} = "${stored.value}".`;
     }
     return held.length > 0
-      ? `${id} holds ${held[0]} until its dependencies are committed.`
+      ? `${id} delays a replicated write to ${held[0]} until its dependencies are committed.`
       : undefined;
   },
   playground: {
@@ -69,7 +69,10 @@ const datacenters: ClusterView = clusterView<ShownServer>({
   },
   requests: ['US', 'EU'].flatMap((name, site) => [
     { label: `Put photo in ${name}`, intent: { op: 'write', key: 'photo', site } },
-    { label: `Get both in ${name}`, intent: { op: 'snapshot', keys: ['album', 'photo'], site } },
+    {
+      label: `Get album and photo in ${name}`,
+      intent: { op: 'snapshot', keys: ['album', 'photo'], site },
+    },
   ]),
   panels: [
     {
