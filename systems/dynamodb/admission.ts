@@ -35,8 +35,9 @@ class Bucket {
 }
 
 /**
- * The ways to share a table's capacity. With `static`, each partition gets an equal share. With
- * `burst`, it may also spend its unused share later. With `global`, the routers enforce the total.
+ * The ways to divide a table's capacity among its partitions. With `static`, each partition gets an
+ * equal share. With `burst`, a partition may also save its unused share and spend it later. With
+ * `global`, partitions have no fixed shares, and the request routers limit the table's total.
  */
 export const MODES = ['static', 'burst', 'global'] as const;
 export type Mode = (typeof MODES)[number];
@@ -46,14 +47,17 @@ export interface Capacity {
   readonly mode: Mode;
   readonly table: number;
   readonly partitions: number;
-  /** The request limit of the machine that hosts a partition. */
+  /** The maximum requests per second of the machine that hosts a partition. */
   readonly machine: number;
 }
 
-/** The number of seconds for which a partition saves unused capacity (§4.1). */
+/** The number of seconds' worth of unused capacity that a partition may save for bursts (§4.1). */
 const BURST_S = 300;
 
-/** Returns a function that takes a token for one request to a partition, or returns false. */
+/**
+ * Returns the rate limiter of one partition. Each call of the limiter takes a token and returns
+ * true, or returns false if the request must be throttled.
+ */
 export function partitionLimit(
   env: Env,
   { mode, table, partitions, machine }: Capacity,
@@ -89,7 +93,7 @@ export const TOKEN_BATCH = 20;
 /** The time after which a router discards unused tokens, in ms. */
 const TOKEN_LIFETIME_MS = 1000;
 
-/** The local tokens of a request router (§4.3). */
+/** A request router's cache of tokens, which it fetches from global admission control (§4.3). */
 export class RouterTokens {
   private readonly env: Env;
   private readonly server: string;

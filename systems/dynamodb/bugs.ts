@@ -23,14 +23,15 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'A partition ignores timestamps when it prepares',
     guarantee: 'a transaction takes effect once',
     lesson:
-      'A late duplicate of a prepare looks like a new request. Only the timestamp identifies it, ' +
-      'because the item received that same timestamp when the transaction committed.',
+      'A late duplicate of a prepare looks like a new request. When the transaction committed, ' +
+      'its items received its timestamp. A partition can therefore recognize the duplicate ' +
+      'only because its timestamp is not higher than that of the item.',
     scenarios: ['dynamodb/late-copies'],
     layers: { partition: { isInOrder: () => true } },
   },
   {
     id: 'DD2',
-    title: 'A partition does not reserve items that are only checked',
+    title: 'A partition does not reserve items that a transaction checks but does not write',
     guarantee: 'transactions are serializable',
     lesson:
       'A condition must still hold when its transaction commits. Otherwise two transactions that ' +
@@ -44,8 +45,10 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'A coordinator sends commits before the ledger has the decision',
     guarantee: 'a transaction takes effect at all of its partitions or at none',
     lesson:
-      'If the coordinator crashes after the first commit, the ledger still says PREPARING. The ' +
-      'next coordinator prepares again, gets a no from the partition that committed, and cancels.',
+      'Suppose that the coordinator crashes after one partition has committed, while the ' +
+      'ledger still says PREPARING. Another coordinator then repeats the prepare. The ' +
+      'partition that has committed votes no, so the transaction is cancelled at the other ' +
+      'partitions.',
     scenarios: ['dynamodb/chaos'],
     layers: {
       coordinator: {
@@ -58,11 +61,11 @@ export const bugs: readonly Bug<TableLayers>[] = [
   },
   {
     id: 'DD4',
-    title: 'A read transaction trusts its first round',
+    title: 'A read transaction does not compare its two rounds of gets',
     guarantee: 'no read sees only a part of a transaction',
     lesson:
-      'One partition may reply before a transaction and another after it. Only the second round ' +
-      'shows that nothing changed in between.',
+      'One partition may reply before a write transaction commits, and another partition after ' +
+      'it. A second round of gets is needed to confirm that no item changed during the read.',
     scenarios: ['dynamodb/contention'],
     layers: { coordinator: { isUnchanged: (first) => first.every(({ isPending }) => !isPending) } },
   },
@@ -71,8 +74,10 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'The second round of a read ignores pending items',
     guarantee: 'no read sees only a part of a transaction',
     lesson:
-      'A pending item still has its old log sequence number, so it looks unchanged. But its ' +
-      'transaction may have committed at another partition before the first round read there.',
+      'An item with a pending write still has its old log sequence number, so it looks ' +
+      'unchanged. But the same write transaction may already have committed at another ' +
+      'partition, where the first round read the new value. The read then returns half of that ' +
+      'transaction.',
     scenarios: ['dynamodb/contention'],
     layers: {
       coordinator: {
@@ -86,8 +91,9 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'A partition ignores the timestamp of its last delete',
     guarantee: 'a deleted item stays deleted',
     lesson:
-      'A deleted item has no timestamp of its own. Unless the highest timestamp of any delete ' +
-      'takes its place, a late copy of an old request brings the item back.',
+      'A deleted item has no timestamp, so the partition must compare requests for it with the ' +
+      'highest timestamp of any delete. Otherwise a late duplicate of an old write recreates ' +
+      'the item.',
     scenarios: ['dynamodb/late-copies'],
     layers: { partition: { writtenWhileMissing: () => 0 } },
   },
@@ -96,8 +102,9 @@ export const bugs: readonly Bug<TableLayers>[] = [
     title: 'Routers admit every request',
     guarantee: 'a table never gets more than its provisioned capacity',
     lesson:
-      "With global admission control, a partition accepts up to its machine's limit. Only the " +
-      "routers' tokens then keep one table from using the capacity of others.",
+      'With global admission control, a partition accepts as many requests as its machine can ' +
+      "serve. If the request routers do not enforce the table's limit, the table can use up " +
+      'capacity that belongs to other tables.',
     scenarios: ['dynamodb/throttled'],
     seam: 'contract',
     layers: { makeRouterTokens: (...args) => new UnlimitedTokens(...args) },

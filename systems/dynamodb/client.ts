@@ -10,13 +10,16 @@ export interface TableStep extends Step {
   readonly set?: number | undefined;
 }
 
-/** Receives the value that each step saw, or null where the client did not learn it. */
+/**
+ * The callback for a successful transaction. `values` has the value that each step read, or null
+ * where the client did not learn it. `place` is the coordinator's ID for a read transaction.
+ */
 export type Done = (values: readonly (number | null)[], place?: string) => void;
 
-/** Receives the reason why an attempt had no effect. */
+/** The callback for an attempt that was rejected or throttled, and therefore had no effect. */
 export type Refused = (reason: Refusal | 'throttled') => void;
 
-/** The admission control of a client, which also acts as its own request router. */
+/** A client's settings for admission control. Each client acts as its own request router. */
 export interface Admission {
   /** The router's admission tokens. Each attempt of a transaction takes one. Default: no limit. */
   readonly tokens?: RouterTokens | undefined;
@@ -25,8 +28,9 @@ export interface Admission {
 }
 
 /**
- * A client that runs a bank's transactions on a table. A write transaction is a single request and
- * returns no values. The client therefore reads first, and adds the condition that nothing changed.
+ * A client that runs the transactions of the bank workload on a table. DynamoDB's write
+ * transactions cannot return values. To read and write atomically, the client first reads the
+ * items, and then writes on the condition that they still have the values that it read.
  */
 export class TableClient {
   private readonly env: Env;
@@ -42,7 +46,7 @@ export class TableClient {
     this.table = table;
     this.firstValue = firstValue;
     this.admission = admission;
-    // A coordinator needs several round trips for one transaction.
+    // Use a longer retry timeout, because a coordinator needs several round trips to reply.
     this.caller = new GroupCaller(env, 3 * table.repeatMs);
   }
 
@@ -57,7 +61,8 @@ export class TableClient {
     const retry: Refused = (reason) => {
       onRefused?.(reason);
       this.env.setTimer(this.env.random.between(1, waitMs), start);
-      // Back off, because a failing attempt also makes others fail.
+      // Back off exponentially. Even an attempt that fails reserves items for a short time, which
+      // can make other clients' transactions fail.
       waitMs = Math.min(2 * waitMs, STALLED_MS);
     };
     const start = (): void => this.attempt(name, steps, done, retry);
@@ -166,8 +171,8 @@ export class TableClient {
   }
 
   /**
-   * Returns the coordinators in random order, because partitions often reject the transactions of a
-   * coordinator whose clock is slow.
+   * Returns the coordinators in random order, so that retries do not always go to the same one. A
+   * coordinator with a slow clock assigns low timestamps, which partitions often reject.
    */
   private coordinators(): readonly string[] {
     return this.env.random.shuffle(this.table.coordinators);
@@ -178,7 +183,10 @@ function writes({ add, set }: TableStep): boolean {
   return add !== undefined || set !== undefined;
 }
 
-/** Returns the value that each step saw, or null if the earlier reads do not determine it. */
+/**
+ * Returns the value of each step's item just before that step, starting from the values in `read`.
+ * An element is null if the item was neither read nor set by an earlier step.
+ */
 function valuesSeenBy(
   steps: readonly TableStep[],
   read: ReadonlyMap<string, number>,

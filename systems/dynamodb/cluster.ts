@@ -1,4 +1,4 @@
-/** The setup of a table, and the record of what its nodes have reported. */
+/** Starts the nodes of a table, and collects the events that they report for the checks. */
 import {
   type EventSource,
   FIRST_BALANCE,
@@ -18,7 +18,10 @@ import { Ledger, type LedgerEvent, serveLedger } from './ledger.ts';
 import type { TableLayers } from './reference.ts';
 import { servePartition, type StorageEvent } from './storage-node.ts';
 
-/** The events of all roles. A client reports `admitted` for each attempt that reaches the table. */
+/**
+ * Any event that a node reports to the checks. A client reports `admitted` for each attempt that
+ * passes admission control.
+ */
 export type TableEvent = ReadingEvent | LedgerEvent | StorageEvent | { readonly type: 'admitted' };
 
 export interface TableSize {
@@ -39,12 +42,15 @@ export function tableOf({ partitions, coordinators, replicas }: TableSize): Tabl
     ledger: nodesOf('ledger'),
     partitions: fleet('p', partitions).map(nodesOf),
     partitionOf: (key) => partOf(key, partitions),
-    // With Raft, a reply takes two round trips.
+    // Wait longer before a retry if the nodes run Raft, which adds a round trip to each reply.
     repeatMs: replicas === 1 ? 100 : 200,
   };
 }
 
-/** Returns true for a single get, which has weaker guarantees than a transaction. */
+/**
+ * Returns true if the steps are one read of one item, which is sent as a plain get instead of a
+ * transaction.
+ */
 export function isGet(steps: readonly Step[]): boolean {
   return steps.length === 1 && steps.every(isRead);
 }
@@ -54,19 +60,19 @@ export class TableObserver {
   readonly table: Table;
   /** The ledger's decision on each transaction. */
   readonly outcomes: Map<string, Outcome> = new Map();
-  /** The number of attempts that were rejected. */
+  /** The number of transaction attempts, by all clients, that were rejected or throttled. */
   refused = 0;
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'reveal'>;
   private readonly partitions = new Map<string, DynamoPartition>();
   private readonly ledgers = new Map<string, Ledger>();
   /**
-   * The serial order of the transactions. A write is identified by its ID, and a read transaction
-   * by the name (`place`) that its coordinator reported.
+   * The IDs of the transactions, in serial order. The ID of a read transaction is the `place` field
+   * of its coordinator's `reading` event.
    */
   private readonly order = new Set<string>();
   /**
-   * Maps the name (`place`) that a coordinator reported for a read transaction to the client
-   * operation that used the result, or to undefined if no client did.
+   * Maps the ID of each read transaction to the name of the client operation that returned its
+   * result, such as `c0.3`. The value is undefined if no client used the result.
    */
   private readonly reads = new Map<string, string | undefined>();
   private isOrderComplete = true;
@@ -100,7 +106,10 @@ export class TableObserver {
     servePartition(env, partition, { nodes, coordinators, report, admits });
   }
 
-  /** Adapts a client to the bank workload, and records which read transactions it used. */
+  /**
+   * Wraps `client` in the `Transact` function that the bank workload calls. The wrapper also
+   * records which read transaction supplied the result of each operation.
+   */
   transactWith(env: Env, client: TableClient): Transact {
     let started = 0;
     const onRefused = (reason: string): void => {
@@ -109,8 +118,8 @@ export class TableObserver {
     };
     return (steps) =>
       new Promise((resolve) => {
-        // Name the operation as the serial-order check expects. That check does not count single
-        // gets.
+        // The serial-order check identifies an operation as `<client>.<index>`. That check skips
+        // single gets, so a get does not advance the index.
         const name = `${env.id}.${isGet(steps) ? started : started++}`;
         const done = (values: readonly (number | null)[], place?: string): void => {
           if (place !== undefined && this.reads.has(place)) this.reads.set(place, name);
@@ -139,18 +148,24 @@ export class TableObserver {
     }
   }
 
-  /** Returns the keys that are pending on any replica. */
+  /** Returns the keys that a prepared transaction has reserved on any partition replica. */
   pendingKeys(): string[] {
     return [...this.partitions.values()].flatMap((partition) => [...partition.pending().keys()]);
   }
 
-  /** Returns the transactions that are not completed, according to the most advanced replica. */
+  /**
+   * Returns the IDs of the transactions that the ledger has not marked as completed. If the
+   * ledger's replicas disagree, the shortest list is used.
+   */
   openTransactions(): string[] {
     const lists = [...this.ledgers.values()].map(({ open }) => open.map(({ id }) => id));
     return lists.toSorted((a, b) => a.length - b.length)[0] ?? [];
   }
 
-  /** Returns the serial order of the clients' operations, or undefined if it was not reported. */
+  /**
+   * Returns the clients' operations in the serial order that the nodes reported, for the checker to
+   * verify. Returns undefined if the implementation did not report the position of every operation.
+   */
   witness(): Witnessed[] | undefined {
     if (!this.isOrderComplete) return undefined;
     return [...this.order].flatMap((id, at): Witnessed[] => {

@@ -11,9 +11,9 @@ export type * from './messages.ts';
 /** The nodes of a table. */
 export interface Table {
   readonly coordinators: readonly string[];
-  /** The replicas of the ledger. */
+  /** The node names of the replicas of the ledger, which stores the state of every transaction. */
   readonly ledger: readonly string[];
-  /** The replicas of each partition. */
+  /** For each partition, the node names of its replicas. */
   readonly partitions: readonly (readonly string[])[];
   /** Returns the index of the partition that stores a key. */
   partitionOf(key: string): number;
@@ -21,7 +21,10 @@ export interface Table {
   readonly repeatMs: number;
 }
 
-/** A transaction that is unfinished after this many ms may have lost its coordinator (§3.5). */
+/**
+ * The time after which an unfinished transaction counts as stalled, in ms. Its coordinator may have
+ * crashed, so another coordinator may resume the transaction (§3.5).
+ */
 export const STALLED_MS = 1000;
 
 /** The timestamp and the log sequence number of a write. */
@@ -30,13 +33,13 @@ export interface Stamp {
   readonly lsn: number;
 }
 
-/** The part of a partition's state that protects it from late and repeated requests. */
+/** The part of a partition's state that it uses to detect late and duplicate requests. */
 export interface PartitionSummary {
-  /** The number of requests other than `get` that the partition has executed. */
+  /** The log sequence number: how many requests other than `get` the partition has executed. */
   readonly lsn: number;
   /** The items that exist, each with the timestamp and the `lsn` of its last write. */
   readonly items: Readonly<Record<string, Stamp & { readonly value: number }>>;
-  /** The highest timestamp and the last `lsn` of any delete. */
+  /** The highest timestamp of any delete on this partition, and the `lsn` of the last delete. */
   readonly deleted: Stamp;
   /** Each client's last write outside a transaction, with the reply to that write. */
   readonly written: Readonly<
@@ -50,26 +53,28 @@ export interface DynamoPartition {
   doOp(request: PartitionRequest): Vote | readonly Found[] | 'done';
   snapshot(): string;
   restore(snapshot: string): void;
-  /** Returns the ID of the prepared transaction on each key that has one. */
+  /** Returns a map from each reserved key to the ID of the prepared transaction that holds it. */
   pending(): ReadonlyMap<string, string>;
   /**
-   * Returns a summary of the current state, which must not be modified afterwards. The method is
-   * optional. If it exists, Faultlab runs two more checks.
+   * Returns a summary of the current state. The returned object must not be modified afterwards. If
+   * this optional method exists, Faultlab also checks that timestamps never decrease, and verifies
+   * the serial order that the nodes report.
    */
   summary?(): PartitionSummary;
 }
 
 export interface PartitionConfig {
-  /** The value that a missing item has for reads, conditions and updates. */
+  /** The default value of an item. Reads, conditions and updates use it if the item is missing. */
   readonly firstValue: number;
 }
 
-/** Creates an empty partition. It is called again after each crash, followed by `restore`. */
+/** Creates an empty partition. After a crash, Faultlab creates a new one and calls `restore`. */
 export type MakeDynamoPartition = (config: PartitionConfig) => DynamoPartition;
 
 /**
- * Reports that a read transaction has finished its first round of gets and not yet started its
- * second. That moment is its position in the serial order. `place` is a unique name for this read.
+ * The event that a coordinator reports between the two rounds of gets of a read transaction. The
+ * checker serializes the read at that moment. `place` is an ID for the read, which the coordinator
+ * chooses and which must be unique.
  */
 export interface ReadingEvent {
   readonly type: 'reading';

@@ -16,11 +16,14 @@ import type {
   Vote,
 } from './messages.ts';
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/**
+ * The coordinator's protocol decisions, as separate functions so that a known bug (see `bugs.ts`)
+ * can replace one of them.
+ */
 export const coordinatorRules = {
   /**
-   * Records a proposed decision in the ledger, and then sends the partitions the decision that the
-   * ledger returns, which may be another coordinator's (§3.3).
+   * Writes this coordinator's decision to the ledger, and then notifies the partitions (§3.3). If
+   * another coordinator has already recorded a decision, the partitions receive that one instead.
    */
   decide: (
     _proposed: Entry,
@@ -75,7 +78,10 @@ export class Coordinator {
     return reply;
   }
 
-  /** Returns the clock's time in µs, with the coordinator's index appended to make it unique. */
+  /**
+   * Returns a transaction timestamp: the local time in µs times the number of coordinators, plus
+   * this coordinator's index. No two coordinators can therefore produce the same timestamp.
+   */
   private timestamp(): number {
     const { coordinators } = this.table;
     const clock = Math.max(0, Math.floor(1000 * this.env.now()));
@@ -145,7 +151,7 @@ export class Coordinator {
 
   // --- recovery (§3.5) --------------------------------------------------------------------------
 
-  /** Periodically resumes the transactions that have been open for too long. */
+  /** Periodically resumes the transactions that are unfinished `STALLED_MS` after they started. */
   private recoverStalled(): void {
     const { env, table } = this;
     const before = this.timestamp() - 1000 * STALLED_MS * table.coordinators.length;

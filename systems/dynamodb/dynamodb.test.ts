@@ -63,12 +63,15 @@ test('a partition without a summary passes', async () => {
   expect((await runScenario({ ...scenario, layers }, 1)).result.verdict).toBe('pass');
 });
 
-test.each(stepsInARow.curves)('$name takes the steps of the paper', async ({ set, points }) => {
-  const [items, expected] = points.at(-1)!;
-  const { result } = await runScenario(steps, 1, { params: { ...set, items } });
+test.each(stepsInARow.curves)(
+  '$name takes as many steps as in the paper',
+  async ({ set, points }) => {
+    const [items, expected] = points.at(-1)!;
+    const { result } = await runScenario(steps, 1, { params: { ...set, items } });
 
-  expect(result.activity['steps']).toBe(expected);
-});
+    expect(result.activity['steps']).toBe(expected);
+  },
+);
 
 test.each([
   [{ load: 2000, hot: 10 }, 50],
@@ -94,7 +97,7 @@ test.each([
   [[{ key: 'k', set: 0.5 }], /0\.5/],
 ])('the client rejects the invalid steps %j before it sends anything', (invalid, message) => {
   const table = tableOf({ partitions: 1, coordinators: 1, replicas: 1 });
-  // Any use of this `env` would throw a different error.
+  // `env` is empty, so an attempt to send a message would throw an error other than `message`.
   const client = new TableClient({} as Env, table, 100);
 
   expect(() => client.transact('t', invalid, () => {})).toThrow(message);

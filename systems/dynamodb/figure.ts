@@ -23,7 +23,7 @@ const ignoreEvent = (): void => {};
 
 // --- the cost of a transaction ------------------------------------------------------------------
 
-/** Returns an `env` that calls `onRequest` for each RPC that the node serves. */
+/** Wraps `env` so that `onRequest` is called for each RPC that the node serves. */
 function observingRequests(env: Env, onRequest: () => void): Env {
   const serve: Env['serve'] = (handlers) => {
     const observed = Object.entries(handlers).map(([method, handle]): [string, CallHandler] => [
@@ -39,19 +39,25 @@ function observingRequests(env: Env, onRequest: () => void): Env {
 }
 
 /**
- * Counts the replicated steps of a transaction. Each request to the ledger or a partition is one
- * step, and parallel requests count as one.
+ * A scenario that counts how many sequential steps a transaction takes. A step is a request to a
+ * replicated service (the ledger or a partition). Parallel requests count as one step.
  */
 export const steps: Scenario = defineScenario({
   name: 'dynamodb/steps',
-  description: 'counts the consecutive replicated steps until a client gets its reply',
+  description:
+    'counts the sequential requests to the ledger and partitions that one transaction needs',
   once: true,
   layers: tableLayers,
   params: z.object({
     partitions: z.int().min(1).max(10).default(10).describe('number of partitions'),
     coordinators: z.int().min(1).max(1).default(1).describe('number of coordinators'),
     replicas: z.int().min(1).max(1).default(1).describe('replicas of each partition'),
-    items: z.int().min(1).max(10).default(2).describe('number of items in the request'),
+    items: z
+      .int()
+      .min(1)
+      .max(10)
+      .default(2)
+      .describe('number of items that the client reads or writes'),
     writes: z.boolean().default(true).describe('write the items instead of reading them'),
   }),
   plan: () => ({ profile: 'steady' }),
@@ -90,7 +96,8 @@ export const steps: Scenario = defineScenario({
       await recordedTransact(t, env, transact)({ op: 'write', steps: all });
     });
     await t.clientsDone();
-    // The client does not wait for the ledger's `complete`, which arrives at this moment.
+    // Exclude the `complete` request that reaches the ledger at the current instant, because the
+    // client gets its reply without waiting for that request.
     t.count('steps', [...instants].filter((at) => at < t.world.now()).length);
   },
 });
@@ -126,12 +133,15 @@ export const stepsInARow: Figure = {
 // --- a hot partition ----------------------------------------------------------------------------
 
 const ROUTERS = 4;
-/** The time in which the initially full token buckets drain. */
+/** The warm-up before the measurement, which lets the initially full token buckets drain. */
 const WARM_UP_MS = 5000;
 
 const perSecond = z.int().min(1).max(100_000).default(1000);
 
-/** Routers send gets at a constant rate, without retries. A fixed share goes to one partition. */
+/**
+ * A scenario in which request routers send gets at a constant rate, without retries. A fixed
+ * percentage of the gets goes to one hot partition.
+ */
 export const hotPartition: Scenario = defineScenario({
   name: 'dynamodb/hot-partition',
   description: 'measures the share of gets that a table admits if one partition is hot',
@@ -141,14 +151,23 @@ export const hotPartition: Scenario = defineScenario({
     mode: z.enum(MODES).default('global').describe("how partitions share the table's capacity"),
     table: perSecond.describe("the table's capacity, in requests per second"),
     partitions: z.int().min(2).max(100).default(10).describe('number of partitions'),
-    machine: perSecond.describe('the limit of one machine, in requests per second'),
+    machine: perSecond.describe(
+      'maximum requests per second that the machine of one partition serves',
+    ),
     load: z.int().min(1).max(10_000).default(800).describe('offered requests per second'),
-    hot: z.int().min(0).max(100).default(50).describe('percentage of requests for one partition'),
+    hot: z
+      .int()
+      .min(0)
+      .max(100)
+      .default(50)
+      .describe('percentage of requests that go to the hot partition'),
     measureMs: settableMs(1000, 20_000, 'length of the measurement'),
     checksCapacity: z
       .boolean()
       .default(true)
-      .describe('fail if any time window exceeds the capacity, except in burst mode'),
+      .describe(
+        'fail the run if the table admits more requests than its capacity (ignored in burst mode)',
+      ),
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
@@ -192,7 +211,10 @@ export const hotPartition: Scenario = defineScenario({
   },
 });
 
-/** Returns a generator of keys. `hot` percent are in partition 0, and the rest spread evenly. */
+/**
+ * Returns a generator of keys. `hot` percent of the keys belong to partition 0, and the rest are
+ * spread evenly over the other partitions.
+ */
 function skewedKeys(partitions: number, hot: number): () => string {
   let all = 0;
   let cold = 0;
@@ -206,7 +228,7 @@ const HOT_SHARES = [10, 25, 50, 90];
 
 export const admission: Figure = {
   name: 'admission',
-  title: 'Admitted requests of a table with 1,000 per second and ten partitions, one of them hot',
+  title: 'Requests admitted if one of ten partitions is hot (table capacity: 1,000 requests/s)',
   source: 'derived from Elhemali and others, USENIX ATC 2022, §4; the paper has no such figure',
   kind: 'formula',
   brokenBy: 'DD7',
@@ -234,7 +256,8 @@ export const admission: Figure = {
       name: 'equal shares, load 800',
       set: { mode: 'static' },
       tolerance: 0.01,
-      // The hot partition receives 8 * hot requests per second, and admits 100.
+      // Of 800 requests per second, the hot partition receives `hot` percent, or 8 * hot. It admits
+      // at most its equal share of the capacity, which is 100 per second.
       points: HOT_SHARES.map((hot) => [hot, 100 - Math.max(0, 8 * hot - 100) / 8]),
     },
   ],

@@ -6,7 +6,10 @@ import type { PartitionSummary } from './contract.ts';
 
 type Invariant<Params = unknown> = EventInvariant<TableEvent, TableObserver, Params>;
 
-/** A partition commits or cancels a transaction only after the ledger has that decision (§3.3). */
+/**
+ * Checks that a partition commits or cancels a transaction only after the ledger has recorded that
+ * decision (§3.3).
+ */
 export const ledgerDecides: Invariant = {
   name: 'the ledger decides',
   needs: [],
@@ -17,13 +20,18 @@ export const ledgerDecides: Invariant = {
       const outcome = outcomes.get(event.id);
       if (outcome === (event.type === 'COMMITTED' ? 'COMMITTING' : 'CANCELLING')) return undefined;
       const inLedger = outcome === undefined ? 'has no outcome' : `is ${outcome}`;
-      return `${event.id} is ${event.type} at ${node}, and in the ledger it ${inLedger}`;
+      return {
+        message:
+          `partition replica ${node} ${event.type.toLowerCase()} transaction ${event.id}, ` +
+          `but the ledger's decision is ${outcome ?? 'not recorded yet'}`,
+        kind: `${event.id} is ${event.type} at ${node}, and in the ledger it ${inLedger}`,
+      };
     },
 };
 
 /**
- * Checks that the timestamps and sequence numbers with which a partition recognizes late requests
- * never decrease (§3.2).
+ * Checks that a partition's timestamps and sequence numbers never decrease. The partition relies on
+ * them to reject late requests (§3.2).
  */
 export const timestampsGrow: Invariant = {
   name: 'time stamps only grow',
@@ -34,7 +42,7 @@ export const timestampsGrow: Invariant = {
       if (event.type !== 'summary' || event.after === 'prepare') return undefined;
       const replicas = table.partitions.find((nodes) => nodes.includes(node))!;
       const before = latest.get(replicas);
-      // A replica that is behind repeats earlier states.
+      // Skip a summary from a lagging replica. Another replica has already reported a later state.
       if (before !== undefined && event.summary.lsn <= before.lsn) return undefined;
       latest.set(replicas, event.summary);
       return before && regression(node, before, event.summary);
@@ -53,12 +61,13 @@ function regression(
   ]) {
     const now = (key === undefined ? undefined : after.items[key]) ?? after.deleted;
     if (now.ts >= old.ts && now.lsn >= old.lsn) continue;
-    const [was, is] = [old, now].map(({ ts, lsn }) => `${ts} (${lsn})`);
+    const [oldStamp, newStamp] = [old, now].map(({ ts, lsn }) => `${ts} (${lsn})`);
     return {
       message:
         `the timestamp (and lsn) of ${key ?? 'the last delete'} at ${node} ` +
-        `fell from ${was} to ${is}`,
-      kind: `${key ?? 'what is gone'} at ${node} was of ${was}, and is of ${is}`,
+        `fell from ${oldStamp} to ${newStamp}`,
+      // Saved failure signatures contain this wording, so it must not change.
+      kind: `${key ?? 'what is gone'} at ${node} was of ${oldStamp}, and is of ${newStamp}`,
     };
   }
   const client = Object.keys(before.written).find(
@@ -70,17 +79,17 @@ function regression(
 export const CAPACITY_CHECK = 'the table keeps to its capacity';
 
 /**
- * Returns a function to call with the time of each admitted request. It returns a problem if any
- * time window had more requests than the capacity allows. The allowance also includes one second of
- * saved tokens, and the batch that each router may hold.
+ * Returns a check to call with the time of each admitted request. The check returns a problem if
+ * the requests in any time window exceed the capacity plus a burst allowance. The allowance is one
+ * second's worth of tokens, plus one batch of tokens per router.
  */
 export function capacityCheck(
   perSecond: number,
   routers: number,
 ): (nowMs: number) => Problem | undefined {
   const burst = perSecond + routers * TOKEN_BATCH;
-  // Track the start of the window with the largest excess. It is the last time at which the number
-  // of requests was below the capacity.
+  // `count` is the number of requests since `fromMs`. Both are reset whenever the average rate
+  // since `fromMs` is within the capacity, so they describe the window with the largest excess.
   let fromMs = 0;
   let count = 0;
   return (nowMs) => {
@@ -90,8 +99,8 @@ export function capacityCheck(
     if (++count <= allowed) return undefined;
     return {
       message:
-        `${count} requests were admitted within ${Math.ceil(windowMs)} ms, ` +
-        `but ${perSecond} per second allow at most ${allowed}`,
+        `${count} requests were admitted within ${Math.ceil(windowMs)} ms, but a capacity of ` +
+        `${perSecond} per second allows at most ${allowed}`,
       kind: `${count} requests were admitted, of ${allowed} at most`,
     };
   };
@@ -106,7 +115,7 @@ export const withinCapacity: Invariant<{ readonly capacity: number }> = {
   needs: [],
   start(_, { params, world, clients }) {
     if (params.capacity === 0) return () => undefined;
-    // Each client is a router, and so is the auditor.
+    // Each client acts as a request router. Add one for the client that runs the final audit.
     const check = capacityCheck(params.capacity, clients.length + 1);
     return (event) => (event.type === 'admitted' ? check(world.now()) : undefined);
   },

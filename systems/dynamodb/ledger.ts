@@ -3,26 +3,32 @@ import type { Env } from '../../sim/index.ts';
 import { serveMachine } from '../parts/service.ts';
 import type { Entry, LedgerRequest, Outcome } from './messages.ts';
 
-/** The event that the ledger reports once a decision is durable, possibly more than once. */
+/**
+ * Reports that the ledger has durably recorded the decision to commit or cancel a transaction. The
+ * same decision may be reported more than once.
+ */
 export interface LedgerEvent {
   readonly type: 'decided';
   readonly id: string;
   readonly state: Outcome;
 }
 
-/** The name of the probe for a coordinator that resumes a transaction from the ledger. */
+/**
+ * The name of the probe that fires when a coordinator finds a stalled transaction in the ledger.
+ */
 export const TAKEN_ON = 'a coordinator went on with what was open for long';
 
 /**
- * The ledger (§3.3), which stores every write transaction and its progress. It is not a
- * `JsonMachine`, because serializing all entries after each request would dominate a run's time.
+ * The ledger (§3.3), which stores every write transaction and its progress. It does not extend
+ * `JsonMachine`, which serializes the whole state after each request. For a large ledger, that
+ * would take most of the simulation's CPU time.
  */
 export class Ledger implements StateMachine {
   private readonly entries = new Map<string, Entry>();
   /** The JSON of each entry, so that a snapshot serializes only what has changed. */
   private readonly texts = new Map<string, string>();
 
-  /** Executes a request. If several coordinators decide on a transaction, the first one wins. */
+  /** Executes a request. Only the first decision to commit or cancel a transaction is recorded. */
   doOp(request: LedgerRequest): Entry | readonly Entry[] | null {
     const { entries } = this;
     if (request.op === 'open') {
@@ -43,7 +49,7 @@ export class Ledger implements StateMachine {
     return this.put({ ...entry, state, refusal });
   }
 
-  /** The transactions whose decision some partition may not have received. */
+  /** The transactions that are not completed: some partition may not have the decision yet. */
   get open(): Entry[] {
     return [...this.entries.values()].filter(({ isCompleted }) => !isCompleted);
   }
@@ -86,6 +92,7 @@ export function serveLedger(
     if (op === 'decide' && reply !== null) reportDecision(reply as Entry);
     if (op === 'open' && (reply as Entry[]).length > 0) env.probe(TAKEN_ON);
   });
-  // The node may have crashed between saving a decision and reporting it.
+  // After a restart, report all saved decisions again, because the node may have crashed between
+  // saving a decision and reporting it.
   for (const entry of ledger.decided) reportDecision(entry);
 }

@@ -24,7 +24,10 @@ export interface Found {
   readonly isPending: boolean;
 }
 
-/** A write transaction. A client that sends it again keeps the ID, also at another coordinator. */
+/**
+ * A request to run a write transaction. A client that resends the request uses the same ID, even if
+ * it switches to another coordinator.
+ */
 export interface TransactionRequest {
   readonly id: string;
   readonly operations: readonly Operation[];
@@ -32,18 +35,24 @@ export interface TransactionRequest {
 export type TransactionResult = 'committed' | Refusal;
 
 /**
- * The result of a read transaction. `place` is the name that the coordinator gave this read in its
- * `reading` event, if it reported one.
+ * The result of a read transaction. `place` is the ID that the coordinator gave this read in its
+ * `ReadingEvent`. It is undefined if the coordinator reported no such event.
  */
 export type ReadResult =
   { readonly items: readonly Found[]; readonly place?: string | undefined } | 'conflict';
 
-/** A transaction with its timestamp. A partition receives only its own operations. */
+/**
+ * A write transaction with its timestamp. When sent to a partition, it contains only the operations
+ * on that partition's items.
+ */
 export interface PrepareRequest extends TransactionRequest {
   readonly ts: number;
 }
 
-/** A write outside any transaction. A client numbers its writes, and a retry keeps the number. */
+/**
+ * A write of one item outside any transaction. `number` is the client's sequence number for the
+ * write, which stays the same if the request is resent.
+ */
 export interface WriteRequest {
   readonly id: string;
   readonly client: string;
@@ -58,7 +67,7 @@ export type PartitionRequest =
   | ({ readonly op: 'write' } & WriteRequest)
   | { readonly op: 'get'; readonly keys: readonly string[] };
 
-/** The decision on a transaction. */
+/** The decision to commit or cancel a transaction. */
 export type Outcome = 'COMMITTING' | 'CANCELLING';
 
 /** A transaction's record in the ledger (§3.3). */
@@ -72,9 +81,12 @@ export interface Entry extends PrepareRequest {
 
 /** A request to the ledger. */
 export type LedgerRequest =
-  /** Adds a transaction unless its ID is known. Returns its entry. */
+  /** Adds a transaction to the ledger, unless its ID is already there. Returns its ledger entry. */
   | { readonly op: 'begin'; readonly transaction: PrepareRequest }
-  /** Records a decision unless there already is one. Returns the entry. */
+  /**
+   * Records the decision to commit or cancel, unless the transaction already has a decision.
+   * Returns the transaction's ledger entry.
+   */
   | {
       readonly op: 'decide';
       readonly id: string;
@@ -82,7 +94,7 @@ export type LedgerRequest =
       readonly refusal: Refusal | undefined;
     }
   | { readonly op: 'complete'; readonly id: string }
-  /** Returns the entry, or null if the ID is unknown. */
+  /** Returns a transaction's ledger entry, or null if the ID is unknown. */
   | { readonly op: 'look'; readonly id: string }
   /** Returns the entries that are not completed and have a timestamp below `before`. */
   | { readonly op: 'open'; readonly before: number };

@@ -20,15 +20,21 @@ import type {
  * as the `PartitionSummary`.
  */
 export interface PartitionState extends PartitionSummary {
-  /** The prepared transaction that writes or checks each key. */
+  /** Maps each reserved key to the prepared transaction that writes it or has a condition on it. */
   readonly pending: Readonly<Record<string, PrepareRequest>>;
 }
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/**
+ * The partition's timestamp comparisons, as separate functions so that a known bug (see `bugs.ts`)
+ * can replace one of them.
+ */
 export const partitionRules = {
-  /** Returns true if a transaction is later than an item's last write (§3.2). */
+  /** Returns true if a transaction's timestamp `ts` is later than the item's last write (§3.2). */
   isInOrder: (ts: number, last: number): boolean => ts > last,
-  /** Returns the timestamp to assume for a missing item, which may have been deleted (§3.3). */
+  /**
+   * Returns the timestamp to use for an item that does not exist. The item may have been deleted,
+   * so this is the highest timestamp of any delete on the partition (§3.3).
+   */
   writtenWhileMissing: (lastDelete: number): number => lastDelete,
 };
 export type PartitionRules = typeof partitionRules;
@@ -70,10 +76,11 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     return items[key] ?? { value: this.firstValue, ...deleted };
   }
 
-  /** Votes on a transaction. After a yes, only a commit or cancel releases its items. */
+  /** Votes on a transaction. A yes reserves its items until a commit or cancel arrives. */
   private prepare(request: PrepareRequest): Vote {
     const { id, ts, operations } = request;
-    // A repeated prepare gets the same vote, because the transaction holds these items itself.
+    // Skip the items that this transaction has already reserved, so that a duplicate prepare gets a
+    // yes again instead of a conflict.
     const unmarked = operations.filter(({ key }) => this.state.pending[key]?.id !== id);
     for (const operation of unmarked) {
       const refusal = this.validate(operation, ts);
@@ -84,8 +91,8 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
   }
 
   /**
-   * Reserves items for a prepared transaction. Items that are only checked are reserved too, so
-   * that the transaction's conditions hold until it commits.
+   * Reserves items for a prepared transaction. This includes items on which the transaction only
+   * has a condition, so that the condition still holds when the transaction commits.
    */
   protected markPending(operations: readonly Operation[], request: PrepareRequest): void {
     const marks = Object.fromEntries(operations.map(({ key }) => [key, request]));
@@ -102,7 +109,10 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     return isAsExpected ? undefined : 'condition failed';
   }
 
-  /** Commits or cancels a transaction. A repeated request finds nothing pending, and is ignored. */
+  /**
+   * Commits or cancels a prepared transaction. Does nothing if the transaction has no reserved
+   * items, for example because the request is a duplicate.
+   */
   private finish(id: string, isCommitted: boolean): void {
     const marks = Object.entries(this.state.pending);
     const own = marks.find(([, request]) => request.id === id)?.[1];
@@ -131,7 +141,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     const { written } = this.state;
     const last = written[client];
     if (number === last?.number) return last.answer;
-    // This is a late duplicate. Its client has moved on, and ignores the reply.
+    // A lower sequence number marks a late duplicate. The client no longer waits for its reply.
     if (last !== undefined && number < last.number) return 'too late';
     const ts = this.item(operation.key).ts + 1;
     const answer = this.validate(operation, ts) ?? 'yes';

@@ -4,7 +4,10 @@ import type { CoordinatorConfig, DynamoPartition, PartitionConfig } from './cont
 import { Coordinator, type CoordinatorRules, coordinatorRules } from './coordinator.ts';
 import { Partition, type PartitionRules, partitionRules } from './partition.ts';
 
-/** The replaceable parts of DynamoDB. Only the reference implementation uses the rules. */
+/**
+ * The parts of DynamoDB that a known bug or a user's code can replace. `partition` and
+ * `coordinator` hold individual protocol decisions, which only the reference implementation calls.
+ */
 export interface TableLayers {
   readonly makeDynamoPartition: (config: PartitionConfig, rules: PartitionRules) => DynamoPartition;
   readonly makeDynamoCoordinator: (

@@ -1,4 +1,4 @@
-/** The scenarios that DynamoDB has in addition to the standard ones. */
+/** The DynamoDB-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   accounts,
   type ClientLoad,
@@ -75,13 +75,16 @@ const quiet: TableScenario = {
 
 const throttled: TableScenario = {
   name: 'dynamodb/throttled',
-  description: "clients want more than the table's capacity, and admission control slows them down",
+  description: "clients send more requests than the table's capacity, and are throttled",
   defaults: { capacity: 50, operations: 60, thinkMs: 0 },
   atLeast: { operations: 240, throttled: 5 },
   invariants: [ledgerDecides, timestampsGrow, withinCapacity],
 };
 
-/** Nothing fails, but some partitions are far from some coordinators. */
+/**
+ * A scenario with many conflicting transactions. Nothing crashes, but some links from coordinators
+ * to partitions have extra latency.
+ */
 const contention: TableScenario = {
   name: 'dynamodb/contention',
   description: 'many clients compete for three accounts, so many attempts are rejected',
@@ -106,19 +109,20 @@ const contention: TableScenario = {
 };
 
 /**
- * Deletes and recreates items. A deleted item has no log sequence number, so reads must use the
- * number of the partition's last delete.
+ * A scenario that repeatedly deletes and recreates items. A deleted item has no log sequence number
+ * of its own, so a read must use that of the partition's last delete to detect a change.
  */
 const comeAndGo: TableScenario = {
   name: 'dynamodb/come-and-go',
-  description: 'a writer deletes one item and creates another, and no reader may miss both',
+  description:
+    'transactions delete one item and create another, and readers must never find both missing',
   atLeast: { operations: 100, commits: 100 },
   plan(stream, params) {
     const random = stream('pauses');
     const [k0, k1] = [{ key: 'k0' }, { key: 'k1' }];
     const moves = Array.from({ length: 100 }, (_, i): Intent => {
       const [gone, there] = i % 2 === 0 ? [k0, k1] : [k1, k0];
-      // Setting an account to its first balance deletes the item.
+      // The client turns a write of the default value, `FIRST_BALANCE`, into a delete.
       const steps = [
         { ...gone, set: FIRST_BALANCE },
         { ...there, set: 1 },
@@ -145,12 +149,12 @@ const comeAndGo: TableScenario = {
 };
 
 /**
- * Checks that a transaction without conflicts succeeds. Rejecting a request is always safe, so no
- * other check finds a table that rejects too much.
+ * A scenario that checks that transactions without conflicts succeed. Rejecting a request never
+ * violates safety, so the safety checks would pass a table that rejects requests needlessly.
  */
 const alone: TableScenario = {
   name: 'dynamodb/alone',
-  description: 'a single client uses the table without faults, so nothing may be rejected',
+  description: 'a single client uses the table without faults, so no request may be rejected',
   atLeast: { operations: 100, commits: 40 },
   plan: (stream, params) => ({
     clients: tableWorkload.drawClients(stream, {
@@ -164,7 +168,8 @@ const alone: TableScenario = {
     await t.clientsDone();
     const { refused } = cluster.observer;
     const { profile, clocks } = t.plan;
-    // A slow clock or a repeated request is a valid reason for a rejection.
+    // Skip the check if clocks can be skewed or the network can cause duplicate requests. Both can
+    // make a correct table reject a request.
     if (clocks !== 'perfect' || !['lan', 'steady'].includes(profile)) return;
     t.expectInTime('nothing is refused without need', refused === 0, () => ({
       message: `${refused} requests were rejected, although there was no other client`,
@@ -175,7 +180,7 @@ const alone: TableScenario = {
 
 const lateCopies: TableScenario = {
   name: 'dynamodb/late-copies',
-  description: 'copies of requests arrive seconds later, and must change nothing',
+  description: 'duplicates of requests arrive up to two seconds late, and must have no effect',
   atLeast: { operations: 100, commits: 40 },
   plan(stream, params) {
     const table = tableOf(params);
@@ -235,7 +240,7 @@ const crashTable: TableScenario = {
  */
 const singleGets: TableScenario = {
   name: 'dynamodb/single-gets',
-  description: 'two gets are not a read transaction: the second can return an older state',
+  description: 'two separate gets see half of a transfer, because they are not a read transaction',
   expect: 'violation',
   checks: [transactionsAreSerializable],
   plan(_, params) {

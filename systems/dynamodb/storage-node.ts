@@ -4,7 +4,7 @@ import { serveMachine } from '../parts/service.ts';
 import { type DynamoPartition, type PartitionSummary, STALLED_MS } from './contract.ts';
 import type { PartitionRequest, PrepareRequest, WriteRequest } from './messages.ts';
 
-/** The events that a storage node reports, once no crash can undo them. */
+/** The events that a storage node reports to the checks, each after its change is durable. */
 export type StorageEvent =
   | { readonly type: 'COMMITTED' | 'CANCELLED' | 'WRITTEN'; readonly id: string }
   | {
@@ -46,7 +46,8 @@ export function servePartition(env: Env, partition: DynamoPartition, config: Sto
   });
   const summary = partition.summary?.();
   if (summary !== undefined) report({ type: 'summary', after: 'start', summary });
-  // The node may have crashed between saving a write and reporting it.
+  // After a restart, report the saved writes again, because the node may have crashed between
+  // saving a write and reporting it.
   for (const { id, answer } of Object.values(summary?.written ?? {})) {
     if (answer === 'yes') reportOutcome('WRITTEN', id);
   }
@@ -92,7 +93,8 @@ function stallDetector(
       const since = seenAt.get(id) ?? env.monotonic();
       seenAt.set(id, since);
       if (env.monotonic() - since < STALLED_MS) continue;
-      // Restart the wait, because the recovery's own requests would otherwise trigger another one.
+      // Reset the transaction's stall timer. Recovery sends requests for the same keys, which would
+      // otherwise trigger a second recovery.
       seenAt.set(id, env.monotonic());
       env.probe(FOUND_PENDING);
       env.request(env.random.pick(coordinators), 'recover', { id }, () => {});

@@ -38,7 +38,7 @@ export const dynamodb: Pack = defineSystem({
       .min(1)
       .max(7)
       .default(1)
-      .describe('replicas of each partition and of the ledger; several run Raft'),
+      .describe('replicas of each partition and of the ledger; with more than one, they run Raft'),
     capacity: z
       .int()
       .min(0)
@@ -46,7 +46,8 @@ export const dynamodb: Pack = defineSystem({
       .default(0)
       .describe('requests per second that the table admits; 0 turns admission control off'),
   },
-  // On the slowest networks, a transaction takes about a second.
+  // Allow extra time for clients to finish, because a transaction takes about a second on the
+  // slowest simulated networks.
   defaults: { convergeMs: 120_000 },
   sizes: ['partitions', 'coordinators', 'replicas'],
   layers: tableLayers,
@@ -114,7 +115,7 @@ export const dynamodb: Pack = defineSystem({
   measurements: [steps, hotPartition],
   bugs,
   checkTitles: {
-    'the ledger decides': 'every outcome matches the outcome in the ledger',
+    'the ledger decides': 'partitions commit or cancel only as the ledger has decided',
     'time stamps only grow': "a partition's timestamps never decrease",
     'the table keeps to its capacity': 'the table does not exceed its capacity',
     'nothing is refused without need': 'no request is rejected without a conflict',
@@ -128,10 +129,12 @@ export const dynamodb: Pack = defineSystem({
       source: 'DynamoDB transactions §3.2 to §3.4',
       tests: [],
       questions: [
-        'What stops a late copy of a prepare, also if its item has since been deleted?',
-        'Does a prepare also reserve the items that it only checks?',
-        'Does a read transaction reject pending items in both rounds, and compare the lsn?',
-        'What happens to a single write that arrives twice?',
+        'How does a partition reject a late duplicate of a prepare, even if the item has since ' +
+          'been deleted?',
+        'Does a prepare also reserve the items that the transaction checks but does not write?',
+        'Does a read transaction fail if either round of gets finds a pending item, or if an ' +
+          "item's log sequence number differs between the rounds?",
+        'Is a write outside a transaction applied only once if its request arrives twice?',
       ],
     },
     {
@@ -140,8 +143,10 @@ export const dynamodb: Pack = defineSystem({
       source: 'DynamoDB transactions §3.3, §3.5',
       tests: [],
       questions: [
-        'Do you wait for the reply to "decide" before you send a commit or cancel?',
-        "Do you follow the state in that reply, which may be another coordinator's decision?",
+        'Does the coordinator wait for the ledger\'s reply to "decide" before it sends a commit ' +
+          'or cancel?',
+        'Does the coordinator follow the decision that the ledger returns, even if another ' +
+          'coordinator made it?',
       ],
     },
     {
@@ -151,7 +156,8 @@ export const dynamodb: Pack = defineSystem({
       tests: [],
       questions: [
         'Does every coordinator ask the ledger for open transactions once per second?',
-        'Does "recover" send the decision again, even for a completed transaction?',
+        'Does the "recover" handler resend the decision to the partitions, even if the ledger ' +
+          'has marked the transaction as completed?',
       ],
     },
     {
@@ -160,8 +166,10 @@ export const dynamodb: Pack = defineSystem({
       source: 'DynamoDB transactions §3.3',
       tests: [],
       questions: [
-        'Do you reply to the client only after all partitions have released its items?',
-        'Is your timestamp fine-grained enough to exceed those of the previous writes?',
+        'Does the coordinator reply to the client only after all partitions have released the ' +
+          "transaction's items?",
+        'Are timestamps fine-grained enough that a new transaction gets a higher one than the ' +
+          'previous write?',
       ],
     },
   ],

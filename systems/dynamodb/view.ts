@@ -50,7 +50,7 @@ const VERBS: Readonly<Record<ShownNode['state'], string>> = {
   CANCELLING: 'records the decision to cancel',
   COMMITTED: 'commits',
   CANCELLED: 'cancels',
-  WRITTEN: 'applies the single write',
+  WRITTEN: 'applies the non-transactional write',
 };
 
 function groupOf(id: string): string | undefined {
@@ -79,7 +79,7 @@ const table: ClusterView = clusterView<ShownNode>({
     {
       kind: 'table',
       title: 'Items',
-      caption: 'a prepare needs an item that is not pending and has a lower timestamp',
+      caption: 'a prepare succeeds only if the item is not pending and has an older timestamp',
       read({ servers, params }) {
         const states = servers.flatMap((server) =>
           server.revealed<RevealedItems>('items').slice(-1),
@@ -97,7 +97,7 @@ const table: ClusterView = clusterView<ShownNode>({
     {
       kind: 'table',
       title: 'Ledger',
-      caption: 'the last decisions; the first one for a transaction is final',
+      caption: 'recent decisions to commit or cancel; a decision never changes',
       read(cluster) {
         const decisions = cluster.node('').revealed<LedgerEvent>('decisions').slice(-4);
         const rows = decisions.map(({ id, state }) => {
@@ -130,7 +130,9 @@ const messageLabels: MessagesView = {
       reply === 'conflict'
         ? {
             short: 'no',
-            told: 'rejects the read, because an item was pending or changed between its rounds',
+            told:
+              'rejects the read transaction, because an item was pending or changed between ' +
+              'the two rounds of gets',
           }
         : reply.items.map(({ key, value }) => `${key} is ${value}`).join(', '),
     ask: (request: LedgerRequest) => {
@@ -145,13 +147,19 @@ const messageLabels: MessagesView = {
       const { id, state } = entry;
       if (request.op !== 'decide') return state.toLowerCase();
       const outcome = state === 'COMMITTING' ? 'is committed' : 'is cancelled';
-      return { short: state.toLowerCase(), told: `has the decision: ${id} ${outcome}` };
+      return {
+        short: state.toLowerCase(),
+        told: `replies with the recorded decision: transaction ${id} ${outcome}`,
+      };
     },
     prepare: ({ operations }: PrepareRequest) =>
       `prepare ${operations.map(describeOperation).join(', ')}`,
     'prepare.reply': (vote: Vote, { request: { id } }: Sent<PrepareRequest>) =>
       vote === 'yes'
-        ? { short: 'yes', told: `votes for ${id}, and marks its items as pending` }
+        ? {
+            short: 'yes',
+            told: `votes to commit transaction ${id}, and marks its items as pending`,
+          }
         : { short: vote, told: `votes against ${id}: ${vote}` },
     commit: () => 'commit',
     'commit.reply': () => 'done',

@@ -17,12 +17,18 @@ import type { Random } from '../../sim/index.ts';
 import { isGet } from './cluster.ts';
 import { STALLED_MS } from './contract.ts';
 
-/** Removes single gets from a history. They are linearizable only per item. */
+/**
+ * Returns an empty list if the history line is a single get, and otherwise the line itself. Single
+ * gets are linearizable per item, but are not serializable with transactions.
+ */
 export function withoutGets(line: HistoryLine): HistoryLine[] {
   return isGet((line.input as Transaction).steps) ? [] : [line];
 }
 
-/** Draws a write that reads nothing. Setting an account to its first balance deletes the item. */
+/**
+ * Returns the steps of a random blind write. A step that sets an account to the default value,
+ * `FIRST_BALANCE`, deletes the item.
+ */
 function drawWrite(random: Random, keys: readonly string[]): Intent['steps'] {
   const [first = '', second = ''] = random.shuffle(keys);
   const add = random.between(1, 99);
@@ -54,8 +60,8 @@ export const tableWorkload: Workload<ClientLoad, Transact> = {
       return { ...client, intents };
     }),
   async audit(t, connect) {
-    // Wait, because a late prepare may still mark an item as pending. The audit's read then
-    // triggers the recovery of that transaction.
+    // A late duplicate of a prepare may still reserve an item after the clients have finished. Wait
+    // before the final audit, whose read then triggers the recovery of that transaction.
     await t.sleep(STALLED_MS);
     await bank.audit(t, connect);
   },
