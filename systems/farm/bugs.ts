@@ -9,7 +9,7 @@ class UnvalidatingCoordinator extends Coordinator {
   }
 }
 
-/** Returns a machine that writes each COMMIT-BACKUP record to only one backup. */
+/** Wraps `machine` with a bug: each COMMIT-BACKUP record is written to only one backup. */
 function withOneBackup(machine: FarmMachine): FarmMachine {
   const write: FarmMachine['write'] = (type, contents, receivers, onAcked) => {
     const limit = type === 'COMMIT-BACKUP' ? 1 : Infinity;
@@ -24,38 +24,41 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'Validation ignores locks',
     guarantee: 'transactions are serializable',
     lesson:
-      'A locked object still has its old version, but is about to change. Two withdrawals that ' +
-      'each read what the other writes would both pass validation (write skew).',
+      'A locked object still has its old version, but is about to change. If validation ' +
+      'compares only versions, two withdrawals that each read the account that the other ' +
+      'writes can both commit (write skew).',
     scenarios: ['farm/chaos'],
     layers: { rules: { isValid: (before, now) => now.version === before.version } },
   },
   {
     id: 'FA2',
     title: 'A primary commits before all backups have the transaction',
-    guarantee: 'a value that has been read survives f failures',
+    guarantee: 'a value that has been read survives the failure of f of its f + 1 replicas',
     lesson:
-      'A primary exposes the new value as soon as it commits. If it then fails before the ' +
-      'backups have received the record, no survivor knows that value.',
+      'Readers see the new value as soon as the primary commits. If the primary then fails ' +
+      'before the backups have received their COMMIT-BACKUP records, that value is lost.',
     scenarios: ['farm/failures'],
     layers: { rules: { backupsNeeded: () => 0 } },
   },
   {
     id: 'FA3',
-    title: 'The application is told of a commit before any primary has the record',
+    title: 'A commit is reported to the application before any primary has COMMIT-PRIMARY',
     guarantee: 'a transaction that was reported as committed is never aborted',
     lesson:
-      'Only COMMIT-BACKUP records then prove that validation succeeded. If those backups and the ' +
-      'coordinator fail, recovery finds nothing but LOCK records, and aborts.',
+      'Until a primary stores COMMIT-PRIMARY, only the COMMIT-BACKUP records prove that ' +
+      'validation succeeded. If the coordinator and the backups fail, recovery finds only LOCK ' +
+      'records, and aborts a transaction that was reported as committed.',
     scenarios: ['farm/failures'],
     layers: { rules: { primariesNeeded: () => 0 } },
   },
   {
     id: 'FA4',
-    title: 'Acknowledgements still count after the configuration has changed',
+    title: 'A coordinator still counts acknowledgements after the configuration has changed',
     guarantee: 'a transaction is decided only once',
     lesson:
-      'A network card acknowledges every record, even one that its machine will ignore. After a ' +
-      'reconfiguration, only the votes of the regions may decide.',
+      'A network card acknowledges every record, even one from an old configuration that the ' +
+      'CPU will discard. After a reconfiguration, the coordinator must therefore ignore ' +
+      'acknowledgements, and let recovery decide the transaction.',
     scenarios: ['farm/failures'],
     layers: { rules: { goesOn: () => true } },
   },
@@ -64,18 +67,20 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'A new primary serves reads without locking the objects of recovering transactions',
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'A former backup has the latest writes only in its log. Until recovery has applied them, a ' +
-      'reader would see the previous values.',
+      'A backup that has just become the primary has the latest writes only in its log. It ' +
+      'must lock those objects until recovery has applied the writes, or readers see stale ' +
+      'values.',
     scenarios: ['farm/failures'],
     layers: { rules: { locksBeforeOpening: () => false } },
   },
   {
     id: 'FA6',
-    title: 'Backups apply writes in the order of their truncation',
+    title: 'Backups apply writes in the order of truncation, without comparing versions',
     guarantee: 'a backup ends up with the newest value of each object',
     lesson:
-      'Each coordinator truncates its own transactions, so truncations reach a backup in any ' +
-      'order. Only the versions tell which value is newer.',
+      "A backup applies a transaction's writes when the coordinator truncates the transaction. " +
+      'Truncations from different coordinators can arrive in any order, so the backup must ' +
+      'compare versions to keep the newest value.',
     scenarios: ['farm/failures'],
     layers: { rules: { isNewer: () => true } },
   },
@@ -84,8 +89,9 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'A machine replies to applications without a lease',
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'One-sided reads keep working on a machine that has been removed. Only the expiry of its ' +
-      'lease can tell that machine, without a message, that its memory may be stale.',
+      'A machine that is cut off cannot be notified that it has been removed, and can still ' +
+      'read its own, stale memory. It must therefore stop replying to applications when its ' +
+      'lease expires.',
     scenarios: ['farm/cut-off'],
     layers: { rules: { mayAnswer: () => true } },
   },
@@ -94,8 +100,9 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'Transactions start before the new configuration is committed',
     guarantee: 'a transaction is decided only once',
     lesson:
-      'Other machines may still serve the old configuration. Recovery can then find the locks ' +
-      'of a new transaction and abort it, while its coordinator commits it.',
+      'Until the new configuration is committed, other machines may still serve the old one. ' +
+      'Recovery may then abort a transaction that started too early, while its coordinator ' +
+      'commits it.',
     scenarios: ['farm/failures'],
     layers: { rules: { mayBegin: () => true } },
   },
@@ -104,8 +111,9 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'Objects that were only read are not validated',
     guarantee: 'transactions are serializable',
     lesson:
-      'Reads take no locks, so an object can change between its read and the commit. Validation ' +
-      'costs one more read per object, and proves that all reads were current at the same moment.',
+      'Reads take no locks, so an object can change between the read and the commit. ' +
+      'Validation reads each such object again, to confirm that all values that the ' +
+      'transaction read were current at the same moment.',
     scenarios: ['farm/chaos'],
     seam: 'contract',
     layers: { makeFarmCoordinator: (...args) => new UnvalidatingCoordinator(...args) },
@@ -115,8 +123,8 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     title: 'COMMIT-BACKUP is written to only one backup per region',
     guarantee: 'every replica has every committed write',
     lesson:
-      'FaRM has only f + 1 replicas, and any one of them may be the last survivor. A commit must ' +
-      'therefore reach all of them, not a majority.',
+      'A region has only f + 1 replicas and must survive f failures, so any replica may be the ' +
+      'last survivor. A commit must therefore reach all replicas, not just a majority.',
     scenarios: ['farm/chaos'],
     seam: 'contract',
     layers: {

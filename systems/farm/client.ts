@@ -4,7 +4,10 @@ import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Layout } from './manager.ts';
 import { REMOVED } from './server.ts';
 
-/** An application. It runs one transaction at a time, which its machine coordinates. */
+/**
+ * A client of FaRM. It runs one transaction at a time, and the machine on which it runs acts as the
+ * coordinator.
+ */
 export class Application {
   private readonly env: Env;
   private readonly layout: Layout;
@@ -20,10 +23,10 @@ export class Application {
   }
 
   /**
-   * Executes the steps atomically.
-   * @param done receives the value that each step read, or undefined if the machine was removed or
-   *   did not reply in time. The outcome is then unknown, and the application moves to another
-   * machine
+   * Executes the steps as one transaction.
+   * @param done receives the value that each step read. It receives undefined if the
+   *   application's machine was removed or did not reply in time. In that case the outcome is
+   *   unknown, and the application moves to another machine
    * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
   transact(steps: readonly Step[], done: (values?: readonly number[]) => void): void {

@@ -1,4 +1,4 @@
-/** Names and starts the manager, the machines and the applications. */
+/** Starts the nodes of a FaRM cluster: the configuration manager, machines and applications. */
 import { FIRST_BALANCE, fleet, type NodeContext, type Transact } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Membership, serveMembership } from '../parts/membership.ts';
@@ -38,7 +38,7 @@ export function layoutOf({ machines, regions, backups, leaseMs }: ClusterParams)
   };
 }
 
-/** Returns the time in which the machines must recover from a failure, in ms. */
+/** Returns the time limit for the cluster's recovery from a failure, in ms. */
 export function recoveryMsOf({ leaseMs }: Pick<Layout, 'leaseMs'>): number {
   return leaseMs + 1000;
 }
@@ -51,8 +51,8 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
 }
 
 /**
- * Starts a machine. After a crash it has lost its memory, so it only rejects its applications'
- * requests.
+ * Starts a FaRM machine. A machine that restarts after a crash has lost its in-memory data and
+ * never rejoins. It replies to every transaction request with `REMOVED`.
  */
 export function startMachine(env: Env, { layers, observer, report }: Context): void {
   if (env.incarnation > 1) return env.serve({ transact: () => REMOVED });
@@ -68,14 +68,17 @@ export function connect(env: Env, layout: Layout, index: number): Transact {
   return (steps) => new Promise((resolve) => application.transact(steps, resolve));
 }
 
-/** Creates an application on a machine that is still a running member. */
+/** Creates an application on a machine that has not crashed and is in the current configuration. */
 export function connectToSurvivor(env: Env, observer: FarmObserver): Transact {
   const { layout } = observer;
   const index = layout.machines.findLastIndex((machine) => observer.isLiveMember(machine));
   return connect(env, layout, Math.max(0, index));
 }
 
-/** Creates the client of the final audit, which first gives the machines time to recover. */
+/**
+ * Creates the client that reads all accounts at the end of a run. Before each transaction, the
+ * client waits long enough for the cluster to recover.
+ */
 export function connectAuditor(env: Env, observer: FarmObserver): Transact {
   return async (steps) => {
     await env.sleep(recoveryMsOf(observer.layout));

@@ -1,21 +1,21 @@
 /**
- * @module The contract of FaRM. An implementation exports `makeFarmCoordinator`, which executes and
- *   commits transactions (§4). Faultlab provides the regions, the logs, reconfiguration, recovery
- * and the clients. `faultlab init farm FOLDER` writes a skeleton and a handout.
+ * @module The contract of FaRM. An implementation exports `makeFarmCoordinator`, which executes
+ *   and commits transactions (§4). Faultlab provides the regions, the logs, reconfiguration,
+ *   recovery and the clients. `faultlab init farm FOLDER` writes a skeleton and a handout.
  */
 import type { Env, LaterReply } from '../../sim/index.ts';
 import type { Step } from '../parts/transaction.ts';
 
 export type Outcome = 'COMMITTED' | 'ABORTED';
 
-/** An application's request to the machine on which it runs. */
+/** An application's request to execute a transaction, sent to the machine on which it runs. */
 export interface TransactRequest {
-  /** Counts the application's transactions from 0. A retransmission has the same number. */
+  /** The application's sequence number for this request, from 0. A retransmission reuses it. */
   readonly number: number;
   readonly steps: readonly Step[];
 }
 
-/** The result of a one-sided read. */
+/** The state of an object, as returned by a one-sided RDMA read of its primary. */
 export interface ObjectRead {
   readonly value: number;
   readonly version: number;
@@ -24,9 +24,9 @@ export interface ObjectRead {
 
 export interface Write {
   readonly key: string;
-  /** The version that the transaction read. */
+  /** The version that the object had when the transaction read it. */
   readonly version: number;
-  /** The new value. */
+  /** The value to write to the object. */
   readonly value: number;
 }
 
@@ -48,11 +48,14 @@ export interface WriteRecord extends TransactionAtRegion {
 
 /** A primary's reply to a LOCK record. */
 export interface LockReply extends TransactionAtRegion {
-  /** False if an object was locked or had another version. The primary then locked nothing. */
+  /**
+   * True if the primary locked all objects of the LOCK record. False if it locked none, because an
+   * object was already locked or its version had changed.
+   */
   readonly isLocked: boolean;
 }
 
-/** The records that a coordinator writes (Table 1), each with its content. */
+/** Maps each type of log record that a coordinator writes (Table 1) to the record's content. */
 export interface CommitRecords {
   readonly LOCK: WriteRecord;
   readonly 'COMMIT-BACKUP': WriteRecord;
@@ -61,7 +64,7 @@ export interface CommitRecords {
   readonly TRUNCATE: TransactionAtRegion;
 }
 
-/** Selects the receivers of a record from the replicas of a region. The first is the primary. */
+/** Given a region's replicas, with the primary first, returns those that receive a record. */
 export type SelectReplicas = (replicas: readonly string[]) => readonly string[];
 
 export const primary: SelectReplicas = (replicas) => replicas.slice(0, 1);
@@ -69,8 +72,8 @@ export const backups: SelectReplicas = (replicas) => replicas.slice(1);
 export const allReplicas: SelectReplicas = (replicas) => replicas;
 
 /**
- * An event that a coordinator reports: it has notified the application of a commit, or abandoned an
- * attempt.
+ * Reports the outcome of one attempt of a transaction to the checks. A coordinator reports
+ * `COMMITTED` when it replies to the application, and `ABORTED` when it abandons the attempt.
  */
 export interface FarmEvent {
   readonly type: 'outcome';
@@ -82,8 +85,8 @@ export interface FarmEvent {
 export interface FarmMachine {
   readonly env: Env;
   /**
-   * The machine's current configuration. It is committed once all members have stopped serving the
-   * previous configuration (§5.2).
+   * The machine's current configuration, whose number is `epoch`. `isCommitted` becomes true once
+   * all members have stopped serving the previous configuration (§5.2).
    */
   readonly configuration: { readonly epoch: number; readonly isCommitted: boolean };
   /**
@@ -98,10 +101,11 @@ export interface FarmMachine {
   /** Reads an object at its primary, and retries until it succeeds or `isOver` returns true. */
   read(key: string, done: (object: ObjectRead) => void, isOver: () => boolean): void;
   /**
-   * Appends one record per element of `contents` to the logs of some replicas of its region. Logs
-   * are reliable and ordered.
-   * @param onAcked called at once with `count` 0, and then after each hardware acknowledgement, as
-   *   long as the configuration has not changed. `all` is the number of records written
+   * Writes each element of `contents` as a log record to the replicas of its region that
+   * `receivers` selects. Records are delivered reliably and in order.
+   * @param onAcked called immediately with `count` 0, and then after each acknowledgement from a
+   *   network card, as long as the configuration has not changed. `all` is the number of records
+   *   written
    */
   write<Type extends keyof CommitRecords>(
     type: Type,
@@ -111,11 +115,11 @@ export interface FarmMachine {
   ): void;
 }
 
-/** The coordinator of the transactions of one machine's applications. */
+/** The transaction coordinator of one machine. It serves the applications on that machine. */
 export interface FarmCoordinator {
   /**
-   * Executes a transaction, and retries until it commits. The reply has the value that each step
-   * read. Return undefined for a request that is older than the client's latest one.
+   * Executes a transaction, and retries until it commits. The reply lists the value that each step
+   * read. Must return undefined if `request` is older than the client's latest request.
    */
   transact(
     request: TransactRequest,
@@ -124,13 +128,24 @@ export interface FarmCoordinator {
   onLockReply(reply: LockReply): void;
   /** Called when the machine learns of a new configuration, which is not committed yet. */
   onNewConfiguration(): void;
-  /** Called when the configuration has been committed, after {@link undecided}. */
+  /**
+   * Called when the new configuration has been committed, just after a call of {@link undecided}.
+   */
   onConfigurationCommitted(): void;
-  /** Returns one LOCK record of each attempt that has written LOCK, but not ABORT or TRUNCATE. */
+  /**
+   * Returns the attempts that recovery must decide: those that have written LOCK records, but no
+   * ABORT or TRUNCATE records. Each attempt is represented by any one of its LOCK records.
+   */
   undecided(): readonly WriteRecord[];
-  /** Called when recovery has decided and truncated an attempt, which may be another machine's. */
+  /**
+   * Called after recovery has decided the attempt `tx` and truncated its records. The attempt may
+   * have been started by another machine's coordinator.
+   */
   onRecovered(tx: string, outcome: Outcome): void;
-  /** Returns the IDs of the attempts that have not ended. It must not call `env`. */
+  /**
+   * Returns the IDs of the transaction attempts that are still in progress. The checks call this
+   * method from outside the simulated machine, so it must not use `env`.
+   */
   unfinished(): readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * The coordinator of a transaction (§4). It uses only the memory of the other machines, except that
- * the CPUs of primaries process its LOCK records.
+ * The transaction coordinator (§4). It accesses other machines with one-sided reads and writes. The
+ * only remote CPU work that it waits for is the processing of LOCK records by primaries.
  */
 import { LaterReply } from '../../sim/index.ts';
 import {
@@ -19,7 +19,7 @@ import {
 } from './contract.ts';
 import type { FarmRules } from './rules.ts';
 
-/** An application's request. It is attempted again and again until it commits. */
+/** An application's transaction request, which the coordinator retries until it commits. */
 interface PendingRequest extends TransactRequest {
   readonly client: string;
   readonly reply: LaterReply<readonly number[]>;
@@ -27,7 +27,7 @@ interface PendingRequest extends TransactRequest {
   hasReplied: boolean;
 }
 
-/** One attempt to execute a request. */
+/** One attempt to execute a transaction. Each retry after an abort is a new attempt. */
 export class Attempt {
   readonly tx: string;
   /** The number of the configuration in which the attempt started. */
@@ -36,9 +36,12 @@ export class Attempt {
   /** The values that the transaction's steps have read so far, one per step. */
   readonly values: number[] = [];
   readonly readSet: Map<string, ObjectRead> = new Map();
-  /** The new values, which are buffered until the commit. */
+  /** The value to write to each key. Writes are buffered locally until the commit phase. */
   readonly writeSet: Map<string, number> = new Map();
-  /** One record per written region. Empty until the commit starts, and for a read-only attempt. */
+  /**
+   * The LOCK record for each region that the attempt writes. Empty until the commit phase starts,
+   * and always empty for a read-only attempt.
+   */
   records: readonly WriteRecord[] = [];
   readonly lockedRegions: Set<string> = new Set();
 
@@ -61,7 +64,7 @@ export class Coordinator implements FarmCoordinator {
   private readonly requests = new Map<string, PendingRequest>();
   /** The attempts that have been neither aborted nor truncated, by ID. */
   private readonly running = new Map<string, Attempt>();
-  /** The requests that wait for the configuration to be committed. */
+  /** The requests that cannot start until the new configuration is committed. */
   private readonly blocked: PendingRequest[] = [];
 
   constructor(machine: FarmMachine, rules: FarmRules) {
@@ -107,7 +110,7 @@ export class Coordinator implements FarmCoordinator {
     const object = readSet.get(key);
     if (object === undefined) {
       return this.read(attempt, key, (found) => {
-        // A locked object is about to change, so it is read again after a pause.
+        // A locked object is about to change. Discard the result, and read again after 1 ms.
         if (!found.isLocked) readSet.set(key, found);
         this.machine.env.setTimer(found.isLocked ? 1 : 0, () => this.execute(attempt));
       });

@@ -16,30 +16,33 @@ test('a transaction that starts before recovery (FA8) is both committed and abor
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const { layers } = specimens.find(({ id }) => id === 'FA8')!;
 
-  const wrong = await runScenario(chaos, 5, { layers });
-  expect(wrong.result.check).toBe('all or nothing');
+  const buggy = await runScenario(chaos, 5, { layers });
+  expect(buggy.result.check).toBe('all or nothing');
 
-  const right = await runScenario(chaos, wrong.plan);
-  expect(right.result.verdict).toBe('pass');
+  const correct = await runScenario(chaos, buggy.plan);
+  expect(correct.result.verdict).toBe('pass');
 });
 
 test('a removed machine does not count acknowledgements once its lease has expired', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
 
-  // Otherwise one region ignores the end of a transaction that another has already applied.
+  // With this seed, a removed machine that counted acknowledgements would complete a transaction
+  // that one region applies and another region ignores.
   expect((await runScenario(chaos, 1893)).result.verdict).toBe('pass');
 });
 
-test("of a region's silent replicas, the manager keeps the one it heard last", async () => {
+test('if all replicas of a region time out, the manager keeps the last one to renew', async () => {
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const lost = 'a region was lost';
 
-  // One replica is removed, one crashes, and then the last one is cut off for a while.
+  // With this seed, one replica of a region is removed, a second one crashes, and then the last one
+  // is temporarily cut off from the manager.
   const { result, plan } = await runScenario(chaos, 3011);
   expect(result.verdict).toBe('pass');
   expect(result.activity[lost]).toBeUndefined();
 
-  // If it is cut off before the crash, the manager cannot know that it is the survivor.
+  // Delay the crash until the last replica has been cut off. The crashed replica is now the last
+  // one to renew its lease, so the manager keeps the wrong one, and the region is lost.
   const faults = plan.faults.map((fault) =>
     fault.kind === 'crash' ? { ...fault, atMs: 1100 } : fault,
   );
@@ -50,7 +53,8 @@ test("of a region's silent replicas, the manager keeps the one it heard last", a
 test('a CPU processes the records of all logs in their order of arrival', async () => {
   const failures = scenarios.find(({ name }) => name === 'farm/failures')!;
 
-  // Otherwise a backup processes an abort before its transaction, and then applies the writes.
+  // With this seed, reading the logs in another order would let a backup process a transaction's
+  // abort before its COMMIT-BACKUP record. The backup would then apply the aborted writes.
   expect((await runScenario(failures, 30)).result.verdict).toBe('pass');
 });
 

@@ -17,17 +17,33 @@ import { farmLayers } from './reference.ts';
  */
 const WRITES = ['LOCK', 'LOCK-REPLY', 'COMMIT-BACKUP', 'COMMIT-PRIMARY'];
 
-/** Measures one transaction, whose coordinator is not a replica of any region. */
+/**
+ * A scenario that counts the messages of one commit. The coordinator stores no region, so all of
+ * its reads and writes go over the network.
+ */
 export const commit: Scenario = defineScenario({
   name: 'farm/commit',
   description: 'counts the one-sided writes and reads of one commit',
   once: true,
   layers: farmLayers,
   params: z.object({
-    written: z.int().min(1).max(5).default(1).describe('regions written (Pw in the paper)'),
-    read: z.int().min(0).max(5).default(0).describe('regions only read (Pr in the paper)'),
+    written: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(1)
+      .describe('number of regions that the transaction writes (Pw in the paper)'),
+    read: z
+      .int()
+      .min(0)
+      .max(5)
+      .default(0)
+      .describe('number of regions that the transaction only reads (Pr in the paper)'),
     backups: z.int().min(1).max(5).default(1).describe('backups per region (f in the paper)'),
-    counted: z.enum(['writes', 'reads']).default('writes').describe('the quantity to count'),
+    counted: z
+      .enum(['writes', 'reads'])
+      .default('writes')
+      .describe('whether to count one-sided writes or one-sided reads'),
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
@@ -54,7 +70,8 @@ export const commit: Scenario = defineScenario({
       const transact = connect(env, layout, layout.machines.length - 1);
       await recordedTransact(t, env, transact)({ op: 'deposit', steps });
     });
-    // The commit starts with the first LOCK record. Validation starts a round trip later.
+    // Wait for the first LOCK record, which starts the commit. All reads before it belong to the
+    // execution phase, and all later reads to validation.
     while (sent('LOCK') === 0) await t.sleep(0.1);
     const executionReads = sent('read');
     await t.clientsDone();

@@ -1,6 +1,6 @@
 import type { Hint } from '../../harness/index.ts';
 
-/** The hints that `grade` prints for the checks of FaRM. */
+/** The hints that `faultlab grade` prints when an implementation fails one of FaRM's checks. */
 export const hints: readonly Hint[] = [
   {
     checks: ['all or nothing'],
@@ -8,8 +8,10 @@ export const hints: readonly Hint[] = [
     source: 'FaRM §4, §5.3',
     tests: [],
     questions: [
-      'Does the coordinator act on a reply after the configuration has changed?',
-      'Which records must be stored before the application may be told of a commit?',
+      'Does the coordinator ignore lock replies and acknowledgements for attempts that started ' +
+        'in an earlier configuration?',
+      'Which records must be acknowledged before the coordinator reports a commit to the ' +
+        'application?',
       'Can a transaction start before its configuration has been committed?',
     ],
   },
@@ -19,9 +21,9 @@ export const hints: readonly Hint[] = [
     source: 'FaRM §4',
     tests: [],
     questions: [
-      'Does every request get a reply? A new skeleton does not reply yet.',
+      'Does the coordinator reply to every request? The unmodified skeleton never replies.',
       'Which replicas must receive COMMIT-BACKUP, ABORT and TRUNCATE?',
-      'What restarts a transaction that a new configuration has interrupted?',
+      'Does the coordinator restart a transaction that a configuration change has interrupted?',
     ],
   },
 ];

@@ -38,7 +38,8 @@ const challenge: Challenge = {
   startMs: 100,
   hints: [
     'A transaction reads its objects one after the other, and locks none of them.',
-    'Read both accounts, and cut its machine s1 off from s0 while a transfer runs. Then heal.',
+    'Request a read of both accounts, and cut its coordinator s1 off from s0 while a transfer ' +
+      'runs. Then heal the partition.',
   ],
   diff: {
     file: 'systems/farm/coordinator.ts',
@@ -56,8 +57,8 @@ const challenge: Challenge = {
     { do: 'heal', atMs: 200 },
   ],
   debrief:
-    'The audit read k0 before the transfer and k1 after it, so its total is wrong. Validation ' +
-    'would have found the new version of k0, and restarted the audit.',
+    'The audit read k0 before the transfer and k1 after it, so it saw a wrong total balance. ' +
+    'Validation would have found that the version of k0 had changed, and restarted the audit.',
 };
 
 export const oneSided: Lesson = {
@@ -65,22 +66,26 @@ export const oneSided: Lesson = {
   title: 'Reading memory without asking its owner',
   source: 'FaRM §4, §5.2',
   text:
-    "A network card (NIC) can read and write another machine's memory without involving its CPU. " +
-    'That makes commits fast, but no code on the other machine can reject a stale request.',
+    "With RDMA, a network card (NIC) can read and write another machine's memory without " +
+    "involving that machine's CPU. This makes commits fast, but it also means that no code on " +
+    'the other machine can reject a stale request.',
   run,
   steps: [
     {
       act: 'Commit a transfer',
       change: { moves: [sendTransfer(100)] },
       ask: {
-        question: "For which record must the coordinator s1 wait for another machine's CPU?",
+        question:
+          "Which log record must another machine's CPU process before the coordinator s1 can " +
+          'continue?',
         options: ['LOCK', 'COMMIT-BACKUP', 'COMMIT-PRIMARY'],
         answer: 'LOCK',
       },
       windowMs: [99, 110],
       say:
-        'A primary must compare the versions and set the locks, which needs its CPU. For all ' +
-        "other records, the acknowledgement of the receiver's network card is enough.",
+        "For a LOCK record, the primary's CPU must compare versions and set the locks. For all " +
+        "other records, the coordinator needs only an acknowledgement from the receiver's " +
+        'network card.',
       highlight: [
         { message: 'LOCK' },
         { node: 's1', note: 'coordinator' },
@@ -91,15 +96,17 @@ export const oneSided: Lesson = {
       act: 'Cut off s2, the primary of k0',
       change: { moves: [cutOffS2] },
       ask: {
-        question: 'The manager no longer hears from s2. When does s3 become the primary of r1?',
-        options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
+        question:
+          'The configuration manager stops receiving lease renewals from s2. When does the ' +
+          'backup s3 become the primary of region r1?',
+        options: ['As soon as s2 misses one renewal', 'After the lease of s2 has expired'],
         answer: 'After the lease of s2 has expired',
       },
       windowMs: [101, 330],
       say:
-        'Applications on s2 can still read its memory. The manager therefore waits for the ' +
-        'lease to expire, because s2 stops replying to them then. The others continue in ' +
-        'configuration 2.',
+        'While s2 holds its lease, it still replies to its own applications from its memory. ' +
+        'The manager must therefore wait for that lease to expire before it replaces s2. The ' +
+        'remaining machines then continue in configuration 2.',
       highlight: [
         { node: 's2', note: 'lease expired' },
         { node: 's3', note: 'new primary' },
@@ -111,15 +118,20 @@ export const oneSided: Lesson = {
       act: 'Reply without a lease',
       change: { moves: [cutOffS2, sendTransfer(400), readK0], specimen: 'FA7' },
       ask: {
-        question: 'c1 changes k0 at s3. Then c2 reads k0 on s2. Does validation notice the change?',
-        options: ['Yes, the version has changed', 'No, it reads the same stale memory'],
-        answer: 'No, it reads the same stale memory',
+        question:
+          'Client c1 changes k0 at the new primary s3. Client c2 then reads k0 on the removed ' +
+          'machine s2. Does validation on s2 notice the change?',
+        options: [
+          'Yes, the version of k0 has changed',
+          'No, validation also reads the stale memory of s2',
+        ],
+        answer: 'No, validation also reads the stale memory of s2',
       },
       windowMs: [399, 510],
       say:
-        'The transfer lowered k0 from 100 to 99 at s3. The memory of s2 is consistent but ' +
-        'stale, including its versions and locks, so c2 still reads 100 after the transfer ' +
-        'has finished. Only the lease prevents that.',
+        'The transfer lowered k0 from 100 to 99 at s3. But s2 still has the old value and the ' +
+        'old version, so validation succeeds, and c2 reads 100 after the transfer has ' +
+        'finished. Only a check of the lease prevents this stale read.',
       highlight: [
         { node: 's2', note: 'stale memory' },
         { node: 's3', note: 'k0 = 99' },

@@ -3,7 +3,7 @@ import type { Lease } from '../parts/lease.ts';
 import { Stream, StreamReceiver } from '../parts/stream.ts';
 import type { Layout } from './manager.ts';
 
-/** A record that one machine appends to its log at another. */
+/** A log record, which the sender writes into the receiver's memory. */
 export interface Entry {
   readonly sn: number;
   readonly type: string;
@@ -12,34 +12,35 @@ export interface Entry {
   readonly content: never;
 }
 
-/** The two logs between this machine and another one. */
+/** The connection to one other machine, with one log in each direction. */
 interface Link {
   readonly outgoing: Stream<Entry>;
   readonly incoming: StreamReceiver<Entry>;
-  /** The callbacks of the unacknowledged entries, oldest first. */
+  /** The function to call when each outstanding record is acknowledged, oldest record first. */
   readonly callbacks: (() => void)[];
   sent: number;
   acknowledged: number;
 }
 
 /**
- * The logs of a machine (§3). Each sender appends to its own log with one-sided writes. The network
- * card stores and acknowledges every record without involving the CPU, which processes it later.
+ * The logs of a machine (§3), one per sender. A sender appends records with one-sided writes. The
+ * receiver's network card stores and acknowledges each record, and its CPU processes the record
+ * later.
  */
 export class Logs {
   private readonly links = new Map<string, Link>();
   /**
    * The records that the CPU has not processed, in their order of arrival across all logs. The
-   * paper does not state this order, but a backup must not process an outcome before its
-   * transaction.
+   * paper does not require this order. Without it, a backup could process the abort of a
+   * transaction before the COMMIT-BACKUP record that another machine sent earlier.
    */
   private readonly unprocessed: [entry: Entry, from: string][] = [];
 
   /**
-   * @param lease this machine's lease. Acknowledgements count only while it is held. Without it,
-   *   the other machines may have removed this one, and their CPUs then ignore records that their
-   *   network cards still acknowledge (§5.2)
-   * @param onStored called when there may be a record for the CPU
+   * @param lease this machine's lease. Acknowledgements are ignored unless the lease is held,
+   *   because this machine may have been removed. The other machines would then discard its
+   *   records, although their network cards still acknowledge them (§5.2)
+   * @param onStored called whenever a record arrives, so that the CPU can poll the logs
    */
   constructor(
     env: Env,
@@ -87,7 +88,7 @@ export class Logs {
     return next === -1 ? undefined : this.unprocessed.splice(next, 1)[0];
   }
 
-  /** Stops writing to a machine, because it or this machine has been removed. */
+  /** Stops sending records to `machine`. Called when either end of the link has been removed. */
   close(machine: string): void {
     this.links.get(machine)!.outgoing.close();
   }

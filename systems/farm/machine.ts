@@ -23,7 +23,10 @@ export interface MachineConfig {
   readonly report: (event: FarmEvent) => void;
 }
 
-/** A machine's regions and configuration, and its one-sided reads and writes (§3). */
+/**
+ * The state of one machine: its region replicas and its view of the configuration. It also provides
+ * one-sided reads and writes to other machines (§3).
+ */
 export class Machine implements FarmMachine {
   readonly env: Env;
   readonly layout: Layout;
@@ -84,7 +87,7 @@ export class Machine implements FarmMachine {
     onAcked(count, entries.length);
   }
 
-  /** Appends a record to this machine's log at one other machine. */
+  /** Sends a log record to one machine, without waiting for an acknowledgement. */
   writeTo(machine: string, type: string, content: object): void {
     this.logs.write(machine, this.c, type, content);
   }

@@ -1,6 +1,7 @@
 /**
  * The configuration manager (§3, §5.2). It grants leases, and removes machines whose leases have
- * expired. The paper stores the configuration in ZooKeeper, whereas this is a single state machine.
+ * expired. The paper stores the configuration in ZooKeeper. This implementation keeps it in the
+ * manager's own state machine.
  */
 import type { StateMachine } from '../../raft/index.ts';
 import { type Membership, type MembershipRequest, nodeOf, type View } from '../parts/membership.ts';
@@ -62,8 +63,8 @@ export class Manager implements StateMachine {
   }
 
   /**
-   * Returns true for a request to join, and for the removal of a region's last replica. Neither
-   * restriction is in the paper.
+   * Returns true if the manager must ignore the request, because it would add a machine or remove a
+   * region's last replica. Neither restriction is in the paper.
    */
   private isRejected(request: MembershipRequest): boolean {
     if (request.op !== 'remove') return request.op === 'join';

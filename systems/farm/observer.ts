@@ -7,16 +7,16 @@ import type { Region } from './region.ts';
 import type { Server } from './server.ts';
 
 /**
- * Collects the state that the checks need. The observer reads the membership, the servers and the
- * region replicas directly, because Faultlab provides them. It uses only the reported outcomes and
- * the contract of the coordinator, so it works with any coordinator.
+ * Collects the state that FaRM's checks need. It reads the membership, servers and regions
+ * directly, because Faultlab always provides those. The coordinator may be a user's code, so it is
+ * accessed only through its contract and the events that it reports.
  */
 export class FarmObserver {
   readonly layout: Layout;
   readonly servers: Map<string, Server> = new Map();
-  /** The first outcome that was reported for each attempt. */
+  /** The first outcome that any node reported for each transaction attempt, by attempt ID. */
   readonly outcomes: Map<string, Outcome> = new Map();
-  /** The manager's state. Undefined until the manager has started. */
+  /** The configuration manager's list of members. Undefined until the manager has started. */
   membership: Membership | undefined = undefined;
   private readonly world: World;
 
@@ -36,7 +36,8 @@ export class FarmObserver {
   }
 
   /**
-   * Returns the replicas of a region that are live members. The first is, or will be, the primary.
+   * Returns the replicas of a region that have not crashed or been removed. The first one is the
+   * primary, or becomes the primary once the manager removes the crashed replicas.
    */
   liveReplicasOf(region: string): string[] {
     if (this.membership === undefined) return [];
@@ -49,8 +50,8 @@ export class FarmObserver {
   }
 
   /**
-   * Returns the live replica at `position` in a region, for a fault to crash. Returns undefined if
-   * that machine is the last replica of any region.
+   * Returns a machine that a fault may crash: the region's live replica at index `position`, where
+   * 0 is the primary. Returns undefined if that machine is the last live replica of any region.
    */
   expendableReplica(region: string, position: number): string | undefined {
     const machine = this.liveReplicasOf(region)[position];
@@ -61,19 +62,22 @@ export class FarmObserver {
     return isNeeded ? undefined : machine;
   }
 
-  /** Returns the outcomes so far, and the keys that are locked at the primaries. */
+  /** Returns the outcomes of all attempts so far, and the keys that are locked at the primaries. */
   state(): TransactionState {
     const blocked = this.layout.regions.flatMap((name) => this.copiesOf(name)[0]?.lockedKeys ?? []);
     return { outcomes: [...this.outcomes.values()], blocked: blocked.toSorted() };
   }
 
-  /** Returns an attempt that a member is still running, or whose records it has not truncated. */
+  /**
+   * Returns the ID of a transaction attempt that some member is still coordinating or has not
+   * truncated. Returns undefined if there is no such attempt.
+   */
   findUnfinished(): string | undefined {
     const members = this.membership!.view.members.map(nodeOf);
     return members.flatMap((machine) => this.servers.get(machine)!.unfinished())[0];
   }
 
-  /** Returns a region whose live replicas have different objects. */
+  /** Returns the name of a region whose live replicas store different data, or undefined. */
   findDivergedRegion(): string | undefined {
     const serialize = ({ objects }: Region): string =>
       JSON.stringify([...objects].toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -86,22 +90,27 @@ export class FarmObserver {
   }
 }
 
-/** Checks that a coordinator and recovery never give one attempt different outcomes. */
+/** Checks that no transaction attempt is reported as both committed and aborted. */
 export const allOrNothing: EventInvariant<FarmEvent, FarmObserver> = {
   name: 'all or nothing',
   needs: ['outcome'],
   start:
     ({ outcomes }) =>
     ({ tx, outcome }, { node }) => {
-      const first = outcomes.get(tx);
-      if (first === outcome) return undefined;
-      return `${tx} is ${outcome} at ${node}, and was ${first} before`;
+      const firstOutcome = outcomes.get(tx);
+      if (firstOutcome === outcome) return undefined;
+      return {
+        message:
+          `${node} reported transaction ${tx} as ${outcome}, ` +
+          `but an earlier report said ${firstOutcome}`,
+        kind: `${tx} is ${outcome} at ${node}, and was ${firstOutcome} before`,
+      };
     },
 };
 
 /**
- * Asserts that the final reads succeeded, that all transactions then finish, and that the replicas
- * of each region have the same objects.
+ * Asserts that the cluster has recovered: the final read of all accounts succeeded, all
+ * transactions finish within another second, and the replicas of each region store the same data.
  */
 export async function expectRecovered(
   t: Pick<Tester<unknown, unknown>, 'history' | 'sleep' | 'expect' | 'expectInTime'>,
@@ -114,12 +123,16 @@ export async function expectRecovered(
   await t.sleep(1000);
   const tx = observer.findUnfinished();
   t.expectInTime('all transactions end', tx === undefined, () => ({
-    message: `${tx} has been neither aborted nor truncated a second after the final audit`,
+    message:
+      `transaction ${tx} was neither aborted nor truncated one second after the final read of ` +
+      'all accounts',
     kind: `${tx} does not`,
   }));
   const region = observer.findDivergedRegion();
   t.expect('replicas are equal', region === undefined, () => ({
-    message: `the replicas of ${region} differ after all transactions have been truncated`,
+    message:
+      `the replicas of region ${region} store different data after all transactions have been ` +
+      'truncated',
     kind: `those of ${region} differ`,
   }));
 }

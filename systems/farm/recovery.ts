@@ -1,7 +1,8 @@
 /**
- * Transaction state recovery (§5.3), which decides the transactions that a new configuration has
- * interrupted. The primary of each region collects its replicas' records and votes, and one machine
- * counts the votes. Unlike in the paper, transactions that the failure did not affect are included.
+ * Transaction state recovery (§5.3), which commits or aborts the transactions that a configuration
+ * change has interrupted. The primary of each region collects the records of the region's replicas,
+ * and then votes on each transaction. One machine per transaction counts the votes. Unlike the
+ * paper, this implementation also recovers transactions that the failure did not affect.
  */
 import {
   allReplicas,
@@ -15,7 +16,7 @@ import type { Machine } from './machine.ts';
 import type { RegionState } from './region.ts';
 import type { Vote } from './rules.ts';
 
-/** The facts about a transaction that are needed to vote on it. */
+/** The fields that identify a transaction in vote requests and votes. */
 type Subject = Pick<WriteRecord, 'tx' | 'coordinator' | 'regions'>;
 
 export interface VoteRequest extends Subject {
@@ -25,17 +26,17 @@ export interface RecoveryVote extends VoteRequest {
   readonly vote: Vote;
 }
 
-/** One machine's part in transaction recovery. Each new configuration gets a new instance. */
+/** Runs transaction recovery on one machine. Each new configuration gets a new instance. */
 export class Recovery {
   private readonly machine: Machine;
   private readonly coordinator: FarmCoordinator;
-  /** The state that each replica has sent, for the regions of which this machine is the primary. */
+  /** The states that replicas have sent to this machine as their primary, by region and sender. */
   private readonly states = new Map<string, Map<string, RegionState>>();
-  /** The regions whose merged state has reached all of their backups. */
+  /** The regions for which this primary has copied the merged recovery state to all backups. */
   private readonly replicated = new Set<string>();
-  /** The vote requests that arrived before their region was replicated. */
+  /** The vote requests that must wait until their region's backups have the recovery state. */
   private readonly waiting: [request: VoteRequest, from: string][] = [];
-  /** The vote of each region, for the transactions whose votes this machine counts. */
+  /** The votes that this machine has received, by transaction ID and then by region. */
   private readonly votes = new Map<string, Map<string, Vote>>();
   private readonly decided = new Set<string>();
 
@@ -56,8 +57,9 @@ export class Recovery {
   // --- The primary of a region ------------------------------------------------------------------
 
   /**
-   * Collects a replica's state at the region's primary. Once all replicas have sent theirs, the
-   * primary merges them, locks the written objects, and serves reads again (§5.3, steps 3 and 4).
+   * Handles a NEED-RECOVERY record, in which a replica sends its state to the region's primary.
+   * Once all replicas have done so, the primary merges their states, locks the objects that the
+   * recovering transactions write, and serves reads again (§5.3, steps 3 and 4).
    */
   onNeedRecovery(state: RegionState, from: string): void {
     const { machine } = this;
@@ -87,8 +89,8 @@ export class Recovery {
   }
 
   /**
-   * Sends the region's vote on a transaction (§5.3, step 6). The vote is the most advanced record
-   * of the transaction that any of the region's replicas has.
+   * Sends the region's vote on a transaction (§5.3, step 6). The vote names the furthest commit
+   * step that any replica of the region has a record of, such as `lock` or `commit-backup`.
    */
   private vote({ tx, coordinator, regions, region }: VoteRequest, to: string): void {
     const { known, truncated } = this.machine.regions.get(region)!;

@@ -2,10 +2,11 @@ import type { FarmCoordinator, FarmMachine } from './contract.ts';
 import { Coordinator } from './coordinator.ts';
 import { type FarmRules, farmRules } from './rules.ts';
 
-/** The replaceable parts of FaRM. */
+/** The parts of FaRM that a known bug or a user's code can replace. */
 export interface FarmLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Creates a machine's coordinator. A user's implementation exports this function, and can ignore
+   * `rules`, through which known bugs change the reference implementation.
    */
   readonly makeFarmCoordinator: (machine: FarmMachine, rules: FarmRules) => FarmCoordinator;
   readonly rules: FarmRules;

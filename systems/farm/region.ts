@@ -1,10 +1,10 @@
-/** A replica of a region, which is its primary or one of its backups (§3). */
+/** One machine's replica of a memory region, either the primary or a backup (§3). */
 import type { ObjectRead, WriteRecord } from './contract.ts';
 import { type FarmRules, PROGRESS, type Progress } from './rules.ts';
 
 /**
- * A transaction that a replica has not truncated, with the most advanced record that the replica
- * has seen for it.
+ * A transaction whose records a replica has not truncated yet. `seen` is the furthest commit step
+ * for which the replica has received a record.
  */
 interface KnownTransaction {
   readonly record: WriteRecord;
@@ -21,14 +21,20 @@ export interface RegionState {
 export class Region {
   readonly name: string;
   readonly objects: Map<string, { readonly version: number; readonly value: number }> = new Map();
-  /** True if this replica serves reads. Only a primary does, once it has recovered its locks. */
+  /**
+   * True if this replica serves reads, which requires that it is the primary and has restored its
+   * locks after the last configuration change.
+   */
   isOpen = false;
   /** The transactions that have not been truncated, by ID. */
   readonly known: Map<string, KnownTransaction> = new Map();
   readonly truncated: Set<string> = new Set();
   private readonly rules: FarmRules;
   private readonly initialValue: number;
-  /** The holders of each key's lock. During recovery, a key can have several. */
+  /**
+   * The IDs of the transactions that hold each key's lock. During recovery, several transactions
+   * can hold the same lock.
+   */
   private readonly locks = new Map<string, ReadonlySet<string>>();
 
   constructor(name: string, initialValue: number, rules: FarmRules) {
@@ -42,7 +48,10 @@ export class Region {
     return { version, value, isLocked: this.locks.has(key) };
   }
 
-  /** Locks all objects of a record, or none (§4, step 1). Returns true if it has locked them. */
+  /**
+   * Locks all objects in a LOCK record and returns true (§4, step 1). If any of them is already
+   * locked or has a different version, locks nothing and returns false.
+   */
   lock(record: WriteRecord): boolean {
     this.learn({ record, seen: 'lock' });
     const isFree = record.writes.every(({ key, version }) => {
@@ -80,8 +89,8 @@ export class Region {
   }
 
   /**
-   * Stores a transaction's record. If this replica already knows the transaction, it keeps
-   * whichever of the two states is further along in `PROGRESS`.
+   * Stores a transaction's record and its commit step, `seen`. If this replica has already seen a
+   * later step in the order of `PROGRESS`, it keeps the later step.
    */
   learn({ record, seen }: KnownTransaction): void {
     const { tx } = record;
@@ -107,7 +116,10 @@ export class Region {
     this.release(known.record);
   }
 
-  /** Forgets a transaction. A backup installs its values only now (§4, step 5). */
+  /**
+   * Discards a transaction's record, after applying its writes unless it was aborted. For a backup,
+   * this is the first time that the writes are applied (§4, step 5).
+   */
   truncate(tx: string): void {
     const known = this.known.get(tx);
     this.truncated.add(tx);
@@ -131,8 +143,8 @@ export class Region {
   }
 
   /**
-   * Merges another replica's state into this one. A transaction that the other replica has
-   * truncated has ended everywhere.
+   * Merges another replica's recovery state into this replica. Transactions that the other replica
+   * has truncated are already decided, so this replica truncates them too.
    */
   adopt({ known, truncated }: RegionState): void {
     for (const tx of truncated) this.truncate(tx);

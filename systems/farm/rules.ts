@@ -1,34 +1,58 @@
 import type { FarmMachine, ObjectRead, Outcome } from './contract.ts';
 
-/** The records that a replica can have of a transaction, from weakest to strongest (§5.3). */
+/**
+ * The commit steps of a transaction for which a replica can have a record. In recovery, a later
+ * element of this list takes precedence over an earlier one (§5.3).
+ */
 export const PROGRESS = ['lock', 'commit-backup', 'abort', 'commit-primary'] as const;
 export type Progress = (typeof PROGRESS)[number];
 
 /** A region's vote on a recovering transaction (§5.3, step 6). */
 export type Vote = Progress | 'truncated' | 'unknown';
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/**
+ * The decisions of FaRM's protocol, as separate functions so that a known bug (see `bugs.ts`) can
+ * replace one of them.
+ */
 export interface FarmRules {
-  /** Returns true if an object that was only read is still valid (§4, step 2). */
+  /**
+   * Returns true if an object that the transaction read but did not write passes validation: it is
+   * unlocked, and its version has not changed (§4, step 2).
+   */
   isValid(before: ObjectRead, now: ObjectRead): boolean;
-  /** Returns how many backups must acknowledge before any primary commits (§4, step 3). */
+  /**
+   * Returns how many of the `all` COMMIT-BACKUP records must be acknowledged before any primary
+   * commits (§4, step 3).
+   */
   backupsNeeded(all: number): number;
-  /** Returns how many primaries must acknowledge before the application is told (§4, step 4). */
+  /**
+   * Returns how many primaries must acknowledge COMMIT-PRIMARY before the coordinator reports the
+   * commit to the application (§4, step 4).
+   */
   primariesNeeded(): number;
   /**
-   * Returns true if a write with this version must replace the stored version of the object. A
-   * backup can receive truncations in any order (§4).
+   * Returns true if a write with `version` must replace the object's `stored` version. A backup
+   * needs this comparison, because it may apply transactions out of order (§4).
    */
   isNewer(version: number, stored: number): boolean;
   /** Returns true if the machine may reply to an application (§3). */
   mayAnswer(lease: FarmMachine['lease']): boolean;
   /** Returns true if transactions may start in this configuration (§5.2, step 7). */
   mayBegin(configuration: FarmMachine['configuration']): boolean;
-  /** Returns true if replies still count for work that started in configuration `begun` (§5.3). */
-  goesOn(begun: number, now: number): boolean;
-  /** Returns true if a primary locks recovering writes before it serves (§5.3, step 4). */
+  /**
+   * Returns true if work that started in configuration number `startEpoch` may continue in
+   * configuration number `currentEpoch`. If not, its acknowledgements are ignored (§5.3).
+   */
+  goesOn(startEpoch: number, currentEpoch: number): boolean;
+  /**
+   * Returns true if a primary must lock the objects that recovering transactions write before it
+   * serves reads again (§5.3, step 4).
+   */
   locksBeforeOpening(): boolean;
-  /** Returns the outcome of a recovering transaction, or undefined to wait (§5.3, step 7). */
+  /**
+   * Returns the outcome of a recovering transaction, or undefined if more votes are needed (§5.3,
+   * step 7). `regions` is the number of regions that the transaction writes.
+   */
   decide(votes: readonly Vote[], regions: number): Outcome | undefined;
 }
 
@@ -39,7 +63,7 @@ export const farmRules: FarmRules = {
   isNewer: (version, stored) => version > stored,
   mayAnswer: (lease) => lease.isHeld,
   mayBegin: ({ isCommitted }) => isCommitted,
-  goesOn: (begun, now) => begun === now,
+  goesOn: (startEpoch, currentEpoch) => startEpoch === currentEpoch,
   locksBeforeOpening: () => true,
   decide(votes, regions) {
     if (votes.includes('commit-primary')) return 'COMMITTED';

@@ -1,4 +1,4 @@
-/** The scenarios that FaRM has in addition to the standard ones. */
+/** The FaRM-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   type ClientLoad,
   crashAtEach,
@@ -31,8 +31,8 @@ export const crashPoints: readonly string[] = [
 ];
 
 /**
- * Runs the final reads and the checks of recovery. The chaos scenario tolerates a region that has
- * lost all replicas, but here that is a failure.
+ * Reads all accounts, and then asserts that the cluster has recovered. Unlike `farm/chaos`,
+ * scenarios that use this function fail if a region has lost all of its replicas.
  */
 const run: NonNullable<FarmScenario['run']> = async (t, cluster) => {
   await cluster.audit();
@@ -45,14 +45,16 @@ const run: NonNullable<FarmScenario['run']> = async (t, cluster) => {
 const SLOW = ['COMMIT-BACKUP', 'COMMIT-PRIMARY', 'TRUNCATE', 'RECOVERY-VOTE', 'COMMIT-RECOVERY'];
 
 /**
- * In two of three runs, these faults make CPUs process records long after their acknowledgement.
+ * Faults that make CPUs process log records long after the network card acknowledged them. Each
+ * fault takes effect in one run out of four, so the four together affect about two runs in three.
  */
 const slowCpus: readonly FaultAction[] = fleet('late', 4).map((id) => ({
   ...{ id, kind: 'buggify', atMs: 0, untilMs: 1000, points: [SLOW_CPU] },
 }));
 
 /**
- * Draws up to `count()` replicas of each region to crash, and spares one replica of every region.
+ * Chooses the machines to crash: up to `count()` random replicas of each region, but never the last
+ * replica of any region.
  */
 function drawVictims(
   layout: Layout,
@@ -74,7 +76,8 @@ function drawVictims(
 }
 
 /**
- * Plans a run in which up to f replicas of each region crash, while some record types are delayed.
+ * Returns a fault plan in which up to `params.backups` replicas of each region crash, while some
+ * types of log record are delayed.
  */
 function planFailures(stream: DrawStream, params: Params): Plan {
   const random = stream('failures');
@@ -82,11 +85,12 @@ function planFailures(stream: DrawStream, params: Params): Plan {
     const extraMs: [number, number] = [0, random.pick([50, 500])];
     return { id: type, kind: 'delay', atMs: 0, untilMs: 1500, types: [type], extraMs };
   });
-  // Machines learn of a new configuration at different times. The delay is too short to make any of
-  // them lose its lease.
+  // Delay the manager's replies, so that machines learn of a new configuration at different times.
+  // The delay is at most half a lease, so that no machine loses its lease.
   const extraMs: [number, number] = [0, params.leaseMs / 2];
   delays.push({ id: 'news', kind: 'delay', atMs: 0, types: ['ask.reply'], extraMs });
-  // A recovering primary may crash before its backups have received its state.
+  // Delay REPLICATE-TX-STATE, so that a primary may crash during recovery before its backups have
+  // received its state.
   if (params.backups > 1 && stream('states').chance(1, 2)) {
     const times = { atMs: 0, untilMs: 1500, extraMs: [100, 300] } as const;
     delays.push({ id: 'states', kind: 'delay', ...times, types: ['REPLICATE-TX-STATE'] });
@@ -97,8 +101,8 @@ function planFailures(stream: DrawStream, params: Params): Plan {
   const crashes = victims.map((node): FaultAction => {
     const crash = { id: `crash ${node}`, atMs: nextMs, node };
     const [point, isAtPoint] = [random.pick(crashPoints), random.chance(1, 2)];
-    // The next crash happens at the same time, before this one is detected, during the recovery, or
-    // after the recovery.
+    // Choose when the next crash happens: together with the previous crash, before the manager
+    // detects that crash, during the recovery, or after the recovery.
     nextMs += random.pick([0, 20, 150, 300]);
     if (!isAtPoint) return { ...crash, kind: 'crash' };
     return { ...crash, kind: 'crash-point', point, downMs: 600 };
@@ -115,7 +119,7 @@ function planHalfKnown(stream: DrawStream, params: Params): Plan {
   const random = stream('failures');
   const layout = layoutOf(params);
   const { machines, regions } = layout;
-  // With the longest delay, records arrive after the failure has been detected.
+  // With a delay of 400 ms, records arrive after the manager has detected the crashes.
   const ms = random.pick([40, 80, 400]);
   const slowTypes = random.pick([2, SLOW.length]);
   const times = { atMs: 0, untilMs: 400, extraMs: [ms / 2, ms] } as const;
@@ -142,8 +146,8 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
   const layout = layoutOf(params);
   const primary = initialReplicasOf(layout, layout.regionOf('k0'))[0]!;
   const random = stream('cut');
-  // The application pauses once, for so long that the other machines have reconfigured when it
-  // resumes.
+  // The reading application pauses once for 700 ms. By the time it resumes, the other machines have
+  // switched to a new configuration.
   const pauseAt = driftPpm === 0 ? random.below(120) : Infinity;
   const reads = Array.from({ length: 300 }, (_, i) => {
     return { op: 'read', steps: [{ key: 'k0' }], thinkMs: i === pauseAt ? 700 : 5 };
@@ -162,9 +166,10 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
 }
 
 export const scenarios: readonly FarmScenario[] = [
-  // An application gives up the transaction that is in progress when its machine fails.
+  // The minimum counts allow for applications that abandon a transaction when their machine fails.
   { name: 'farm/chaos', atLeast: { operations: 80, commits: 80, aborts: 10, recoveries: 1 } },
-  // The applications plan 120 transactions, so that 100 finish although some are given up.
+  // In these standard scenarios, four applications attempt 30 transactions each. Only 100 must
+  // finish, because an application abandons a transaction when its machine fails.
   ...['crash-at-point', 'isolate-role', 'late-duplicates', 'near-timeouts', 'delay-then-cut'].map(
     (kind) => ({
       name: `farm/${kind}`,
@@ -195,7 +200,7 @@ export const scenarios: readonly FarmScenario[] = [
   },
   {
     name: 'farm/half-known',
-    description: 'regions lose replicas while only some replicas have the records of a commit',
+    description: 'replicas crash while a commit has reached only some replicas of a region',
     defaults: { machines: 6, regions: 2, clients: 6, keys: 8, operations: 4, thinkMs: 0 },
     atLeast: { operations: 20, recoveries: 1, crashes: 2 },
     plan: planHalfKnown,
@@ -203,7 +208,8 @@ export const scenarios: readonly FarmScenario[] = [
   },
   {
     name: 'farm/cut-off',
-    description: 'a primary is cut off with an application, which must not read stale values',
+    description:
+      'a primary and its application are cut off, and the application must not read stale data',
     defaults: { leaseMs: 400 },
     plan: (stream, params) => planCutOff(stream, params),
     run,
@@ -211,11 +217,11 @@ export const scenarios: readonly FarmScenario[] = [
   {
     name: 'farm/crash-points',
     description: 'a machine crashes at each step of a commit, and a table shows the outcomes',
-    // Each crash removes a machine permanently.
+    // Use many machines and backups, because a crashed machine never rejoins.
     defaults: { machines: 13, regions: 2, backups: 3 },
     plan(_, params) {
       const faults = crashAtEach(fleet('s', params.machines), crashPoints);
-      // The last crash point is reached only during a recovery, so crash s8 to trigger one.
+      // A primary reaches `primary:opened` only during a recovery, so crash s8 to trigger one.
       const failure = { id: 'failure', kind: 'crash', node: 's8' } as const;
       const atMs = faults.at(-1)!.atMs;
       return { profile: 'steady', clients: [], faults: [...faults, { ...failure, atMs }] };
@@ -229,7 +235,8 @@ export const scenarios: readonly FarmScenario[] = [
   },
   {
     name: 'farm/slow-clock',
-    description: "a cut-off primary's clock runs at half speed, so it overestimates its lease",
+    description:
+      "a cut-off primary's clock runs at half speed, so it serves reads after its lease expires",
     expect: 'violation',
     // Use a long lease, so that the other machines have time to write before the lease expires on
     // the cut-off machine's slow clock.

@@ -1,6 +1,6 @@
 /**
- * A machine of FaRM. It follows the changes of configuration (§5.2), and its CPU processes the
- * records that other machines have written into its logs.
+ * The server process of a FaRM machine. It renews the machine's lease, handles configuration
+ * changes (§5.2), and processes the records that other machines have written to its logs.
  */
 import type { Env } from '../../sim/index.ts';
 import { Lease } from '../parts/lease.ts';
@@ -20,13 +20,13 @@ import type { Configuration } from './manager.ts';
 import { Recovery, type RecoveryVote, type VoteRequest } from './recovery.ts';
 import type { Region, RegionState } from './region.ts';
 
-/** The reply of a machine that is no longer a member. */
+/** The reply that an application gets from a machine that was removed from the configuration. */
 export const REMOVED = 'out';
 
-/** The name of the `buggify` point that delays the processing of the logs. */
+/** The name of the fault injection point (`env.buggify`) that delays a CPU's poll of its logs. */
 export const SLOW_CPU = 'the processor comes late';
 
-/** The function that processes each type of record. */
+/** Maps each type of log record to the function that processes it. */
 type Handlers = Readonly<Record<string, (content: never, from: string) => void>>;
 
 export class Server {
@@ -67,7 +67,10 @@ export class Server {
     this.maintainLease();
   }
 
-  /** Returns the attempts that the coordinator is running, or that a region has not truncated. */
+  /**
+   * Returns the IDs of the transaction attempts that this machine is still coordinating, or that
+   * one of its region replicas has not truncated.
+   */
   unfinished(): string[] {
     const { machine, coordinator } = this;
     const known = [...machine.regions.values()].flatMap((region) => [...region.known.keys()]);
@@ -85,7 +88,10 @@ export class Server {
     );
   }
 
-  /** Renews the lease. The request also confirms the configuration that this machine knows. */
+  /**
+   * Renews the lease. The request carries this machine's configuration number, which confirms to
+   * the manager that the machine has received that configuration.
+   */
   private renew(): void {
     const { env, machine, name: member } = this;
     const sentAt = env.monotonic();
@@ -158,13 +164,14 @@ export class Server {
       const [{ c, type, content }, from] = next;
       if (c < this.drained) continue;
       this.regionHandlers[type]?.(content, from);
-      // Replies and recovery messages are obsolete as soon as a newer configuration is known.
+      // Skip lock replies and recovery messages once this machine knows a newer configuration.
       if (c === this.machine.c) this.controlHandlers[type]?.(content, from);
     }
   }
 
   /**
-   * Handlers for the records that change a region. They also run while the logs are being drained.
+   * Handlers for the log records that change a region replica. They also run for records of the
+   * previous configuration, while the machine drains its logs after a configuration change.
    */
   private readonly regionHandlers: Handlers = {
     LOCK: (record: WriteRecord, from) => {

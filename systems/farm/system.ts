@@ -38,7 +38,7 @@ export const farm: Pack = defineSystem({
       .min(1)
       .max(10)
       .default(3)
-      .describe('number of regions that share the accounts'),
+      .describe('number of memory regions across which the accounts are spread'),
     backups: z.int().min(1).max(5).default(2).describe('backups per region (f in the paper)'),
     leaseMs: settableMs(20, 100, "length of a machine's lease"),
   },
@@ -83,8 +83,8 @@ export const farm: Pack = defineSystem({
     'primary of r1': (_, { observer }) => observer.expendableReplica('r1', 0),
     'backup of r1': (_, { observer }) => observer.expendableReplica('r1', 1),
   },
-  // Chaos may crash several machines, because the fault selectors never pick a region's last
-  // replica.
+  // Random faults may crash several machines. The crashes target the `selectors` above, which never
+  // pick the last replica of a region.
   chaos: (_, params) => ({
     profiles: ['lan', 'madsim'],
     disks: ['perfect'],
@@ -114,6 +114,7 @@ export const farm: Pack = defineSystem({
   checkTitles: {
     'all or nothing': 'all nodes agree on the outcome of a transaction',
     'transactions go on': 'transactions complete after the faults have ended',
+    'all transactions end': 'every transaction is eventually aborted or truncated',
   },
   hints,
   figures: [messages, reads],

@@ -107,9 +107,9 @@ const cluster: ClusterView = clusterView<Shown>({
   },
   narrate({ id, fields: { is, configuration } }, before) {
     if (is === before.is) return undefined;
-    if (is === 'out') return `${id} learns that it has been removed.`;
+    if (is === 'out') return `${id} learns that it has been removed from the configuration.`;
     return is === 'recovering'
-      ? `${id} learns of configuration ${configuration}, and stops serving.`
+      ? `${id} learns of configuration ${configuration}, and stops serving until it is committed.`
       : `${id} resumes in configuration ${configuration}.`;
   },
   playground: {
@@ -129,13 +129,13 @@ const cluster: ClusterView = clusterView<Shown>({
     {
       kind: 'shards',
       title: 'Regions',
-      caption: 'the first replica is the primary',
+      caption: 'the first replica of each region is its primary',
       read: readRegions,
     },
     {
       kind: 'table',
       title: 'Latest commit',
-      caption: "NIC: the receiver's network card acknowledges, without its CPU",
+      caption: "NIC: the coordinator waits only for the receiver's network card, not for its CPU",
       read: readCommit,
     },
   ],
@@ -168,11 +168,16 @@ const messageLabels: MessagesView = {
     },
     LOCK: ({ content }: Logged<WriteRecord>) => `lock ${keysOf(content)}`,
     'LOCK-REPLY': ({ content: { tx, isLocked } }: Logged<LockReply>) =>
-      isLocked ? 'locked' : { short: 'no', told: `cannot lock for ${tx}, because of a conflict` },
+      isLocked
+        ? 'locked'
+        : {
+            short: 'no',
+            told: `cannot lock the objects of ${tx}, because one is locked or has changed`,
+          },
     'COMMIT-BACKUP': ({ content }: Logged<WriteRecord>) => `back up ${keysOf(content)}`,
     'COMMIT-PRIMARY': ({ content: { tx } }: Logged<TransactionAtRegion>) => ({
       short: 'commit',
-      told: `commits ${tx} at the primaries, because all backups have it`,
+      told: `commits transaction ${tx} at the primaries, because all backups have its writes`,
     }),
     ABORT: () => 'abort',
     TRUNCATE: () => 'truncate',
@@ -186,7 +191,7 @@ const messageLabels: MessagesView = {
     'REQUEST-VOTE': ({ content: { region } }: Logged<TransactionAtRegion>) => `vote of ${region}?`,
     'RECOVERY-VOTE': ({ content: { tx, region, vote } }: Logged<RecoveryVote>) => ({
       short: vote,
-      told: `votes "${vote}" on ${tx} for ${region}`,
+      told: `sends the recovery vote "${vote}" of region ${region} on transaction ${tx}`,
     }),
     'COMMIT-RECOVERY': ({ content: { tx } }: Logged<TransactionAtRegion>) => `commit ${tx}`,
     'ABORT-RECOVERY': ({ content: { tx } }: Logged<TransactionAtRegion>) => `abort ${tx}`,
