@@ -72,7 +72,7 @@ const COHERENT = 'a server sees every change that another server has completed';
 export const bugs: readonly Bug<FrangipaniLayers>[] = [
   {
     id: 'FR1',
-    title: 'A server releases a lock before it has written the blocks',
+    title: 'A server releases a lock before it has written back its dirty blocks',
     guarantee: COHERENT,
     lesson:
       'The next holder of the lock immediately reads the blocks from Petal, the shared virtual ' +
@@ -85,8 +85,8 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     title: 'A server writes blocks before their log record',
     guarantee: 'a metadata operation takes effect completely or not at all',
     lesson:
-      'If the server crashes between two block writes, recovery has no log record from which to ' +
-      'finish the operation.',
+      'An operation can change several blocks. If the server crashes after writing only some ' +
+      'of them, recovery has no log record from which to finish the operation.',
     scenarios: ['frangipani/crash-at-point'],
     layers: withCache(LateLogCache),
   },
@@ -95,8 +95,9 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     title: 'Recovery ignores version numbers',
     guarantee: "recovery never undoes another server's later change",
     lesson:
-      'A log can contain changes that were completed long ago. Other ' +
-      'servers may have changed those blocks since.',
+      'A log can still contain a change that was written to the shared disk long ago. ' +
+      'Replaying it without comparing versions overwrites any later change that another server ' +
+      'made to the block.',
     scenarios: ['frangipani/server-dies'],
     layers: { makeFrangipaniServer: (env, mount) => new BlindReplayServer(env, mount) },
   },
@@ -104,15 +105,19 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     id: 'FR4',
     title: 'The locks of an expired lease are freed without recovery',
     guarantee: 'an acknowledged metadata operation survives the crash of its server',
-    lesson: 'The newest versions of the locked blocks may exist only in the log.',
+    lesson:
+      "A crashed server's latest changes may exist only in its log. If its locks are freed " +
+      'before the log is replayed, other servers read stale blocks.',
     scenarios: ['frangipani/server-dies'],
     layers: { makeLockService: (env, config) => new NoReplayLockService(env, config) },
   },
   {
     id: 'FR5',
-    title: 'An operation does not repeat its lookups once it has its locks',
+    title: 'An operation does not repeat its path lookups after taking its locks',
     guarantee: 'only one of two concurrent creations of a name succeeds',
-    lesson: 'Between the lookup and the locking, another server can change the directory.',
+    lesson:
+      'Another server can change a directory after an operation has looked up a path, but ' +
+      'before the operation has taken its locks.',
     scenarios: ['frangipani/contention'],
     layers: { makeFrangipaniServer: (env, mount) => new NoRecheckServer(env, mount) },
   },
@@ -120,17 +125,20 @@ export const bugs: readonly Bug<FrangipaniLayers>[] = [
     id: 'FR6',
     title: 'A server keeps its cached blocks when it releases a shared lock',
     guarantee: COHERENT,
-    lesson: 'A shared lock is revoked because another server is about to change the blocks.',
+    lesson:
+      'A shared lock is revoked because another server is about to change the blocks that it ' +
+      'covers. Cached copies of those blocks become stale, and must be dropped.',
     scenarios: ['frangipani/contention'],
     layers: withCache(StaleCache),
   },
   {
     id: 'FR7',
-    title: 'Recovery does not wait for its writes',
+    title: 'Recovery returns before the replayed blocks have been written',
     guarantee: 'an acknowledged metadata operation survives the crash of its server',
     lesson:
-      'When recovery returns, the log is emptied and the locks are freed. The next holder then ' +
-      'reads a block that Petal has not written yet.',
+      "When recovery returns, the crashed server's log is emptied and its locks are freed. If " +
+      'the replayed writes are still in flight, the next lock holder reads stale blocks from ' +
+      'the shared disk.',
     scenarios: ['frangipani/slow-recovery'],
     layers: { makeFrangipaniServer: (env, mount) => new HastyReplayServer(env, mount) },
   },

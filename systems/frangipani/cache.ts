@@ -2,7 +2,7 @@ import type { Env } from '../../sim/index.ts';
 import { oneAtATime } from '../parts/call.ts';
 import type { Block, Inode, LockMode, Mount } from './contract.ts';
 
-/** A lock, and the cached blocks that it covers: an inode and the file's data (§5). */
+/** An inode's lock, with the cached blocks that it covers: the inode and its file data (§5). */
 export interface Lock {
   readonly inode: number;
   /** Queues the operations and revocations that use this lock, so that they run one at a time. */
@@ -12,7 +12,10 @@ export interface Lock {
   held?: { readonly grant: number; readonly mode: LockMode } | undefined;
 }
 
-/** A server's write-back cache. Locks keep it coherent, and the log makes it recoverable. */
+/**
+ * A file server's write-back cache. Locks keep it coherent with the caches of other servers, and a
+ * write-ahead log lets another server recover its metadata changes after a crash.
+ */
 export class Cache {
   protected readonly env: Env;
   protected readonly mount: Mount;
@@ -52,7 +55,10 @@ export class Cache {
     return blocks.get(name)!;
   }
 
-  /** Changes some inodes atomically, with one log record. The blocks are written later (§4). */
+  /**
+   * Changes the given inodes atomically, by appending one log record for all of them. The changed
+   * blocks stay in the cache, and are written to Petal later (§4).
+   */
   async update(inodes: ReadonlyMap<number, Inode>): Promise<void> {
     const changes: Record<string, Block> = {};
     for (const [inode, content] of inodes) {
@@ -68,13 +74,19 @@ export class Cache {
     await this.mount.appendLog({ sequence: ++this.sequence, changes });
   }
 
-  /** Replaces a file's data in the cache. Data is not logged, so it needs no version (§4). */
+  /**
+   * Replaces a file's data in the cache, and also writes it to Petal if `isSynced` is true. File
+   * data is never logged or replayed, so its block always has version 0 (§4).
+   */
   async writeData(inode: number, content: string, isSynced: boolean): Promise<void> {
     this.put(inode, `d${inode}`, { version: 0, content });
     if (isSynced) await this.flush(this.lockOf(inode));
   }
 
-  /** Gives a lock back, or downgrades it if the other server only wants to read (§5). */
+  /**
+   * Handles a revocation from the lock service (§5). Releases the lock, or downgrades it to shared
+   * if the requesting server wants only a shared lock.
+   */
   revoke(inode: number, grant: number, wanted: LockMode): Promise<void> {
     const lock = this.lockOf(inode);
     return lock.enqueue(async () => {
@@ -110,8 +122,8 @@ export class Cache {
   }
 
   /**
-   * Writes a lock's dirty blocks to Petal. If the file's data is dirty, the write count in its
-   * inode is first incremented and logged.
+   * Writes the dirty blocks that a lock covers to Petal. If the file's data is among them, this
+   * method first logs an inode update that increments the file's `writes` counter.
    */
   protected async flush({ inode, blocks, dirty }: Lock): Promise<void> {
     const file = dirty.has(`d${inode}`)

@@ -4,7 +4,10 @@
  */
 import type { Env } from '../../sim/index.ts';
 
-/** The content of the block `i<number>`. A file's data is the string in the block `d<number>`. */
+/**
+ * An inode. Inode number N is stored in the block named `iN`. If it is a file, its data is stored
+ * as a string in the block `dN`.
+ */
 export type Inode =
   | { readonly type: 'directory'; readonly entries: Readonly<Record<string, number>> }
   | { readonly type: 'file'; readonly writes: number }
@@ -33,27 +36,30 @@ export interface FileCall {
   readonly path: string;
   readonly to?: string | undefined;
   readonly content?: string | undefined;
-  /** If true, a write returns only when its content is in Petal. */
+  /** If true, a write returns only after its data has reached Petal, the shared virtual disk. */
   readonly isSynced?: boolean | undefined;
 }
 
 /** The result of a call. A call that returns an error has changed nothing. */
 export interface FileReply {
   readonly error?: 'ENOENT' | 'EEXIST' | 'ENOTDIR' | 'EISDIR' | 'EINVAL' | undefined;
-  /** A file's content, or a directory's sorted names with a space between them. */
+  /** For `read`, the file's content. For `list`, the sorted entry names, separated by spaces. */
   readonly value?: string | undefined;
 }
 
 /**
- * A file server's access to Petal and the lock service under one lease. Each method retries until
- * it succeeds. Once the lease is lost, no promise resolves any more.
+ * A file server's connection to Petal (the shared virtual disk) and the lock service, valid for one
+ * lease. Each method retries until it succeeds. Once the lease is lost, calls hang forever.
  */
 export interface Mount {
   /** The ID of the lease. It also identifies the server's log. */
   readonly lease: number;
-  /** Waits for the lock of an inode, which the server must not hold. Returns the grant's ID. */
+  /**
+   * Acquires the lock of an inode. The server must not already hold that lock. Returns the ID of
+   * the grant, which `release` and `revoke` use to identify it.
+   */
   acquire(inode: number, mode: LockMode): Promise<number>;
-  /** Releases a lock, or downgrades it to shared. */
+  /** Releases a lock. If `keepsShared` is true, downgrades it to a shared lock instead. */
   release(inode: number, grant: number, keepsShared: boolean): Promise<void>;
   readBlock(name: string): Promise<Block>;
   writeBlock(name: string, block: Block): Promise<void>;
@@ -68,8 +74,9 @@ export interface Mount {
 export interface FrangipaniServer {
   execute(call: FileCall): Promise<FileReply>;
   /**
-   * Called when the lock service wants a lock back. A revocation may be repeated, and can arrive
-   * before the lock is granted or after it has been released.
+   * Called when the lock service asks this server to give up a lock, because another server wants
+   * it in the mode `wanted`. A revocation may be repeated, and can arrive before the lock is
+   * granted or after it has been released.
    */
   revoke(inode: number, grant: number, wanted: LockMode): Promise<void>;
   /** Replays the log of an expired lease. The lock service then releases that lease's locks. */

@@ -5,7 +5,7 @@ import { makeClient, serveMachine } from './machine.ts';
 import { PETAL } from './petal.ts';
 import { frangipaniLayers } from './reference.ts';
 
-/** Nothing fails, so the lease has the paper's length and nothing is retransmitted. */
+/** The paper's lease of 30 s, and a long retry timeout. The measurement injects no faults. */
 const TIMING = { leaseMs: 30_000, retryMs: 1000 };
 const PIECE_BYTES = 65_536;
 const MEASURED_MS = 5000;
@@ -16,10 +16,10 @@ const MEASURED_MS = 5000;
 const accessMs = (name: string | undefined): number =>
   9 + (name?.startsWith('d') === true ? PIECE_BYTES / 6000 : 0);
 
-/** A server accepts data at 16 MB/s, the speed of its network card. */
+/** The simulated hardware of a file server. Its only limit is a network card of 16 MB/s. */
 const hardware = {
   name: 'frangipani-1997',
-  description: 'a network card of 16 MB/s each way',
+  description: 'a network card that sends and receives 16 MB/s',
   cores: 1,
   stepUs: 0,
   diskBytesPerMs: Infinity,
@@ -30,11 +30,11 @@ const hardware = {
 
 export const writeSharing: Scenario = defineScenario({
   name: 'frangipani/write-sharing',
-  description: 'measures the MB/s of servers that all write 64 KB pieces of one file, as in §9.4',
+  description: 'measures the throughput of servers that write 64 KB blocks to the same file (§9.4)',
   once: true,
   layers: frangipaniLayers,
   params: z.object({ writers: z.int().min(1).max(20).default(2).describe('number of servers') }),
-  // This latency makes one writer reach the paper's 15 MB/s.
+  // The network latency is calibrated so that a single writer reaches the paper's 15 MB/s.
   plan: () => ({ profile: 'steady', network: { latencyUs: [70, 70] } }),
   setup(t) {
     const progress = { pieces: 0 };

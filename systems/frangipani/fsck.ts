@@ -1,6 +1,9 @@
 import { type Block, type Inode, type LogRecord, ROOT } from './contract.ts';
 
-/** Returns the path of every inode that is reachable from the root, with one entry per name. */
+/**
+ * Returns a `[path, inode]` pair for each path that is reachable from the root. An inode with two
+ * names appears twice.
+ */
 export function walk(
   blocks: ReadonlyMap<string, Block>,
 ): (readonly [path: string, inode: number])[] {
@@ -16,7 +19,10 @@ export function walk(
   return found;
 }
 
-/** Replays the log records on a copy of the disk, and returns the inconsistencies of the result. */
+/**
+ * Replays the log records on a copy of the disk, and checks the resulting directory tree. Returns a
+ * description of each inconsistency.
+ */
 export function fsck(disk: ReadonlyMap<string, Block>, records: readonly LogRecord[]): string[] {
   const blocks = new Map(disk);
   for (const [name, block] of records.flatMap(({ changes }) => Object.entries(changes))) {
@@ -27,10 +33,10 @@ export function fsck(disk: ReadonlyMap<string, Block>, records: readonly LogReco
   const problems: string[] = [];
   const paths = new Map<string, string>();
   for (const [path, inode] of walk(blocks)) {
-    const other = paths.get(`i${inode}`);
+    const otherPath = paths.get(`i${inode}`);
     if (!isAllocated(`i${inode}`)) problems.push(`${path} refers to the free inode ${inode}`);
-    else if (other !== undefined)
-      problems.push(`inode ${inode} has two names, ${other} and ${path}`);
+    else if (otherPath !== undefined)
+      problems.push(`inode ${inode} has two names, ${otherPath} and ${path}`);
     paths.set(`i${inode}`, path);
   }
   const orphans = [...blocks.keys()].filter(

@@ -1,4 +1,4 @@
-/** A fixed sequence of calls that covers each error of the contract. */
+/** A fixed sequence of file system calls that triggers every error code in `FileReply`. */
 import type { Tester } from '../../harness/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
 
@@ -49,20 +49,23 @@ const cases: readonly Case[] = [
   [{ op: 'read', path: '/d/f' }, { value: 'kept' }],
 ];
 
-/** Makes the calls one at a time, and asserts the result of each. */
+/** Executes the calls in `cases` one at a time, and asserts that each has its expected result. */
 export async function makeInvalidCalls(
   t: Tester<unknown, unknown>,
   execute: (call: FileCall, index: number) => Promise<FileReply | undefined>,
 ): Promise<void> {
   for (const [i, [call, expected]] of cases.entries()) {
     const reply = await execute(call, i);
-    // The outcome is unknown if a fault that the user added has ended the server's lease.
+    // There is no reply if the server lost its lease, which only a user-added fault can cause. The
+    // state of the file system is then unknown, so skip the remaining calls.
     if (reply === undefined) return;
     const isExpected = reply.error === expected.error && reply.value === expected.value;
-    const [made, actual, wanted] = [call, reply, expected].map((one) => JSON.stringify(one));
+    const [callJson, replyJson, expectedJson] = [call, reply, expected].map((one) =>
+      JSON.stringify(one),
+    );
     t.expect(INVALID_CALLS_CHECK, isExpected, () => ({
       kind: 'wrong result',
-      message: `the call ${made} returned ${actual} instead of ${wanted}`,
+      message: `the call ${callJson} returned ${replyJson} instead of ${expectedJson}`,
     }));
     if (expected.error !== undefined) t.count('invalid calls');
   }

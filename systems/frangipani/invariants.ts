@@ -3,7 +3,7 @@ import { fsck, walk } from './fsck.ts';
 import type { LockService } from './lock-service.ts';
 import type { FrangipaniEvent, Petal } from './petal.ts';
 
-/** The state of Petal and the lock service, for the view. */
+/** A copy of the directory tree and of each lease's state, which the viewer displays. */
 export interface Snapshot {
   readonly paths: readonly { readonly path: string; readonly version: number }[];
   readonly leases: readonly {
@@ -15,8 +15,8 @@ export interface Snapshot {
 }
 
 /**
- * Gives the checks and the view access to Petal and the lock service, which Faultlab always
- * provides.
+ * Gives the checks and the viewer access to the state of Petal and the lock service. A user's
+ * implementation never replaces these two services, so their state can be read directly.
  */
 export class FrangipaniObserver {
   petal: Petal | undefined;
@@ -54,7 +54,7 @@ function snapshotOf({ blocks, logs }: Petal, { leases, holders }: LockService): 
 }
 
 export const oneUncompletedChange: EventInvariant<FrangipaniEvent, FrangipaniObserver> = {
-  name: 'only one log has uncompleted changes of a block',
+  name: 'at most one log has changes to a block that are not on disk yet',
   needs: ['logged'],
   start: (observer) => (event) => {
     if (event.type !== 'logged') return undefined;
@@ -68,10 +68,11 @@ export const oneUncompletedChange: EventInvariant<FrangipaniEvent, FrangipaniObs
           !records.some(({ changes }) => (changes[name]?.version ?? 0) > stored)
         )
           continue;
-        const logged = `${serverOf(event.lease)} logged a change of block ${name}`;
         return {
-          kind: 'two uncompleted changes',
-          message: `${logged} before that of ${serverOf(lease)} had reached Petal`,
+          kind: 'two logs have unwritten changes to one block',
+          message:
+            `${serverOf(event.lease)} logged a change to block ${name}, but an earlier change ` +
+            `to that block by ${serverOf(lease)} had not reached Petal yet`,
         };
       }
     }
@@ -98,13 +99,13 @@ export const logsKeepUncompletedChanges: EventInvariant<FrangipaniEvent, Frangip
       const discarded = event.records.flatMap(({ changes }) => Object.entries(changes));
       for (const [name, { version }] of discarded) {
         const stored = written.get(name) ?? 0;
-        // Only inode blocks have versions. A record may also be discarded if a log still holds the
-        // same or a later version of the block.
+        // Discarding a change is safe if Petal has received this version of the block, or if a log
+        // still holds the same or a later version. Skip data blocks, which have no versions.
         if (!name.startsWith('i') || stored >= version) continue;
         if (remaining.some(({ changes }) => (changes[name]?.version ?? 0) >= version)) continue;
         const { server } = observer.locks!.leases[event.lease]!;
         return {
-          kind: 'an uncompleted change was discarded',
+          kind: 'a logged change was discarded before it was on disk',
           message:
             `version ${version} of block ${name} was removed from the log of ${server}, but ` +
             `Petal has received only version ${stored}`,

@@ -24,8 +24,8 @@ const create = call('create', '/f0', 0, 100);
 const challenge: Challenge = {
   title: 'Bring back a deleted file',
   text:
-    'This recovery replays every log record, whatever the version of ' +
-    'the block. Make it restore the directory entry of a file that was unlinked.',
+    'This buggy recovery replays every log record without comparing block versions. Make it ' +
+    'restore the directory entry of a file that was unlinked.',
   run,
   bug: 'FR3',
   goal: { check: 'fsck' },
@@ -47,9 +47,9 @@ const challenge: Challenge = {
     { do: 'crash', node: 's0', atMs: 250 },
   ],
   debrief:
-    'The log of s0 still held the creation, and replaying it ' +
-    'overwrote the newer directory. The correct ' +
-    'recovery sees that the block in Petal has a higher version, and skips the change.',
+    'The log of s0 still held the record that created /f0. Replaying it overwrote the newer ' +
+    'directory, from which s1 had removed /f0. A correct recovery sees that the directory ' +
+    'block in Petal has a higher version, and skips the record.',
 };
 
 export const cachesAndLogs: Lesson = {
@@ -57,28 +57,30 @@ export const cachesAndLogs: Lesson = {
   title: 'Coherent caches, and recovery by another server',
   source: 'Frangipani §4, §5',
   text:
-    'Frangipani servers share one virtual disk, and never talk ' +
-    'to each other. Each keeps its changes in a ' +
-    'cache. This lesson shows how the others still see those changes, even after a crash.',
+    'Frangipani servers share one virtual disk, called Petal, and never talk to each other. ' +
+    'Each server keeps its changes in a cache. This lesson shows how the other servers still ' +
+    'see those changes, even if that server crashes.',
   run,
   steps: [
     {
       act: 'Create a file on s0',
       change: { moves: [create] },
       ask: {
-        question: 's0 creates /f0 and replies. What has it written to Petal?',
+        question:
+          'Server s0 creates /f0 and replies to the client. What has s0 written to the shared ' +
+          'disk, Petal?',
         options: ['Nothing', 'Only a log record', 'The directory and the inode'],
         answer: 'Only a log record',
       },
       windowMs: [99, 120],
       say:
-        's0 changes the directory in its cache, and keeps the exclusive lock. ' +
-        'Petal has the log record, but its directory is still empty.',
+        's0 changes the directory only in its cache, and keeps the exclusive lock. Petal has ' +
+        'the log record, but the directory block in Petal is still empty.',
       highlight: [
         { message: 'call' },
         { message: 'log' },
         { message: 'call.reply' },
-        { node: 's0', note: '/f0 is in its cache' },
+        { node: 's0', note: '/f0 is in the cache' },
         { panel: TREE, note: 'no /f0 yet' },
       ],
     },
@@ -92,8 +94,9 @@ export const cachesAndLogs: Lesson = {
       },
       windowMs: [149, 165],
       say:
-        's1 needs the lock of the directory, so the lock service revokes it. s0 writes the ' +
-        'directory to Petal before it downgrades the lock, and s1 reads it there.',
+        "s1 needs the directory's lock, so the lock service revokes it from s0. Before s0 " +
+        'downgrades its lock to shared, it writes the directory to Petal. s1 then reads the ' +
+        'directory from Petal.',
       highlight: [
         { message: 'request', from: 's1' },
         { message: 'revoke' },
@@ -109,14 +112,16 @@ export const cachesAndLogs: Lesson = {
         moves: [create, { do: 'crash', node: 's0', atMs: 140 }, call('list', '/', 1, 150)],
       },
       ask: {
-        question: 's0 crashes with the only copy of the new directory. What does s1 see?',
+        question:
+          's0 crashes while the directory with /f0 is only in its cache. What does s1 see when ' +
+          'it lists the directory?',
         options: ['An empty directory, at once', '/f0, after a delay'],
         answer: '/f0, after a delay',
       },
       windowMs: [139, 900],
       say:
-        's1 waits until the lease of s0 has expired. It then replays the log of s0, which is ' +
-        'in Petal. Only after that does the lock service free the locks of s0.',
+        's1 waits until the lease of s0 has expired. s1 then replays the log of s0, which is ' +
+        'stored in Petal. Only after the replay does the lock service free the locks of s0.',
       highlight: [
         { node: 's1', note: 'replayed the log' },
         { panel: TREE, ids: ['/f0'] },

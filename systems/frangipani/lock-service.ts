@@ -6,7 +6,7 @@ import { type FrangipaniEvent, PETAL } from './petal.ts';
 
 export const LOCKS = 'locks';
 
-/** A request for a lock. Its `id` also identifies the grant. */
+/** A request for an inode's lock. Once the lock is granted, `id` serves as the grant's ID. */
 export interface LockRequest {
   readonly lease: number;
   readonly id: number;
@@ -27,7 +27,7 @@ interface LeaseState {
   readonly server: string;
   renewedAt: number;
   state: 'valid' | 'expired' | 'fenced' | 'recovered' | 'ended';
-  /** The lease of the server that replays this lease's log. */
+  /** The lease ID of the server that is assigned to replay this lease's log after it expires. */
   recoverer?: number | undefined;
 }
 
@@ -41,13 +41,13 @@ export interface LockServiceConfig {
  * The lock service (§6). Locks are granted in order of arrival, and kept until they are revoked.
  */
 export class LockService {
-  /** The leases. A lease's ID is its index. */
+  /** All leases that were ever granted, indexed by lease ID. */
   readonly leases: LeaseState[] = [];
   holders: LockRequest[] = [];
   private waiting: LockRequest[] = [];
   private readonly env: Env;
   private readonly config: LockServiceConfig;
-  /** The reply to each request so far, so that a retransmission gets the same one. */
+  /** The reply to each lock request, so that a retransmitted request gets the same reply. */
   private readonly replies = new Map<string, LaterReply<object>>();
   private readonly mounts = new Map<string, number>();
 
@@ -94,7 +94,8 @@ export class LockService {
     lease.renewedAt = this.env.monotonic();
     const recover = this.leases.flatMap((dead, log) => {
       if (dead.state !== 'fenced') return [];
-      // Reassign a recovery only once Petal rejects the writes of the server that was running it.
+      // Assign the recovery to the renewing server, unless another server is already assigned and
+      // Petal still accepts that server's writes.
       const state = this.leases[dead.recoverer ?? -1]?.state;
       if (state !== 'valid' && state !== 'expired') dead.recoverer = id;
       return dead.recoverer === id ? [log] : [];

@@ -1,4 +1,7 @@
-/** The part of a file server that holds the lease (§6), and the client that calls it. */
+/**
+ * The code around a file server that acquires and renews its lease (§6), and the client that sends
+ * it file system calls.
+ */
 import type { Env } from '../../sim/index.ts';
 import { callWithRetries } from '../parts/call.ts';
 import { Lease } from '../parts/lease.ts';
@@ -24,7 +27,7 @@ export interface Timing {
 /** The interval at which requests are retransmitted, in ms. */
 export const RETRY_MS = 50;
 
-/** A mounted file system. It ends permanently when its lease expires. */
+/** The implementation of `Mount` for one lease. It is unusable once that lease has expired. */
 class LeasedMount implements Mount {
   readonly lease: number;
   private readonly env: Env;
@@ -102,8 +105,8 @@ class LeasedMount implements Mount {
 }
 
 /**
- * A client's file system call. Only the mount that holds `lease` may execute it, because duplicate
- * calls are detected per mount.
+ * A client's file system call. The server executes it only if `lease` is still its current lease,
+ * because the server forgets which calls it has executed when it gets a new lease.
  */
 interface CallRequest {
   readonly lease: number;
@@ -111,7 +114,10 @@ interface CallRequest {
   readonly call: FileCall;
 }
 
-/** Runs a file server. After losing its lease, it mounts again with an empty cache and log. */
+/**
+ * Runs a file server. If the server loses its lease, it acquires a new one and continues with an
+ * empty cache and log.
+ */
 export async function serveMachine(
   env: Env,
   timing: Timing,
@@ -129,7 +135,7 @@ export async function serveMachine(
       const key = `${client} ${number}`;
       if (!results.has(key)) results.set(key, server.execute(call));
       const reply = await results.get(key);
-      // The result may come from the cache, which is valid only while the lease lasts.
+      // Do not reply if the lease was lost, because the result may come from a stale cache.
       return mount.isLost ? undefined : { lease, reply };
     },
   });
@@ -189,9 +195,10 @@ function renew(
 }
 
 /**
- * Creates a client. A call resolves with undefined if its server has lost the lease under which the
- * call was sent, because the call may or may not have taken effect.
- * @param bytes the simulated size of a write
+ * Creates a client: a function that sends a file system call to a server. The function resolves
+ * with undefined if the server lost its lease during the call. The call may or may not have taken
+ * effect in that case.
+ * @param bytes the simulated message size of a `write` call
  */
 export function makeClient(
   env: Env,
@@ -208,7 +215,7 @@ export function makeClient(
         retryMs,
         bytes: size,
       }))!;
-    // A request without a lease executes nothing, and returns the server's current lease.
+    // First ask for the server's current lease ID, by sending a request that contains no call.
     const { lease } = await send({}, 0);
     return (await send({ lease, number: ++number, call }, call.op === 'write' ? bytes : 0)).reply;
   };

@@ -14,18 +14,18 @@ export interface PetalRequest {
   readonly log: number;
 }
 
-/** The events of Petal and the lock service, which the checks and the view observe. */
+/** The events that Petal and the lock service report to the checks and the viewer. */
 export type FrangipaniEvent =
   | { readonly type: 'logged'; readonly lease: number; readonly record: LogRecord }
-  /** Records were removed from a log, by its own server or after its recovery. */
+  /** Records were removed from a lease's log, because it was trimmed or has been recovered. */
   | { readonly type: 'discarded'; readonly lease: number; readonly records: readonly LogRecord[] }
-  /** Petal has changed. `name` is the block that was written, or undefined if it was a log. */
+  /** Petal executed a write. `name` is the block's name, or undefined if a log was changed. */
   | { readonly type: 'written'; readonly name: string | undefined }
   | { readonly type: 'locks' | 'expired' | 'recovered' };
 
 export interface PetalConfig {
   readonly report: (event: FrangipaniEvent) => void;
-  /** Returns the time that an access takes, in ms. Default: no time. */
+  /** Returns how long an access to the block `name` takes, in ms. By default it is instant. */
   readonly accessMs?: ((name: string | undefined) => number) | undefined;
 }
 
@@ -87,8 +87,8 @@ export class Petal {
   }
 
   /**
-   * Returns true if writes under this lease must be rejected because the lease has expired. This is
-   * the remedy that §6 proposes for late writes.
+   * Returns true if Petal must reject writes under this lease, because the lease has expired. §6
+   * proposes this fencing to stop delayed writes from a server that has lost its locks.
    */
   protected rejects(lease: number): boolean {
     return this.fenced.has(lease);

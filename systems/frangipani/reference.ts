@@ -4,7 +4,10 @@ import { LockService, type LockServiceConfig } from './lock-service.ts';
 import { Petal, type PetalConfig } from './petal.ts';
 import { FileServer } from './server.ts';
 
-/** The replaceable parts of Frangipani. Only the file server belongs to the contract. */
+/**
+ * The parts of Frangipani that a known bug or a scenario can replace. A user's implementation
+ * provides only the file server.
+ */
 export interface FrangipaniLayers {
   readonly makeFrangipaniServer: MakeFrangipaniServer;
   readonly makeLockService: (env: Env, config: LockServiceConfig) => LockService;

@@ -1,4 +1,4 @@
-/** The scenarios that Frangipani has in addition to the standard ones. */
+/** The Frangipani-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   chaosProbes,
   type ClientLoad,
@@ -35,8 +35,8 @@ class UnfencedPetal extends Petal {
 }
 
 /**
- * Returns the plan of one client that makes each call on the given server, and pauses for 100 ms
- * after each call.
+ * Returns a plan for a single client that makes the given calls in order, with pauses of 100 ms.
+ * `server` is the index of the file server that receives the call.
  */
 function script(...calls: (readonly [server: number, op: string, path: string])[]): ClientPlan[] {
   return [
@@ -65,13 +65,13 @@ export const scenarios: readonly FrangipaniScenario[] = [
   },
   {
     name: 'frangipani/contention',
-    description: 'clients on all servers use the same few names without pauses',
+    description: 'clients on all servers operate on the same few file names without pauses',
     defaults: { keys: 1, thinkMs: 0, operations: 40 },
   },
   {
     name: 'frangipani/server-dies',
     description:
-      'a server crashes with completed and uncompleted changes in its log, and another recovers it',
+      'a server crashes when only some of its logged changes are on disk, and another recovers it',
     atLeast: { recoveries: 1 },
     plan: () => ({
       profile: 'steady',
@@ -93,7 +93,7 @@ export const scenarios: readonly FrangipaniScenario[] = [
   },
   {
     name: 'frangipani/slow-recovery',
-    description: "Petal is slow to write the blocks that a server replays from another's log",
+    description: 'the shared disk is slow while a server replays the log of a crashed server',
     atLeast: { recoveries: 1 },
     plan: () => ({
       profile: 'steady',
@@ -147,7 +147,8 @@ export const scenarios: readonly FrangipaniScenario[] = [
   {
     name: 'frangipani/unfenced',
     basedOn: 'frangipani/late-write',
-    description: 'the late write corrupts the tree if Petal does not check leases, as §6 admits',
+    description:
+      'Petal does not check leases, so a write under an expired lease corrupts the tree (§6)',
     expect: 'violation',
     layers: { makePetal: (env, config) => new UnfencedPetal(env, config) },
   },

@@ -17,8 +17,9 @@ import {
  */
 const INODES_PER_LEASE = 1_000_000;
 /**
- * Matches a valid absolute path. A name has up to 255 characters without spaces, and is neither `.`
- * nor `..`. It cannot be `__proto__` either, because a directory is an object that messages carry.
+ * Matches a valid absolute path. Each name has up to 255 characters without spaces, and is neither
+ * `.` nor `..`. `__proto__` is excluded too, because names become the keys of a plain JavaScript
+ * object when a directory is sent in a message.
  */
 const PATH = /^(\/(?!(\.\.?|__proto__)(\/|$))[^/\s]{1,255})+$/;
 
@@ -26,7 +27,7 @@ const PATH = /^(\/(?!(\.\.?|__proto__)(\/|$))[^/\s]{1,255})+$/;
 export interface Lookup {
   readonly directory: number;
   readonly name: string;
-  /** Undefined if the directory has no such entry. */
+  /** The inode number that `name` refers to, or undefined if the directory has no such entry. */
   readonly inode: number | undefined;
 }
 
@@ -105,8 +106,8 @@ export class FileServer implements FrangipaniServer {
   }
 
   /**
-   * Returns true if the logged block is newer than the block in Petal. A change that has already
-   * reached Petal must be skipped, because later changes may have followed it.
+   * Returns true if the logged block is newer than the block in Petal. Replaying an older version
+   * would overwrite changes that other servers have made since.
    */
   protected needsReplay(stored: Block, logged: Block): boolean {
     return stored.version < logged.version;
@@ -119,7 +120,10 @@ export class FileServer implements FrangipaniServer {
     return true;
   }
 
-  /** Resolves a path with one lock at a time. It locks the last directory in the given mode. */
+  /**
+   * Resolves a path, holding the lock of only one directory at a time. The directory that contains
+   * the path's last name is locked in `mode`, and its ancestors in shared mode.
+   */
   private async lookUp(path: string, mode: LockMode): Promise<Lookup | 'ENOENT' | 'ENOTDIR'> {
     const names = path.split('/').slice(1);
     for (let directory = ROOT; ;) {
@@ -134,7 +138,7 @@ export class FileServer implements FrangipaniServer {
     }
   }
 
-  /** Executes a call whose locks are held. */
+  /** Executes a file system call. The caller must already hold all locks that the call needs. */
   private async perform(
     call: FileCall,
     [source, target]: readonly Lookup[],
@@ -162,7 +166,10 @@ export class FileServer implements FrangipaniServer {
     return await this.changeNames([removal, { ...target!, inode }], []);
   }
 
-  /** Sets or removes directory entries, in one log record together with changes of other inodes. */
+  /**
+   * Sets the directory entries in `names`, or removes those whose `inode` is undefined. The inode
+   * changes in `others` go into the same log record, so that all changes are atomic.
+   */
   private async changeNames(
     names: readonly Lookup[],
     others: readonly (readonly [number, Inode])[],

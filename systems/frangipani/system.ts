@@ -87,9 +87,10 @@ export const frangipani: Pack = defineSystem({
       source: 'Frangipani §4, §5',
       tests: [],
       questions: [
-        'Is each operation a single log record, which reaches Petal before any of its blocks?',
-        'Are all dirty blocks of a lock written before it is ' +
-          'released, and before the log is trimmed?',
+        'Does each operation write a single log record, and does that record reach Petal ' +
+          'before any of the changed blocks?',
+        'Does the server write its dirty blocks to Petal before it releases their lock, and ' +
+          'before it trims its log?',
         'Does recover() wait for all of its writes? The log is emptied as soon as it returns.',
       ],
     },
@@ -98,11 +99,15 @@ export const frangipani: Pack = defineSystem({
       guarantee: 'an invalid call returns the error that the handout defines, and changes nothing',
       source: "the system's handout",
       tests: [],
-      questions: ['Are the errors checked in the order of the handout, and before any change?'],
+      questions: [
+        'Does the server check for errors in the order that the handout lists, and before it ' +
+          'changes anything?',
+      ],
     },
     {
       checks: ["a dead server's locks are freed"],
-      guarantee: "other servers get a dead server's locks after its lease and one replay",
+      guarantee:
+        "a dead server's locks are freed once its lease has expired and its log is replayed",
       source: 'Frangipani §4',
       tests: [],
       questions: ['Does recover() wait for a lock that the dead server still holds?'],

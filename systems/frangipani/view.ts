@@ -12,7 +12,7 @@ import { PETAL, type PetalRequest } from './petal.ts';
 interface Shown {
   readonly lease: number;
   readonly recovering: number | null;
-  /** The server and the ID of the last lease that expired. */
+  /** The last lease that expired, as its server's name and its ID, such as "s0 2". */
   readonly expired: string;
 }
 
@@ -43,7 +43,7 @@ const cluster = clusterView<Shown>({
     if (expired !== undefined) return `The lease of ${expired.split(' ')[0]} has expired.`;
     if (recovering === before.recovering) return undefined;
     return recovering === null
-      ? `${id} has replayed the log.`
+      ? `${id} has finished replaying the log of an expired lease.`
       : `${id} replays the log of lease ${recovering}.`;
   },
   playground: {
@@ -81,7 +81,7 @@ const cluster = clusterView<Shown>({
     {
       kind: 'tree',
       title: 'Directory tree in Petal',
-      caption: 'without the changes that are only in a cache and a log',
+      caption: 'excludes changes that servers have cached and logged but not written back',
       read: (state) => ({
         items: snapshotOf(state).paths.map(({ path, version }) => ({
           id: path,
