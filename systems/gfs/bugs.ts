@@ -80,19 +80,22 @@ const ON_ALL_REPLICAS = 'an acknowledged record is at its offset on every curren
 export const bugs: readonly Bug<GfsLayers>[] = [
   {
     id: 'GF1',
-    title: 'A new lease keeps the chunk version',
+    title: 'The master does not increase the chunk version when it grants a lease',
     guarantee: ON_ALL_REPLICAS,
-    lesson: 'Only the version tells the master that a returning replica has missed mutations.',
+    lesson:
+      'A replica that was down has missed mutations. When it returns, the master can recognize ' +
+      'it as stale only by its older chunk version.',
     scenarios: ['gfs/stale-replica'],
     layers: { makeGfsMaster: (...args) => new FixedVersionMaster(...args) },
   },
   {
     id: 'GF2',
-    title: 'A secondary ignores the version of a mutation',
+    title: 'A secondary does not check the chunk version of a mutation',
     guarantee: 'all replicas apply mutations in the same order',
     lesson:
-      'A primary can pause after it has checked its lease. Its mutation ' +
-      'then arrives after those of the next primary.',
+      'A primary can pause after checking its lease, so its mutation can arrive after those of ' +
+      'the next primary. Secondaries must reject that mutation because of its old chunk ' +
+      'version.',
     scenarios: ['gfs/slow-primary'],
     layers: { makeGfsChunkserver: (...args) => new AnyVersionServer(...args) },
   },
@@ -108,7 +111,9 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     id: 'GF4',
     title: 'The master replies before its log is flushed',
     guarantee: 'a created file survives a crash of the master',
-    lesson: 'The operation log is the only durable record of the namespace.',
+    lesson:
+      'The operation log is the only durable record of the namespace. If the master crashes ' +
+      'before the flush, it forgets a file whose creation it has acknowledged.',
     scenarios: ['gfs/replace-servers'],
     layers: { makeGfsMaster: (...args) => new UnflushedMaster(...args) },
   },
@@ -117,8 +122,8 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     title: 'A secondary appends at the end of its own replica',
     guarantee: ON_ALL_REPLICAS,
     lesson:
-      'After a failed append, the replicas have different ' +
-      "lengths. All must use the primary's offset.",
+      'After a failed append, the replicas of a chunk can have different lengths. A secondary ' +
+      'must therefore write each record at the offset that the primary chose.',
     scenarios: ['gfs/failed-append'],
     layers: { makeGfsChunkserver: (...args) => new OwnOffsetServer(...args) },
   },
@@ -126,7 +131,9 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     id: 'GF6',
     title: 'A secondary applies a mutation with an old serial number',
     guarantee: 'all replicas apply mutations in the same order',
-    lesson: 'A late copy of a message brings overwritten data back on one replica.',
+    lesson:
+      'If a secondary applies a late duplicate of a mutation, it overwrites newer data, and no ' +
+      'longer matches the other replicas.',
     scenarios: ['gfs/late-duplicates'],
     layers: { makeGfsChunkserver: (...args) => new AnySerialServer(...args) },
   },
@@ -143,11 +150,12 @@ export const bugs: readonly Bug<GfsLayers>[] = [
   },
   {
     id: 'GF8',
-    title: 'A late copy overwrites a replica of the same version',
+    title: 'A duplicate re-replication request overwrites a replica that is already current',
     guarantee: ON_ALL_REPLICAS,
     lesson:
-      'The master repeats its request to copy a chunk, so several copies can be in flight. ' +
-      'Mutations start as soon as the first copy has arrived, and a later copy would erase them.',
+      'The master resends its request to copy a chunk, so several transfers can be in flight. ' +
+      'The new replica receives mutations as soon as the first transfer is complete. Storing a ' +
+      'later transfer would erase those mutations.',
     scenarios: ['gfs/slow-copy'],
     layers: { makeGfsChunkserver: (...args) => new LateCopyServer(...args) },
   },
@@ -156,8 +164,9 @@ export const bugs: readonly Bug<GfsLayers>[] = [
     title: 'A stale replica accepts a new version',
     guarantee: ON_ALL_REPLICAS,
     lesson:
-      'The master knows the replicas only from heartbeats, which can be outdated. A chunkserver ' +
-      'that has lost a replica would turn an empty chunk into a current one.',
+      'The master learns about replicas from heartbeats, which can be outdated. It may ' +
+      'therefore send a new version number to a chunkserver that has lost its replica. If that ' +
+      'chunkserver accepts the version, an empty chunk counts as a current replica.',
     scenarios: ['gfs/lost-disk'],
     layers: { makeGfsChunkserver: (...args) => new NeverStaleServer(...args) },
   },

@@ -12,7 +12,10 @@ import type {
 import { type Replica, ReplicaStore, writeAt } from './replica-store.ts';
 import { FAILED, type Rpc, rpcOf } from './rpc.ts';
 
-/** A mutation in the primary's order (§3.1, step 5). Padding is a mutation of size 0. */
+/**
+ * A write or append to which the primary has assigned a serial number (§3.1, step 5). A mutation of
+ * size 0 only pads the chunk up to `offset`.
+ */
 export interface Mutation extends ChunkVersion {
   readonly serial: number;
   readonly offset: number;
@@ -34,7 +37,7 @@ export class Chunkserver {
   protected readonly config: GfsChunkserverConfig;
   protected readonly store: ReplicaStore;
   protected readonly rpc: Rpc;
-  /** Pushed data, by data ID. */
+  /** The blocks that clients have pushed for their mutations, by data ID. */
   private readonly buffers = new Map<string, string[]>();
   /** The result of each request, so that a retransmitted request is not executed again. */
   private readonly results = new Map<string, Promise<GfsReply>>();
@@ -65,8 +68,9 @@ export class Chunkserver {
   }
 
   /**
-   * Records a chunk's new version, unless this replica is stale (§4.5). A chunk that this server
-   * does not store counts as version 0.
+   * Handles the master's request to advance a chunk from version `current` to `version`. Fails if
+   * this server's replica is stale (§4.5). A chunk that this server does not store counts as
+   * version 0.
    */
   private onVersion({ chunk, version, current }: ChunkVersion & { current: number }): GfsReply {
     const { version: own = 0, blocks = [] } = this.store.load(chunk) ?? {};
@@ -75,7 +79,10 @@ export class Chunkserver {
     return { ok: true };
   }
 
-  /** Returns true if a replica has missed a version. The master's information may be outdated. */
+  /**
+   * Returns true if the local replica's version `own` is older than the master's `current` version.
+   * The chunkserver checks this itself, because the master's information may be outdated.
+   */
   protected isStale(own: number, current: number): boolean {
     return own < current;
   }
@@ -96,8 +103,8 @@ export class Chunkserver {
   }
 
   /**
-   * Returns true if a copied chunk is newer than the local replica. A second copy of the same
-   * version must be ignored, because mutations may have followed the first.
+   * Returns true if a chunk fetched from another server should replace the local replica. A copy
+   * with the same version must not, because the local replica may have received mutations since.
    */
   protected needsCopy(own: number, copied: number): boolean {
     return own < copied;
@@ -110,13 +117,16 @@ export class Chunkserver {
     const replica = this.store.load(chunk);
     if (replica === undefined || replica.version < version) return FAILED;
     const blocks = replica.blocks.slice(offset, offset + size);
-    // A reply has no simulated size, so this message occupies the network cards in its place.
+    // The simulator gives RPC replies no size. Send a dummy message of the data's size, so that the
+    // read still uses network bandwidth.
     const bytes = blocks.length * this.config.blockBytes;
     if (bytes > 0) this.env.send(from, 'data', {}, { bytes });
     return { ok: true, blocks };
   }
 
-  /** Buffers a block and forwards it at once, so that the transfers overlap (§3.2). */
+  /**
+   * Buffers a pushed block, and immediately forwards it to the next replica in the chain (§3.2).
+   */
   private async onPush({ dataId, part, block, rest: [next, ...rest] }: Push): Promise<GfsReply> {
     const buffer = this.buffers.get(dataId) ?? [];
     buffer[part] = block;
@@ -141,7 +151,10 @@ export class Chunkserver {
     return result;
   }
 
-  /** Orders a write (§3.1) or a record append (§3.3), and applies it to all replicas. */
+  /**
+   * Runs at the primary. Assigns the next serial number to a write (§3.1) or a record append
+   * (§3.3), and applies the mutation to all replicas.
+   */
   private async mutate(
     request: MutateRequest,
     dataId: string,
@@ -158,8 +171,8 @@ export class Chunkserver {
     }
     const replica = this.store.load(chunk);
     if (replica?.version !== version || !primary.lease.isHeld) return FAILED;
-    // Reject an attempt that the client has abandoned, so that it cannot overwrite the client's
-    // later writes.
+    // If a later attempt of this client has already been applied, this one is obsolete. Reject it,
+    // so that it cannot overwrite the client's newer data.
     if (attempt <= (replica.attempts[client] ?? 0)) return FAILED;
     const isAppend = request.offset === undefined;
     const start = request.offset ?? replica.blocks.length;
@@ -170,7 +183,8 @@ export class Chunkserver {
     if (!this.apply({ ...replica, attempts }, mutation)) return FAILED;
     this.env.point('primary:before-forward');
     if (await this.forward(mutation, primary.secondaries)) return { ok: true, offset, isFull };
-    // Give the lease back, so that the master can continue without the unreachable secondary.
+    // A secondary failed. Release the lease, so that the master can issue a new lease that excludes
+    // the failed secondary.
     primary.lease = new Lease(this.env, this.config.leaseMs);
     await this.rpc(master, 'release', { chunk, version });
     return FAILED;
@@ -190,7 +204,10 @@ export class Chunkserver {
     return { ok: true };
   }
 
-  /** Writes a mutation's data at its offset. Returns false if a restart has lost the data. */
+  /**
+   * Writes a mutation's data to the local replica. Returns false if the pushed data is no longer in
+   * memory, because this server has restarted since the push.
+   */
   protected apply(
     replica: Replica,
     { chunk, version, serial, offset, dataId, size }: Mutation,

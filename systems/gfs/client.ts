@@ -20,13 +20,17 @@ export class GfsClient {
   protected readonly rpc: Rpc;
   private readonly name: string;
   private requests = 0;
-  /** The location of the last successful mutation, which is reused until a mutation fails. */
+  /**
+   * The chunk location that the last successful mutation used. Later mutations of that chunk reuse
+   * it instead of asking the master, until one of them fails.
+   */
   private cached: { readonly path: string; readonly location: Location } | undefined;
 
   constructor(env: Env, settings: GfsSettings) {
     this.env = env;
     this.settings = settings;
-    // A primary needs time to give up on a secondary, so the client waits for longer than that.
+    // Retry longer than a primary does, so that a primary that is waiting for an unreachable
+    // secondary has time to report the failure.
     this.rpc = rpcOf(env, settings, ATTEMPTS + 2);
     this.name = `${env.id}/${env.incarnation}`;
     env.receive({ data: () => {} });
@@ -59,7 +63,10 @@ export class GfsClient {
     }
   }
 
-  /** Writes at an offset. Each chunk is a separate mutation, so writes can interleave (§3.1). */
+  /**
+   * Writes `blocks` at an offset in the file. A write that spans several chunks is split into one
+   * mutation per chunk, so it can interleave with other clients' writes (§3.1).
+   */
   async write(path: string, offset: number, blocks: readonly string[]): Promise<GfsResult> {
     const { chunkBlocks } = this.settings;
     const invalid = this.validate(path, offset, blocks.length);
@@ -80,8 +87,8 @@ export class GfsClient {
   }
 
   /**
-   * Reads up to `size` blocks. The result is shorter at the end of the file.
-   * @param replica the replica to try first. Default: a random one
+   * Reads up to `size` blocks, or fewer if the file ends first.
+   * @param replica the index of the replica to try first. Default: a random replica
    */
   async read(path: string, offset: number, size: number, replica?: number): Promise<GfsResult> {
     const { chunkBlocks, retryMs } = this.settings;
@@ -114,7 +121,10 @@ export class GfsClient {
     return this.read(path, 0, MAX_CHUNKS * this.settings.chunkBlocks, replica);
   }
 
-  /** Repeats steps 1 to 7 of §3.1 until the mutation succeeds on all replicas. */
+  /**
+   * Writes or appends to one chunk: locates its primary, pushes the data, and asks the primary to
+   * apply it (§3.1, steps 1 to 7). Retries until the mutation succeeds on all replicas.
+   */
   private async mutate(
     path: string,
     index: number | undefined,

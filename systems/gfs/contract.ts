@@ -4,19 +4,25 @@
  */
 import type { Env } from '../../sim/index.ts';
 
-/** The settings that all nodes share. Offsets and sizes count blocks, and a block is a string. */
+/**
+ * The settings that all nodes share. File data is modeled as a list of strings called blocks, and
+ * all offsets and sizes are in blocks.
+ */
 export interface GfsSettings {
   readonly master: string;
-  /** The number of blocks in a chunk. A record may fill a quarter of a chunk (§3.3). */
+  /** The number of blocks per chunk. A record may fill at most a quarter of a chunk (§3.3). */
   readonly chunkBlocks: number;
-  /** The simulated size of a block on the network. */
+  /** The number of bytes that one block occupies on the simulated network. */
   readonly blockBytes: number;
   readonly leaseMs: number;
   /** The interval of heartbeats and retransmissions. */
   readonly retryMs: number;
 }
 
-/** Identifies one version of a chunk. The handle `3.0` is the first chunk of the third file. */
+/**
+ * One version of a chunk. `chunk` is the chunk handle, which consists of the file's number and the
+ * chunk's index in the file. For example, `3.0` is the first chunk of file 3.
+ */
 export interface ChunkVersion {
   readonly chunk: string;
   readonly version: number;
@@ -24,21 +30,23 @@ export interface ChunkVersion {
 
 /** One block of a mutation's data, on its way along the chain of replicas (§3.2). */
 export interface Push {
-  /** Identifies the data of one {@link MutateRequest}. The format is `CLIENT#ATTEMPT`. */
+  /** Links the block to its {@link MutateRequest}. The format is `<client>#<attempt>`. */
   readonly dataId: string;
-  /** The block's position in the data. */
+  /** The index of this block within the mutation's data, from 0. */
   readonly part: number;
   readonly block: string;
-  /** The replicas that must receive the block after this one. */
+  /** The remaining replicas of the chain, to which the receiver must forward the block. */
   readonly rest: readonly string[];
 }
 
 /** A client's request to the primary (§3.1, step 4). */
 export interface MutateRequest extends ChunkVersion {
   readonly client: string;
-  /** Increases with each request of the client, including each retry after a failure. */
+  /**
+   * The client's sequence number for this request. Each retry after a failure gets a higher one.
+   */
   readonly attempt: number;
-  /** The number of blocks that were pushed. */
+  /** The number of blocks to write, which the client has already pushed to the replicas. */
   readonly size: number;
   /** The offset in the chunk. Undefined for a record append. */
   readonly offset?: number | undefined;
@@ -57,11 +65,14 @@ export interface GfsReply {
   readonly secondaries?: readonly string[] | undefined;
 }
 
-/** A chunkserver may report this event after each change of a replica. */
+/** An optional event that a chunkserver reports to the checks after it has changed a replica. */
 export interface GfsEvent extends ChunkVersion {
   readonly type: 'stored';
   readonly blocks: readonly string[];
-  /** The mutation that caused the change. Undefined for a new version or a copy. */
+  /**
+   * The mutation that changed the replica. Undefined if only its version changed, or if it was
+   * copied from another chunkserver.
+   */
   readonly mutation?: { readonly version: number; readonly serial: number } | undefined;
 }
 

@@ -21,7 +21,10 @@ const SETTINGS: GfsSettings = {
 const BLOCKS_PER_MB = 4;
 /** The number of chunks over which the reads are spread. */
 const CHUNKS = 256;
-/** The speed of a network card: 80% of 12.5 MB/s, which is one client's read rate (§6.1.1). */
+/**
+ * The bandwidth of a network card: 10 MB/s. That is the read rate of one client in the paper, or
+ * 80% of its 12.5 MB/s link (§6.1.1).
+ */
 const CARD_BYTES_PER_MS = 10_000;
 /** The network latency, chosen so that one client writes 6.3 MB/s (§6.1.2). */
 const LATENCY_US = 715;
@@ -31,7 +34,7 @@ const MB_PER_CLIENT = 1024;
 
 const hardware = {
   name: 'gfs-2003',
-  description: 'a network card of 10 MB/s each way',
+  description: 'a network card that sends and receives 10 MB/s',
   cores: 2,
   stepUs: 0,
   diskBytesPerMs: Infinity,
@@ -42,13 +45,13 @@ const hardware = {
 
 const params = z.object({
   clients: z.int().min(1).max(16).default(1).describe('number of clients'),
-  access: z.enum(['read', 'write']).default('write').describe('what the clients do'),
+  access: z.enum(['read', 'write']).default('write').describe('whether the clients read or write'),
   megabytes: z
     .int()
     .min(4)
     .max(4096)
     .default(64)
-    .describe('amount of data that each client reads or writes'),
+    .describe('amount of data that each client reads or writes, in MB'),
 });
 
 type FigureTester = Tester<z.output<typeof params>, GfsLayers>;
@@ -56,7 +59,7 @@ type FigureTester = Tester<z.output<typeof params>, GfsLayers>;
 const dataOf = (count: number): string[] =>
   Array.from({ length: count * BLOCKS_PER_MB }, () => 'x');
 
-/** Runs a program on several new clients, and waits for all of them. */
+/** Starts one client per element of `ids`, runs `program` on each, and waits until all finish. */
 async function onClients(
   t: FigureTester,
   ids: readonly string[],
@@ -72,7 +75,10 @@ async function onClients(
   await t.clientsDone();
 }
 
-/** Returns the rate of all clients together, in MB/s. Reads are 4 MB, and writes 1 MB (§6.1). */
+/**
+ * Runs the benchmark, and returns the total throughput of all clients in MB/s. Each read transfers
+ * 4 MB, and each write 1 MB (§6.1).
+ */
 async function measure(t: FigureTester): Promise<number> {
   const { access, clients, megabytes } = t.params;
   await t.sleep(10);
@@ -122,19 +128,19 @@ function benchmark(
 export const measurements: readonly Scenario[] = [
   benchmark(
     'gfs/throughput',
-    'measures the MB/s of clients on 16 chunkservers, as in Figure 3',
+    'measures the total read or write throughput on 16 chunkservers, as in Figure 3',
     async (t) => t.count('MB/s', await measure(t)),
   ),
   benchmark(
     'gfs/pipeline',
-    'writes must be faster than sending the data twice would allow',
+    'checks that a client sends its data only once, by measuring its write throughput',
     async (t) => {
       const rate = await measure(t);
       const minimum = CARD_BYTES_PER_MS / 2000;
       t.expectWithin(
-        'data flows along a chain',
+        'write data is pipelined through the chain of replicas',
         rate > minimum,
-        () => `the rate was ${rate.toFixed(1)} MB/s; expected more than ${minimum}`,
+        () => `the throughput was ${rate.toFixed(1)} MB/s; expected more than ${minimum} MB/s`,
       );
     },
   ),
@@ -146,7 +152,8 @@ export const figure3: Figure = {
   source: 'Ghemawat, Gobioff and Leung, SOSP 2003, Figure 3(a) and (b), values from §6.1',
   kind: 'calibrated',
   calibratedOn:
-    'one client, whose read rate sets the network cards and whose write rate sets the latency',
+    'a single client, whose read rate determines the bandwidth and whose write rate determines ' +
+    'the latency',
   brokenBy: 'GF7',
   scenario: 'gfs/throughput',
   measure: 'MB/s',

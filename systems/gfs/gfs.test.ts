@@ -11,12 +11,13 @@ import { gfs } from './system.ts';
 
 testSystem(gfs, { seeds: 1, slow: [figure3.name] });
 
-// The figure transfers 1 GB per client, so this tests a single run with one chunk per client.
+// The figure transfers 1 GB per client, which is too slow for a test. Use one run of 64 MB instead.
 const curves = figure3.curves.map((curve) => ({ ...curve, set: { ...curve.set, megabytes: 64 } }));
 testFiguresBreak({ ...gfs, figures: [{ ...figure3, runs: 1, curves }] });
 
 test('a new master does not place a chunk on the only chunkserver that has reported', async () => {
-  // With this seed, the first append overtakes two heartbeats, and the third disk is the bad one.
+  // With this seed, the first append reaches the master before two of the three chunkservers have
+  // sent a heartbeat. The only chunkserver that the master knows is the one with the faulty disk.
   const bitRot = gfs.scenarios.find(({ name }) => name === 'gfs/bit-rot')!;
 
   expect((await runScenario(bitRot, 109)).result.verdict).toBe('pass');

@@ -1,6 +1,6 @@
 /**
- * The HDFS variant. A file has one writer, which orders its own packets, so there is no primary.
- * The chunk version of GFS serves as the generation stamp.
+ * The HDFS variant of GFS. Each file has one writer at a time, which orders its own packets, so
+ * there is no primary. GFS's chunk version plays the role of HDFS's generation stamp.
  */
 import type { Env } from '../../sim/index.ts';
 import { isOver } from '../parts/lease.ts';
@@ -11,20 +11,23 @@ import { type Chunk, type Location, Master } from './master.ts';
 import { writeAt } from './replica-store.ts';
 import { FAILED } from './rpc.ts';
 
-/** Data that replaces everything from `offset` on. `rest` is the remainder of the pipeline. */
+/**
+ * A packet of data, which replaces the chunk's content from `offset` to its end. `rest` lists the
+ * DataNodes to which the packet must still be forwarded.
+ */
 interface Packet extends ChunkVersion {
   readonly offset: number;
   readonly blocks: readonly string[];
   readonly rest: readonly string[];
 }
 
-/** The master, with leases that belong to writers instead of chunkservers. */
+/** The HDFS master. Unlike the GFS master, it grants write leases to clients, one per file. */
 export class NameNode extends Master {
-  /** The writer of each file, by the file's number. */
+  /** The client that holds each file's lease, by file number. */
   private readonly writers = new Map<string, { client: string; grantedAt: number }>();
   /** The highest generation stamp that a writer has already used, by chunk. */
   private readonly used = new Map<string, number>();
-  /** The client to which each pipeline was given, by chunk lease. No other client may use it. */
+  /** Maps each chunk lease to the only client that may write through that lease's pipeline. */
   private readonly owners = new WeakMap<object, string>();
 
   constructor(env: Env, settings: GfsSettings) {
@@ -39,7 +42,11 @@ export class NameNode extends Master {
     });
   }
 
-  /** Gives the client the file's lease, and a pipeline with a generation stamp of its own. */
+  /**
+   * Grants the file's lease to the client, and returns a pipeline of replicas with an unused
+   * generation stamp. Returns undefined if the client must ask again, for example because another
+   * client holds the lease.
+   */
   protected override async replicasToMutate(
     chunk: Chunk,
     client: string,
@@ -70,14 +77,14 @@ function fileOf(chunk: string): string {
   return chunk.split('.')[0]!;
 }
 
-/** A chunkserver that also stores and forwards packets. */
+/** The HDFS chunkserver. It also stores packets and forwards them along the write pipeline. */
 export class DataNode extends Chunkserver {
   constructor(env: Env, config: GfsChunkserverConfig) {
     super(env, config);
     env.serve({ packet: (packet: Packet) => this.onPacket(packet) });
   }
 
-  /** Stores a packet, and acknowledges it once the rest of the pipeline has done so. */
+  /** Stores and forwards a packet. Replies once the rest of the pipeline has acknowledged it. */
   private async onPacket(packet: Packet): Promise<GfsReply> {
     const {
       chunk,
@@ -121,7 +128,10 @@ export class HdfsClient extends GfsClient {
     }
   }
 
-  /** Recovers the part of the chunk that all replicas have, and writes the record after it. */
+  /**
+   * Finds the longest prefix of the chunk on which all replicas agree, and writes the record after
+   * that prefix. The record is not written again if an earlier attempt left it in the prefix.
+   */
   private async writePacket(
     { chunk, version, replicas }: Location,
     blocks: readonly string[],
@@ -142,7 +152,8 @@ export class HdfsClient extends GfsClient {
     );
     const isFull = earlier === undefined && end + blocks.length > size;
     const padding = Array.from({ length: size - end }, () => '');
-    // Even a packet without data is needed, because it truncates the longer replicas.
+    // If the record is already on all replicas, send an empty packet anyway. It truncates any
+    // replica that is longer than the others.
     const data = earlier === undefined ? blocks : [];
     tried.push(end);
     const packet = {

@@ -2,9 +2,9 @@ import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts
 import type { GfsEvent } from './contract.ts';
 import type { Master } from './master.ts';
 
-/** Passes the replicas' contents to the view. */
+/** Records each change of a replica for the viewer, and keeps the masters for statistics. */
 export class GfsObserver {
-  /** Every incarnation of the master so far. */
+  /** Every `Master` of the run so far. Each restart of the master creates a new one. */
   readonly masters: Master[] = [];
   private readonly t: Tester<unknown, unknown>;
 
@@ -26,17 +26,20 @@ export const mutationsAreOrdered: EventInvariant<GfsEvent, GfsObserver> = {
       if (mutation === undefined) return undefined;
       const before = last.get(`${node} ${chunk}`);
       last.set(`${node} ${chunk}`, mutation);
-      const applied = `${node} applied mutation ${mutation.serial} of version ${mutation.version}`;
       if (mutation.version !== version) {
         return {
           kind: 'wrong version',
-          message: `${applied} to version ${version} of chunk ${chunk}`,
+          message:
+            `${node} applied a mutation for version ${mutation.version} of chunk ${chunk}, but ` +
+            `its replica has version ${version}`,
         };
       }
       if (before?.version !== version || before.serial <= mutation.serial) return undefined;
       return {
         kind: 'wrong order',
-        message: `${applied} to chunk ${chunk} after mutation ${before.serial}`,
+        message:
+          `${node} applied mutation ${mutation.serial} to version ${version} of chunk ${chunk} ` +
+          `after it had already applied mutation ${before.serial}`,
       };
     };
   },

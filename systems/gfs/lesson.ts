@@ -19,7 +19,7 @@ const write = (offset: number, size: number, atMs: number): Move => ({
 });
 
 const challenge: Challenge = {
-  title: 'Read a replica that misses a record',
+  title: 'Read a stale replica that lacks a record',
   text:
     'This master does not increase the chunk version when it grants a lease. Make a ' +
     'client read the file and miss a record whose append has succeeded.',
@@ -29,9 +29,10 @@ const challenge: Challenge = {
   maxMoves: 4,
   startMs: 100,
   hints: [
-    'A chunkserver that was down during an append still has the current version.',
-    'Crash s2 and append a record. When the append has succeeded, ' +
-      'restart s2 and read the third replica.',
+    'With this bug, a chunkserver that was down during an append still has the current version ' +
+      'number.',
+    'Crash s2 and append a record. When the append has succeeded, restart s2 and read from the ' +
+      'third replica, which is on s2.',
   ],
   diff: {
     file: 'systems/gfs/master.ts',
@@ -45,9 +46,9 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'read', path: '/log0', replica: 2, thinkMs: 0 }, atMs: 1050 },
   ],
   debrief:
-    's2 reported the same version as the other replicas, ' +
-    'so the master sent a reader to it. With a ' +
-    'new version for each lease, the master would have known that s2 was stale.',
+    's2 had missed the append, but reported the same version as the other replicas, so the ' +
+    'master sent a reader to s2. If each lease had a new version, the master would have known ' +
+    'that s2 was stale.',
 };
 
 export const tableOne: Lesson = {
@@ -55,9 +56,9 @@ export const tableOne: Lesson = {
   title: 'What a file contains after concurrent and failed mutations',
   source: 'GFS §2.7, §3.1, §3.3',
   text:
-    'GFS does not keep its replicas identical. A region is consistent ' +
-    'if all replicas have the same data, and defined ' +
-    'if it also holds one mutation in its entirety. This lesson produces each case of Table 1.',
+    'GFS does not keep its replicas identical. A file region is "consistent" if all replicas ' +
+    'have the same data there. It is "defined" if it is consistent and holds the complete data ' +
+    'of one mutation. This lesson produces each case in Table 1 of the paper.',
   run,
   steps: [
     {
@@ -70,8 +71,8 @@ export const tableOne: Lesson = {
       },
       windowMs: [99, 115],
       say:
-        'The primary, s0, chooses the offsets, and the secondaries write ' +
-        'each record exactly there. Both regions are defined.',
+        'The primary, s0, chooses an offset for each record, and the secondaries use the same ' +
+        'offsets. Every replica has both records intact, so both regions are defined.',
       highlight: [
         { node: 's0', note: 'chooses the offsets' },
         { message: 'mutate.reply', to: 'c1' },
@@ -90,16 +91,16 @@ export const tableOne: Lesson = {
       },
       ask: {
         question:
-          's0 cannot reach s2, so the append of c1 fails, and c1 retries. How ' +
-          'many copies of the record does s0 have in the end?',
+          'The primary s0 cannot reach the secondary s2, so an append by client c1 fails, and ' +
+          'c1 retries. How many copies of the record does s0 have in the end?',
         options: ['One', 'Two'],
         answer: 'Two',
       },
       windowMs: [99, 560],
       say:
-        'GFS does not undo the failed attempt. s0 and s1 keep it, ' +
-        'and s2 has padding there, so that region ' +
-        'is inconsistent. The retry is defined. Readers must skip padding and duplicates.',
+        'GFS does not undo the failed attempt. s0 and s1 keep the record at the first offset, ' +
+        'where s2 has padding, so that region is inconsistent. The retry writes the record to ' +
+        'all replicas at a new offset. Readers must skip padding and duplicates.',
       highlight: [
         { message: 'mutate.reply', note: 'failed' },
         { message: 'mutate.reply', note: 'retry succeeded' },
@@ -112,17 +113,17 @@ export const tableOne: Lesson = {
       change: { moves: [write(5, 8, 100), write(6, 2, 101)] },
       ask: {
         question:
-          'c1 and c2 write overlapping regions of another file, and ' +
-          'both succeed. What do the replicas contain?',
+          'Clients c1 and c2 concurrently write overlapping regions of a file, and both writes ' +
+          'succeed. What do the replicas contain?',
         options: ['Different data', 'The same mixture of both writes', 'Only one of the writes'],
         answer: 'The same mixture of both writes',
       },
       windowMs: [99, 135],
       say:
-        'The write of c1 crosses a chunk boundary at offset 8, so it becomes two mutations, and ' +
-        'the write of c2 lands between them. All replicas follow the order of the primary, so ' +
-        'the region is consistent. It is not defined, because only fragments of the write of c1 ' +
-        'remain.',
+        'The write of c1 crosses a chunk boundary at offset 8, so it becomes two mutations, ' +
+        'and the write of c2 lands between them. All replicas apply the mutations in the ' +
+        "primary's order, so the region is consistent. But the region is not defined, because " +
+        'c2 has overwritten a part of the data of c1.',
       highlight: [
         { node: 'c1', note: 'wrote 5 to 12' },
         { node: 'c2', note: 'wrote 6 and 7' },

@@ -1,4 +1,4 @@
-/** The MapReduce of lab 1, with its input and output in GFS. */
+/** A scenario that runs the MapReduce implementation of lab 1 with its input and output in GFS. */
 import { z } from 'zod';
 import {
   defineScenario,
@@ -51,7 +51,7 @@ function filesOn(client: GfsClient): Files {
 
 export const mapReduceOnGfs: Scenario = defineScenario({
   name: 'gfs/mapreduce',
-  description: 'a word count reads and writes GFS while workers, chunkservers and the master fail',
+  description: 'a MapReduce word count runs on GFS while workers, chunkservers and the master fail',
   layers: gfsLayers,
   params: z.object(phaseFields),
   defaults: { chaosMs: 3000, convergeMs: 120_000 },
@@ -128,7 +128,7 @@ export const mapReduceOnGfs: Scenario = defineScenario({
         .join(', '),
     );
     t.expect(
-      'the output is that of a sequential run',
+      'the output matches that of a sequential run',
       actual === expected,
       () => `expected "${expected}", got "${actual}"`,
     );

@@ -9,7 +9,10 @@ import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
 /** The number of replicas per chunk (§2.3). */
 const REPLICAS = 3;
 
-/** Creates `path`, or renames it to `to`. A retransmitted request has the same `number`. */
+/**
+ * A request to create the file `path` or, if `to` is set, to rename it. `number` is the client's
+ * sequence number, which stays the same in a retransmission.
+ */
 export interface NameRequest {
   readonly client: string;
   readonly number: number;
@@ -25,7 +28,10 @@ export type LogRecord =
   | ({ readonly type: 'name' } & NameRequest)
   | ({ readonly type: 'tried' | 'current' } & ChunkVersion);
 
-/** Asks for a chunk of a file. If `index` is undefined, it asks for the last chunk. */
+/**
+ * A request for the location of chunk `index` of a file, or of its last chunk if `index` is
+ * undefined.
+ */
 export interface LocateRequest {
   readonly path: string;
   readonly index?: number | undefined;
@@ -41,7 +47,10 @@ export interface Location extends ChunkVersion {
   readonly error?: 'not-found' | undefined;
 }
 
-/** The master's state for one chunk. Only `tried` and `version` are logged. */
+/**
+ * The master's state for one chunk. `version` is the chunk's current version, and `tried` is the
+ * highest version that the master has proposed to replicas. Only these two are persistent.
+ */
 export interface Chunk {
   readonly handle: string;
   tried: number;
@@ -55,7 +64,7 @@ export interface Chunk {
 
 /** The master: the namespace, chunk versions, leases and re-replication. */
 export class Master {
-  /** The number of chunk versions that this incarnation has made current. */
+  /** The number of chunk version changes that this master has completed since it started. */
   versionCount: number = 0;
   protected readonly env: Env;
   protected readonly settings: GfsSettings;
@@ -72,8 +81,8 @@ export class Master {
   private readonly lastReplies = new Map<string, { number: number; error: string | undefined }>();
   private readonly heardAt = new Map<string, number>();
   /**
-   * The time of this master's restart, or -Infinity if it recovered no chunks. An earlier
-   * incarnation may have granted a lease just before this time.
+   * The time at which this master restarted, or -Infinity if its log had no chunks. Leases are not
+   * logged, so the master assumes that every chunk was leased just before this time.
    */
   private readonly restartedAt: number;
   private readonly startedAt: number;
@@ -103,7 +112,7 @@ export class Master {
     this.repair();
   }
 
-  /** Flushes a record to the log. Its effect becomes visible only afterwards (§2.6.3). */
+  /** Writes a record to the operation log, and applies it only once it is durable (§2.6.3). */
   protected async commit(record: LogRecord): Promise<void> {
     this.env.point('master:before-log');
     await new Promise<void>((resolve) => this.log.force(record, resolve));
@@ -170,7 +179,8 @@ export class Master {
   }
 
   /**
-   * Extends a primary's lease. An expired lease is not renewed if the chunk needs a new replica.
+   * Extends a primary's lease. If the lease has expired and the chunk has too few replicas, the
+   * request fails, so that the master can re-replicate the chunk first.
    */
   private onLease({ chunk: handle, version }: ChunkVersion, from: string): GfsReply {
     const chunk = this.chunkOf(handle);
@@ -203,9 +213,10 @@ export class Master {
   }
 
   /**
-   * Has the current replicas record a new version, and copies the chunk if too few are left (§4.3,
-   * §4.5). A replica that does not confirm may still have recorded the version, so the others then
-   * move on to yet another version. The silent replica is thereby certain to be stale.
+   * Advances a chunk to a new version on its current replicas, and re-replicates it if it has too
+   * few (§4.3, §4.5). A replica that does not reply may still have stored the new version. In that
+   * case the master repeats the process without that replica and with a higher version, which
+   * guarantees that the replica is recognized as stale.
    */
   private async agreeOnVersion(chunk: Chunk): Promise<void> {
     const { handle, version: current } = chunk;
@@ -239,8 +250,8 @@ export class Master {
   }
 
   /**
-   * Returns true if this incarnation knows too few chunkservers for a new chunk, and more may still
-   * report. A chunk that is created sooner would have too few replicas until its lease has expired.
+   * Returns true if the master has just started and has heard from too few chunkservers to place a
+   * new chunk. A chunk created at this point would have too few replicas until its lease expires.
    */
   private awaitsChunkservers(): boolean {
     const isStarting = this.env.monotonic() < this.startedAt + ATTEMPTS * this.settings.retryMs;
@@ -292,7 +303,7 @@ export class Master {
     return this.liveServers().filter((id) => !current.includes(id));
   }
 
-  /** Returns the number of replicas on a chunkserver, which stands for its disk usage. */
+  /** Returns the number of replicas on a chunkserver, as an estimate of its disk usage. */
   private usageOf(server: string): number {
     return [...this.chunks.values()].filter(({ holders }) => (holders.get(server) ?? 0) > 0).length;
   }

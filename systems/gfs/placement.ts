@@ -1,6 +1,6 @@
 import type { Env } from '../../sim/index.ts';
 
-/** Chooses the chunkservers for new replicas by the rules of §4.3, except for racks. */
+/** Chooses the chunkservers for new replicas as in §4.3, except that it ignores racks. */
 export class Placement {
   private readonly env: Env;
   private readonly recentMs: number;
@@ -13,9 +13,9 @@ export class Placement {
   }
 
   /**
-   * Chooses up to `count` of the candidates. Chunkservers whose disk usage is above the average
-   * come last. Otherwise, those with the fewest recent creations come first, because a new chunk
-   * is about to receive many writes. Remaining ties are broken at random.
+   * Chooses up to `count` of the candidates. It avoids chunkservers with above-average disk usage.
+   * Next, it prefers those that have recently received the fewest new replicas, because new
+   * replicas attract many writes. Remaining ties are broken at random.
    * @param usageOf returns the number of replicas that a chunkserver stores
    */
   choose(

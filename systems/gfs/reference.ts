@@ -5,7 +5,10 @@ import type { GfsSettings, MakeGfsChunkserver } from './contract.ts';
 import { DataNode, HdfsClient, NameNode } from './hdfs.ts';
 import { Master } from './master.ts';
 
-/** The replaceable parts of GFS. Only the chunkserver belongs to the contract. */
+/**
+ * The parts of GFS that a known bug or the HDFS variant can replace. A user's implementation
+ * provides only the chunkserver.
+ */
 export interface GfsLayers {
   readonly makeGfsChunkserver: MakeGfsChunkserver;
   readonly makeGfsMaster: (env: Env, settings: GfsSettings) => Master;

@@ -2,9 +2,10 @@
 export type RegionState = 'defined' | 'consistent' | 'inconsistent';
 
 /**
- * Classifies each block of a chunk. Padding counts as inconsistent, as in the paper.
+ * Classifies each offset of a chunk as defined, consistent or inconsistent. Padding counts as
+ * inconsistent, as in the paper.
  * @param replicas the blocks of each current replica
- * @param isMingled returns true if a concurrent write replaced a part of this block's write
+ * @param isMingled returns true if the block belongs to a write that overlapped a concurrent one
  */
 export function classifyRegions(
   replicas: readonly (readonly string[])[],

@@ -3,19 +3,19 @@ import { type Env, hashString } from '../../sim/index.ts';
 /** One replica of a chunk. */
 export interface Replica {
   readonly version: number;
-  /** The serial number of the last mutation in this version. */
+  /** The serial number of the last mutation applied since the version changed, or 0 if none. */
   readonly serial: number;
   readonly blocks: readonly string[];
   /**
-   * The number of each client's last attempt that this replica ordered while it was the primary of
-   * this chunk version.
+   * The highest `MutateRequest.attempt` that this replica has accepted from each client as the
+   * primary. It is reset when the chunk's version changes.
    */
   readonly attempts: Readonly<Record<string, number>>;
 }
 
 /** The replicas on a chunkserver's disk, one file per chunk, protected by checksums (§5.2). */
 export class ReplicaStore {
-  /** The version of each replica, for heartbeats. */
+  /** The version of each stored replica, by chunk handle. Heartbeats send it to the master. */
   readonly versions: Record<string, number> = {};
   private readonly env: Env;
 
@@ -24,7 +24,10 @@ export class ReplicaStore {
     for (const chunk of env.disk.list()) this.load(chunk);
   }
 
-  /** Reads a replica. A corrupt replica is deleted, so that the master has it copied again. */
+  /**
+   * Reads a replica, or returns undefined if it is missing or corrupt. A corrupt replica is
+   * deleted, so that the master re-replicates the chunk.
+   */
   load(chunk: string): Replica | undefined {
     const content = this.env.disk.read(chunk);
     if (content === undefined) return undefined;

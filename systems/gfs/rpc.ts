@@ -7,7 +7,7 @@ export const ATTEMPTS = 6;
 
 export const FAILED: GfsReply = { ok: false };
 
-/** Sends a request, and resolves with a failure if the receiver is unreachable. */
+/** Sends a request with retries. Resolves with the reply, or with `FAILED` if none arrives. */
 export type Rpc = (
   to: string,
   method: string,
@@ -16,7 +16,8 @@ export type Rpc = (
 ) => Promise<GfsReply>;
 
 /**
- * Returns a node's {@link Rpc}. Its `blocks` argument is the amount of file data in the request.
+ * Returns an {@link Rpc} function for a node. That function's `blocks` argument is the number of
+ * data blocks in the request, which determines its simulated size.
  */
 export function rpcOf(
   env: Env,

@@ -1,4 +1,4 @@
-/** The scenarios that GFS has in addition to the standard ones. */
+/** The GFS-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   chaosProbes,
   type ClientLoad,
@@ -42,7 +42,7 @@ export const scenarios: readonly GfsScenario[] = [
   {
     name: 'hdfs/chaos',
     basedOn: 'gfs/chaos',
-    description: 'random faults, with HDFS: one writer at a time, and each record exactly once',
+    description: 'random faults in the HDFS variant, which must store each record exactly once',
     defaults: { clients: 3, operations: 6, leaseMs: 1500, convergeMs: 120_000 },
     layers: hdfsLayers,
     clientSide: appendsOnly,
@@ -66,13 +66,13 @@ export const scenarios: readonly GfsScenario[] = [
   },
   {
     name: 'gfs/stale-replica',
-    description: 'a chunkserver misses mutations, and returns with its old replicas',
+    description: 'a chunkserver is down during mutations, and restarts with stale replicas',
     ...onThreeServers,
     plan: () => ({ faults: [{ id: 'away', kind: 'crash', node: 's2', atMs: 40, untilMs: 1000 }] }),
   },
   {
     name: 'gfs/slow-primary',
-    description: "a primary's mutations reach a secondary after its lease has expired",
+    description: "a primary's mutations reach a secondary after the primary's lease has expired",
     ...onThreeServers,
     plan: () => ({
       faults: [
@@ -117,7 +117,8 @@ export const scenarios: readonly GfsScenario[] = [
   },
   {
     name: 'gfs/slow-copy',
-    description: 'a request to copy a chunk arrives twice, and mutations overtake the second copy',
+    description:
+      'a re-replication request is duplicated, and the second copy arrives after new mutations',
     ...onThreeServers,
     defaults: { chunkservers: 3, clients: 4, operations: 15, thinkMs: 0 },
     atLeast: { crashes: 4, 'chunk versions': 10 },
@@ -178,7 +179,7 @@ export const scenarios: readonly GfsScenario[] = [
   {
     name: 'gfs/exactly-once',
     basedOn: 'gfs/failed-append',
-    description: 'demands each record exactly once, which record append does not promise',
+    description: 'checks that each record is stored exactly once, which GFS does not guarantee',
     expect: 'violation',
     checks: [recordsAreAtTheirOffsets, recordsAreUnique],
   },

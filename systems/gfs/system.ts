@@ -61,12 +61,14 @@ export const gfs: Pack = defineSystem({
   hints: [
     {
       checks: [mutationsAreOrdered.name],
-      guarantee: 'a replica applies only mutations of its own version, in serial number order',
+      guarantee:
+        'a replica applies only mutations for its current chunk version, in serial number order',
       source: 'GFS §3.1, §4.5',
       tests: [],
       questions: [
-        'What does a secondary do with a message from an earlier primary?',
-        'Does the last serial number survive a restart?',
+        'Does a secondary reject a mutation from an earlier primary, which has an older chunk ' +
+          'version?',
+        'Does a replica remember the serial number of its last mutation across a restart?',
       ],
     },
     {

@@ -25,7 +25,7 @@ const REGION_CELLS = {
   inconsistent: { text: 'I', tone: 'bad' },
 } as const;
 
-/** Returns the blocks of the writes that overlapped another write in both time and offsets. */
+/** Returns the blocks of every write that overlapped a concurrent write's range of offsets. */
 function mingledBlocks({ operations, nowMs }: ClusterState<Shown>): Set<string> {
   const writes = operations
     .map(({ input, fromMs, untilMs = nowMs }) => ({
@@ -44,8 +44,9 @@ function mingledBlocks({ operations, nowMs }: ClusterState<Shown>): Set<string> 
 }
 
 /**
- * Returns one row per chunkserver, with its blocks of the file that changed last. A final row marks
- * each offset of the file as defined, consistent or inconsistent.
+ * Returns the rows of the replica table for the most recently changed file. There is one row of
+ * blocks per chunkserver, and a final row that marks each offset as defined, consistent or
+ * inconsistent.
  */
 function rowsOf(state: ClusterState<Shown>): LogRow[] {
   const events = state.node('').revealed<GfsEvent & { node: string }>('replicas');
@@ -131,8 +132,8 @@ const cluster = clusterView<Shown>({
       kind: 'log',
       title: 'Replicas of the file',
       caption:
-        'column = offset, box = the writer of a block, dashed = stale; ' +
-        'D = defined, C = consistent, I = inconsistent or padding',
+        'each column is an offset, and each box names the client that wrote the block; ' +
+        'dashed = stale, D = defined, C = consistent, I = inconsistent or padding',
       read: (state) => ({ rows: rowsOf(state) }),
     },
   ],
