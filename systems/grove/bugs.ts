@@ -18,22 +18,22 @@ class GapSkippingReplica extends Replica {
 export const bugs: readonly Bug<GroveLayers>[] = [
   {
     id: 'GK1',
-    title: 'A read does not wait for the commit',
+    title: 'A read returns a write that is not committed yet',
     guarantee: 'after a read has returned a value, no later read returns an older one',
     lesson:
-      'A replica applies a write before the others have it. A client that reads the new value ' +
-      'there can then read the old value from a slower replica.',
+      'One replica may apply a write before the other replicas have it. If it returns the new ' +
+      'value immediately, a later read at a slower replica can still return the old value.',
     scenarios: ['grove/chaos'],
     layers: { rules: { readsAfter: () => -1 } },
   },
   {
     id: 'GK2',
-    title: 'A replica checks its lease against the earliest possible time',
+    title: 'A replica treats its lease as valid until it has certainly expired',
     guarantee: 'no replica replies to reads once a new configuration may have started',
     lesson:
-      'The configuration service waits until a lease has certainly expired. The replica must ' +
-      'therefore stop as soon as the lease may have expired, which it detects by comparing the ' +
-      'expiry with the latest possible time.',
+      'A clock gives only an interval that contains the true time. The configuration service ' +
+      'may start a new epoch as soon as a lease has expired, so a replica must stop serving ' +
+      'reads once the upper end of its interval reaches the expiry.',
     scenarios: ['grove/cut-off'],
     layers: { rules: { isHeld: (until, { earliest }) => earliest < until } },
   },
@@ -49,31 +49,34 @@ export const bugs: readonly Bug<GroveLayers>[] = [
   },
   {
     id: 'GK4',
-    title: 'A replica hands over its state without sealing itself',
+    title: 'A replica hands over its state to a new epoch, but keeps accepting writes',
     guarantee: 'every acknowledged write is part of the next configuration',
     lesson:
-      'The old configuration keeps running after its state has been copied, and those writes are ' +
-      'lost. One sealed replica is enough to prevent all further commits.',
+      'If the old configuration commits writes after its state has been copied, the new ' +
+      'configuration lacks them. A commit needs every replica, so sealing the one replica that ' +
+      'provides the state prevents this.',
     scenarios: ['grove/chaos'],
     seam: 'contract',
     layers: { makeGroveReplica: (...args) => new UnsealedReplica(...args) },
   },
   {
     id: 'GK5',
-    title: 'A restarted primary leads again in the same epoch',
-    guarantee: 'each index of an epoch holds one operation',
+    title: 'A primary that has restarted becomes the primary of the same epoch again',
+    guarantee: 'all replicas apply the same operation at each index of an epoch',
     lesson:
-      "An operation that the primary sent before its crash may be on the backups' disks, but not " +
-      'on its own. It would assign the same index to a different operation.',
+      "An operation that the primary sent just before its crash may be on the backups' disks, " +
+      'but not on its own disk. After the restart, the primary would assign that index to a ' +
+      'different operation.',
     scenarios: ['grove/chaos'],
     layers: { rules: { mayLead: () => true } },
   },
   {
     id: 'GK6',
-    title: 'A backup applies any operation that is newer than its last one',
+    title: 'A backup applies operations without waiting for missing earlier ones',
     guarantee: 'all replicas apply the same operations',
     lesson:
-      'If an operation arrives early, an earlier one is missing. The backup must wait for it.',
+      'Operations can arrive out of order. A backup that skips a missing operation ends up ' +
+      'with a different state than the primary.',
     scenarios: ['grove/chaos'],
     seam: 'contract',
     layers: { makeGroveReplica: (...args) => new GapSkippingReplica(...args) },

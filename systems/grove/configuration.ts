@@ -9,19 +9,20 @@ export interface Configuration extends InEpoch {
   readonly servers: readonly string[];
 }
 
-/** The result of `writeConfig`. A number is the time in ms until the last lease expires. */
+/**
+ * The result of `writeConfig`. It is `stale` if a higher epoch has been reserved. A number means
+ * that the caller must retry after that many ms, when the last lease has expired.
+ */
 export type WriteResult = 'written' | 'stale' | number;
 
 /** The service's persistent state. */
 interface ServiceState extends Configuration {
-  /**
-   * The highest epoch that has been reserved, and the ID of the reconfiguration that reserved it.
-   */
+  /** The highest reserved epoch. `change` is the ID of the reconfiguration that reserved it. */
   readonly reserved: number;
   readonly change: string;
   /** The time at which the last granted lease expires. */
   readonly leasesUntil: number;
-  /** True if a new configuration is waiting, so that no more leases may be granted. */
+  /** True if the epoch is ending, in which case the service grants no more leases for it. */
   readonly isEnding: boolean;
 }
 
@@ -52,15 +53,21 @@ export function serveConfiguration(env: Env, options: ServiceOptions, rules: Gro
   };
   show();
   env.serve({
-    /** Tells a client the current configuration. */
+    /** Returns the current epoch and its servers to a client. */
     ask: (): View => ({ epoch: state.epoch, members: state.servers }),
-    /** Returns the time until which no newer epoch will start, or undefined to deny the lease. */
+    /**
+     * Grants a read lease, and returns its expiry time. No newer epoch starts before that time.
+     * Returns undefined if `epoch` is not the current epoch, or is about to end.
+     */
     lease({ epoch }: InEpoch): number | undefined {
       if (epoch !== state.epoch || state.isEnding) return undefined;
       update({ leasesUntil: env.interval().earliest + leaseMs });
       return state.leasesUntil;
     },
-    /** Returns a new epoch and the current servers. A repeated request gets the same epoch. */
+    /**
+     * Reserves a new epoch number for a reconfiguration, and returns it with the current servers. A
+     * retransmission of the latest request gets the same epoch.
+     */
     reserve({ change }: { readonly change: string }): Configuration {
       if (change !== state.change) {
         onReserve(state.reserved + 1);

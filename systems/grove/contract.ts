@@ -5,9 +5,12 @@
  */
 import type { Env } from '../../sim/index.ts';
 
-/** The events that a replica may report: all of them, or none. Operations are numbered from 0. */
+/**
+ * The events that a replica reports to the checks. An implementation must report either all of
+ * these event types or none of them. Operation indexes start at 0.
+ */
 export type ReplicaEvent =
-  /** The replica became the primary of `servers`. */
+  /** The replica became the primary of `epoch`, whose replicas are `servers`. */
   | { readonly type: 'primary'; readonly epoch: number; readonly servers: readonly string[] }
   /** The replica applied a client's write as the operation with this index. */
   | {
@@ -18,38 +21,51 @@ export type ReplicaEvent =
       readonly number: number;
     }
   /**
-   * The operations before `next` are on the replica's disk. Also report this event after storing
-   * the initial state of a new epoch.
+   * All operations with an index below `next` are on the replica's disk. A replica must also report
+   * this event after it has stored the initial state of a new epoch.
    */
   | { readonly type: 'stored'; readonly epoch: number; readonly next: number }
-  /** The replica learned that the operations before `next` are committed. */
+  /** The replica learned that all operations with an index below `next` are committed. */
   | { readonly type: 'committed'; readonly epoch: number; readonly next: number }
   /** The replica was sealed, or stopped being the primary, because its epoch is ending. */
   | { readonly type: 'stopped'; readonly epoch: number };
 
 /** The settings of a replica. */
 export interface ReplicaConfig {
-  /** The node of the configuration service. Its `lease` RPC takes `{ epoch }`. */
+  /**
+   * The node name of the configuration service. Its `lease` RPC takes `{ epoch }`, and returns the
+   * lease's expiry time, or undefined if the lease is denied.
+   */
   readonly configService: string;
-  /** The length of a lease. */
+  /** The duration of the read leases that the configuration service grants, in ms. */
   readonly leaseMs: number;
   /** A suitable time after which to retransmit an unacknowledged operation. */
   readonly repeatMs: number;
   /**
-   * Reports an event to the invariants. Call it before sending any message that reveals the event.
+   * Reports an event to the checks. Report each event before sending any message that depends on
+   * it, such as an acknowledgement.
    */
   readonly report: (event: ReplicaEvent) => void;
 }
 
-/** The RPCs with which any node can change the configuration. `State` is the replica's own type. */
+/**
+ * The RPCs that a replica serves so that other nodes can change the configuration. `State` is the
+ * format in which the implementation transfers its state between replicas.
+ */
 export interface ReconfigurationRpcs<State = unknown> {
-  /** Returns the replica's epoch, which is 0 at first. */
+  /** Returns the replica's current epoch. A new replica is in epoch 0. */
   epoch(): number;
-  /** Seals the replica and returns its state, or returns undefined if `epoch` is not newer. */
+  /**
+   * Seals the replica, so that it accepts no more writes in its epoch, and returns its state. Does
+   * nothing and returns undefined unless `epoch` is newer than the replica's epoch.
+   */
   getState(request: { readonly epoch: number }): State | undefined;
-  /** Installs the state if `epoch` is newer. Returns true if the replica is now in that epoch. */
+  /**
+   * Enters `epoch` with the given state, if `epoch` is newer than the replica's epoch. Returns true
+   * if the replica is in `epoch` afterwards.
+   */
   setState(request: { readonly epoch: number; readonly state: State }): boolean;
-  /** Returns true if the replica is now the primary of that epoch. */
+  /** Asks the replica to lead `epoch`. Returns true if it is that epoch's primary afterwards. */
   becomePrimary(request: { readonly epoch: number; readonly servers: readonly string[] }): boolean;
 }
 

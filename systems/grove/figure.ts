@@ -5,10 +5,13 @@ import { reconfigure } from './reconfigure.ts';
 import type { GroveScenario } from './scenarios.ts';
 import { type GroveParams, groupOf, serversOf } from './workload.ts';
 
-/** The resolution of the measurement, in ms. */
+/** The interval at which the measurement polls the progress of the reconfiguration, in ms. */
 const POLL_MS = 0.1;
 
-/** Measures the time from the sealing of the old configuration until the new one has a primary. */
+/**
+ * A scenario that measures how long a reconfiguration blocks writes: from the sealing of an old
+ * replica until the new configuration has a primary.
+ */
 export const replacement: GroveScenario<GroveParams & { readonly left?: number }> = {
   name: 'grove/replacement',
   description: 'measures how long a reconfiguration blocks writes, while reads continue',
@@ -16,7 +19,12 @@ export const replacement: GroveScenario<GroveParams & { readonly left?: number }
   layers: { asked: firstMember },
   params: {
     leaseMs: settableMs(50, 1000, 'length of a lease'),
-    left: z.int().min(80).max(100).default(100).describe('percentage of the lease that remains'),
+    left: z
+      .int()
+      .min(80)
+      .max(100)
+      .default(100)
+      .describe('percentage of the read lease that remains when the reconfiguration starts'),
   },
   defaults: { spares: 3, silenceMs: 1_000_000, clockMs: 0 },
   plan() {
@@ -25,7 +33,8 @@ export const replacement: GroveScenario<GroveParams & { readonly left?: number }
   },
   async run(t, { observer }) {
     const { leaseMs, left = 100 } = t.params;
-    // Replicas renew their leases at multiples of a quarter of the lease.
+    // Replicas renew their leases every `leaseMs / 4`, so they have just done so at `2 * leaseMs`.
+    // From there, wait until only `left` percent of the lease remains.
     await t.sleep(2 * leaseMs + (leaseMs * (100 - left)) / 100);
     const candidates = serversOf(t.params).toReversed();
     t.addClient(
@@ -50,7 +59,7 @@ const LEASES_MS = [250, 500, 1000, 2000];
 export const change: Figure = {
   name: 'change',
   title: 'Time without writes during a reconfiguration, by length of the lease',
-  source: 'the remaining time of the last lease; the paper has no such figure',
+  source: 'the time until the last read lease expires; the paper has no such figure',
   kind: 'formula',
   brokenBy: 'GK3',
   scenario: replacement.name,
@@ -61,7 +70,8 @@ export const change: Figure = {
   curves: [100, 80].map((left) => ({
     name: `${left} % of the lease left`,
     set: { left },
-    // The formula ignores a few round trips of 1 ms each.
+    // The expected value is the remaining lease time. The tolerance allows for the few round trips
+    // of 1 ms that a reconfiguration also needs.
     tolerance: [0.02, 0.05],
     points: LEASES_MS.map((ms) => [ms, (ms * left) / 100_000] as const),
   })),

@@ -9,7 +9,8 @@ testSystem(grove);
 
 test('a restarted monitor gets replies, and does not replace a working configuration', async () => {
   const { result } = await runScenario(chaos, 2371, {
-    // Each needless reconfiguration would block all writes for the length of a lease.
+    // Allow only 5 s for the clients to finish. A monitor that reconfigured needlessly would exceed
+    // that, because each reconfiguration blocks writes until the leases expire.
     params: { administrators: 0, convergeMs: 5000 },
     faults: [{ id: 'watch', kind: 'crash', node: 'watch', atMs: 500, untilMs: 550 }],
   });
@@ -17,7 +18,7 @@ test('a restarted monitor gets replies, and does not replace a working configura
   expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
 });
 
-test('a lease that is too long for the time to recover is rejected', async () => {
+test('a lease longer than half of convergeMs is rejected', async () => {
   const run = runScenario(chaos, 1, { params: { leaseMs: 20_000 } });
 
   await expect(run).rejects.toThrow('leaseMs: 20000 is more than half of convergeMs');

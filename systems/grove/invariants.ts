@@ -1,7 +1,7 @@
 import type { EventInvariant } from '../../harness/index.ts';
 import type { ReplicaEvent } from './contract.ts';
 
-/** The progress of reconfiguration in one run. */
+/** Tracks the epochs and reconfigurations of one run, for the checks and measurements. */
 export class GroveObserver {
   /** The highest epoch that the configuration service has reserved. */
   reserved = 0;
@@ -26,10 +26,10 @@ const onePrimary: GroveInvariant = {
     return (event, { node, incarnation }) => {
       if (event.type !== 'primary') return undefined;
       const primary = `${node} (incarnation ${incarnation})`;
-      const first = primaries.get(event.epoch) ?? primary;
-      primaries.set(event.epoch, first);
-      if (first === primary) return undefined;
-      return `${primary} became the primary of epoch ${event.epoch}, which ${first} had led`;
+      const firstPrimary = primaries.get(event.epoch) ?? primary;
+      primaries.set(event.epoch, firstPrimary);
+      if (firstPrimary === primary) return undefined;
+      return `${primary} became the primary of epoch ${event.epoch}, which ${firstPrimary} had led`;
     };
   },
 };
@@ -56,10 +56,15 @@ const committedIsStored: GroveInvariant = {
         stored.set(`${node} ${event.epoch}`, Math.max(storedBy(node), event.next));
       }
       if (event.type !== 'committed') return undefined;
-      const behind = servers.get(event.epoch)?.find((server) => storedBy(server) < event.next);
-      if (behind === undefined) return undefined;
-      const count = storedBy(behind);
-      return `${node} counts ${event.next} operations as committed, but ${behind} stored ${count}`;
+      const laggingServer = servers
+        .get(event.epoch)
+        ?.find((server) => storedBy(server) < event.next);
+      if (laggingServer === undefined) return undefined;
+      const storedCount = storedBy(laggingServer);
+      return (
+        `${node} counts ${event.next} operations as committed, ` +
+        `but ${laggingServer} stored ${storedCount}`
+      );
     };
   },
 };
@@ -77,11 +82,14 @@ const sameOperations: GroveInvariant = {
       const last = lastApplied.get(replica) ?? index - 1;
       lastApplied.set(replica, index);
       if (index !== last + 1) return `${node} applied operation ${index} after operation ${last}`;
-      const operation = `request ${event.number} of ${event.client}`;
-      const first = operations.get(`${epoch} ${index}`) ?? operation;
-      operations.set(`${epoch} ${index}`, first);
-      if (first === operation) return undefined;
-      return `operation ${index} of epoch ${epoch} is ${operation} on ${node}, but was ${first}`;
+      const request = `request ${event.number} of ${event.client}`;
+      const earlierRequest = operations.get(`${epoch} ${index}`) ?? request;
+      operations.set(`${epoch} ${index}`, earlierRequest);
+      if (earlierRequest === request) return undefined;
+      return (
+        `operation ${index} of epoch ${epoch} is ${request} on ${node}, ` +
+        `but was ${earlierRequest}`
+      );
     };
   },
 };

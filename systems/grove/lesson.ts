@@ -9,8 +9,8 @@ const request = (op: 'get' | 'append', atMs: number): Move => ({
 const challenge: Challenge = {
   title: 'Read a value that then disappears',
   text:
-    'In this store, a replica replies to a read without waiting for the commit. Make one read ' +
-    'return an append, and a later read miss it.',
+    'These buggy replicas reply to a read without waiting until the value is committed. Make ' +
+    'one read return an appended value, and a later read return the old value.',
   run: {
     scenario: 'grove/quiet',
     seed: '1',
@@ -21,9 +21,9 @@ const challenge: Challenge = {
   maxMoves: 8,
   startMs: 300,
   hints: [
-    'Both replicas must hold a lease, and only one of them may have the append.',
-    'Separate s0 from s1, send an append, and then send ' +
-      'several reads. Each goes to a random replica.',
+    'Both replicas need a valid lease to serve reads, but the append must reach only one of them.',
+    'Separate s0 from s1, send an append, and then send several reads. Each read goes to a ' +
+      'random replica.',
   ],
   diff: {
     file: 'systems/grove/rules.ts',
@@ -36,8 +36,9 @@ const challenge: Challenge = {
     ...[330, 350, 370, 390, 410].map((atMs) => request('get', atMs)),
   ],
   debrief:
-    'The primary returned an append that the backup did not have, and the backup then returned ' +
-    'the old value. A correct replica delays its reply until the write that it read is committed.',
+    'The primary returned an appended value that the backup had not received, and the backup ' +
+    'then returned the old value. A correct replica delays its reply until the value is ' +
+    'committed.',
 };
 
 export const readsWithoutARound: Lesson = {
@@ -45,51 +46,66 @@ export const readsWithoutARound: Lesson = {
   title: 'Any replica may reply to a read',
   source: 'Grove, SOSP 2023',
   text:
-    'A write is committed only when it is on the disks of ' +
-    'all replicas, so each replica can reply ' +
-    'to reads alone. This is safe only as long as its configuration is the current one.',
+    'A write is committed only when it is on the disks of all replicas, so any replica can ' +
+    'serve a read without contacting the others. That is safe only while the replica belongs ' +
+    'to the current configuration.',
   run: { scenario: 'grove/cut-off', seed: '1', params: { clients: 2, operations: 4 } },
   steps: [
     {
       act: 'Cut a replica off, together with a reader',
       ask: {
-        question: 's2 and c0 are cut off from all other nodes. May s2 keep replying to c0?',
+        question:
+          'Replica s2 and client c0 are cut off from all other nodes. May s2 keep serving the ' +
+          'reads of c0?',
         options: ['No, it must stop at once', 'Yes, until its lease expires', 'Yes, forever'],
         answer: 'Yes, until its lease expires',
       },
       windowMs: [299, 330],
       say:
-        'No write can commit without s2, and its lease ' +
-        'promises that no new configuration starts. ' +
-        'Its values are therefore still current.',
+        'No write can commit without s2, and the lease of s2 guarantees that no new ' +
+        'configuration starts. The values on s2 therefore stay current until that lease ' +
+        'expires.',
       highlight: [
         { message: 'reply', from: 's2', note: 'current value' },
         { node: 's2', note: 'still has a lease' },
-        { panel: 'Read leases', ids: ['s2'], note: 'valid for almost another second' },
+        {
+          panel: 'Read leases',
+          ids: ['s2'],
+          note: 'the lease of s2 is valid for almost another second',
+        },
       ],
     },
     {
       act: 'Replace the configuration',
       ask: {
-        question: 'a0 installs a new epoch on s0 and s1 within a few ms. When can writes resume?',
-        options: ['As soon as both have the state', 'When the lease of s2 has expired'],
+        question:
+          'The administrator a0 installs a new epoch on s0 and s1 within a few ms, without the ' +
+          'cut-off replica s2. When can writes resume?',
+        options: ['As soon as s0 and s1 have the state', 'When the lease of s2 has expired'],
         answer: 'When the lease of s2 has expired',
       },
       windowMs: [330, 1275],
       say:
-        'The configuration service waits until the last lease has expired on every clock. Only ' +
-        'then does the new epoch get a primary. This delay is the price of local reads.',
+        'The configuration service waits until the last lease has expired, allowing for clock ' +
+        'error. Only then does the new epoch get a primary. This delay is the price of local ' +
+        'reads.',
       highlight: [
-        { panel: 'Read leases', ids: ['s2'], note: 'expired before epoch 2 started' },
+        {
+          panel: 'Read leases',
+          ids: ['s2'],
+          note: 'the lease of s2 expired before epoch 2 started',
+        },
         { message: 'writeConfig.reply', note: 'epoch 2 may start' },
         { message: 'becomePrimary' },
       ],
     },
     {
-      act: 'Do not wait for the lease',
+      act: 'Start the new epoch without waiting for the lease',
       change: { specimen: 'GK3' },
       ask: {
-        question: 'Now the new epoch starts at once, and c1 appends. What does c0 read from s2?',
+        question:
+          'The new epoch now starts immediately, and client c1 appends to the key. What does ' +
+          'client c0 read from the cut-off replica s2?',
         options: ['The new value', 'A stale value', 'Nothing'],
         answer: 'A stale value',
       },

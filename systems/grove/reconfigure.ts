@@ -1,13 +1,16 @@
-/** Reconfiguration. Any node may replace the configuration at any time, even several at once. */
+/** The reconfiguration protocol. Any node may run it at any time, even concurrently with others. */
 import type { Env } from '../../sim/index.ts';
 import { firstMember, GroupClient } from '../parts/group-client.ts';
 import type { Group } from '../parts/membership.ts';
 import type { Configuration, WriteResult } from './configuration.ts';
 
-/** The settings that all nodes share. `masters` contains only the configuration service. */
+/**
+ * The settings that all nodes share. `masters` is the list of nodes that clients ask for the
+ * current configuration, which in Grove is just the configuration service.
+ */
 export interface GroveGroup extends Group {
   readonly masters: readonly [string];
-  /** The number of servers in a configuration, if that many are reachable. */
+  /** The target number of servers per configuration. Fewer are used if too few are reachable. */
   readonly replicas: number;
 }
 
@@ -42,7 +45,8 @@ export async function reconfigure(
   if (servers.length === 0 || reserved === undefined) return false;
   const { epoch } = reserved;
 
-  // 2. Seal one old server and fetch its state, which includes every committed operation.
+  // 2. Seal one server of the old configuration, and fetch its state. A commit needs all servers,
+  // so any one of them has every committed operation.
   let state: unknown;
   for (const old of env.random.shuffle(reserved.servers)) {
     state ??= await call(old, 'getState', { epoch });
@@ -50,11 +54,11 @@ export async function reconfigure(
   env.point('config:after-seal');
   if (state === undefined) return false;
 
-  // 3. Install that state on all new servers.
+  // 3. Install the fetched state on all servers of the new configuration.
   const results = await Promise.all(servers.map((id) => call(id, 'setState', { epoch, state })));
   if (!results.every((isInstalled) => isInstalled === true)) return false;
 
-  // 4. Write the configuration, which waits for the old leases to expire.
+  // 4. Store the new configuration at the service, retrying until the old leases have expired.
   for (;;) {
     const result = await call<WriteResult>(service, 'writeConfig', { epoch, servers });
     if (result === 'written') break;
@@ -67,7 +71,10 @@ export async function reconfigure(
   return (await call(servers[0]!, 'becomePrimary', { epoch, servers })) === true;
 }
 
-/** Writes a key periodically, and reconfigures whenever no write succeeds for `silenceMs`. */
+/**
+ * Runs the failure detector. It periodically writes a test key, and starts a reconfiguration
+ * whenever no such write has succeeded for `silenceMs`.
+ */
 export async function monitor(
   env: Env,
   group: GroveGroup,

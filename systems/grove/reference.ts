@@ -4,10 +4,11 @@ import type { ReplicaConfig } from './contract.ts';
 import { Replica } from './replica.ts';
 import { type GroveRules, groveRules } from './rules.ts';
 
-/** The replaceable parts of Grove's store. */
+/** The parts of Grove's store that a known bug, a scenario or a user's code can replace. */
 export interface GroveLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Starts a replica. A user's implementation exports this function, and can ignore `rules`,
+   * through which known bugs change the reference implementation.
    */
   readonly makeGroveReplica: (env: Env, config: ReplicaConfig, rules: GroveRules) => unknown;
   readonly rules: GroveRules;

@@ -13,13 +13,16 @@ import { type State, Store } from './store.ts';
 
 /** A write, as the primary sends it to a backup. */
 export interface Operation extends InEpoch {
-  /** The operation's index. All replicas apply the same operations in the same order. */
+  /** The operation's index in the order in which all replicas apply operations. */
   readonly sn: number;
   readonly client: string;
   readonly request: Request;
 }
 
-/** A message that refers to all operations before index `next`. */
+/**
+ * The body of the `durable` and `committed` messages, which state that all operations with an index
+ * below `next` are on disk or committed.
+ */
 export interface LogPrefix extends InEpoch {
   readonly next: number;
 }
@@ -39,11 +42,11 @@ interface SavedState extends State, InEpoch {
 const ANNOUNCE_MS = 5;
 const FILE = 'state';
 
-/** One incarnation of a replica. */
+/** A replica server. A restart creates a new instance, which recovers its state from disk. */
 export class Replica {
   // Persistent state:
   protected epoch = 0;
-  /** A sealed replica accepts no more operations in its epoch. */
+  /** True if the replica has been sealed, and so accepts no more operations in its epoch. */
   protected isSealed = false;
   private store = new Store();
 
@@ -55,7 +58,7 @@ export class Replica {
   private isSaving = false;
   private leaseUntil = 0;
   private isFresh = false;
-  /** The backups by node. Defined only while this replica is the primary. */
+  /** The replication state of each backup, by node name. Undefined unless this is the primary. */
   private backups: Map<string, Backup> | undefined;
   /** The node from which this backup last received an operation. */
   private primary: string | undefined;
@@ -118,14 +121,17 @@ export class Replica {
     this.commit();
   }
 
-  /** Commits the operations that are on every disk. */
+  /** Advances the commit index to cover the operations that are on the disks of all replicas. */
   private commit(): void {
     const others = [...this.backups!.values()].map(({ durable }) => durable);
     this.advanceCommitted(Math.min(this.durable, ...others));
     this.env.point('primary:after-commit');
   }
 
-  /** Tells the backups the commit index periodically, because their reads wait for it. */
+  /**
+   * Periodically sends the commit index to the backups. A backup needs it to reply to reads of
+   * recently written values.
+   */
   private announceCommitted(): void {
     const { env, epoch, committed: next } = this;
     for (const node of this.backups!.keys()) env.send(node, 'committed', { epoch, next });
@@ -151,12 +157,15 @@ export class Replica {
     if (this.isSealed || operation.epoch !== this.epoch) return this.reject(operation, primary);
     this.primary = primary;
     const before = this.store.next;
-    // A duplicate means that the primary missed an acknowledgement.
+    // A duplicate means that the primary missed an acknowledgement, so acknowledge again.
     if (!this.received.receive(operation)) this.acknowledge();
     else if (this.store.next > before) this.saveInBackground();
   }
 
-  /** Tells the primary, which may be this replica, how many operations are on disk. */
+  /**
+   * Notifies the primary of how many operations are on this replica's disk. On the primary itself,
+   * this advances the commit index directly.
+   */
   private acknowledge(): void {
     const { env, epoch, durable, primary } = this;
     if (this.backups !== undefined) this.commit();
@@ -226,8 +235,8 @@ export class Replica {
   }
 
   /**
-   * Stops accepting operations in this epoch. A commit needs every replica, so the epoch can no
-   * longer commit anything that this replica lacks.
+   * Stops accepting operations in this epoch. A commit needs every replica, so from now on this
+   * replica's state includes every operation that the epoch can ever commit.
    */
   protected seal(): void {
     this.isSealed = true;

@@ -1,4 +1,4 @@
-/** The scenarios that Grove's store has in addition to the standard ones. */
+/** The Grove-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   type ClientPlan,
   type DrawStream,
@@ -31,7 +31,7 @@ const ADMINISTRATOR: ClientPlan = {
 
 const changes: GroveScenario = {
   name: 'grove/changes',
-  description: 'epochs are so short that messages and disk writes of one arrive in the next',
+  description: 'epochs change so often that messages and disk writes complete in a later epoch',
   defaults: {
     servers: 2,
     spares: 2,
@@ -69,12 +69,15 @@ const changes: GroveScenario = {
   },
 };
 
-/** Plans a run in which the last replica is cut off with a reader, and is then replaced. */
+/**
+ * Plans a run in which a partition isolates the last replica together with a reading client. An
+ * administrator then installs a configuration without that replica.
+ */
 function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: number) {
   const clients = drawClients(stream, params.clients, (random, i) => {
     if (i === 0) return drawTexts(random, ['get'], { keys: 1, operations: 500, thinkMs: 5 });
-    // Make sure that no write is in progress when the partition starts. The replica's reads would
-    // otherwise block on it.
+    // Delay the first append until after the partition has started. If the cut-off replica held an
+    // uncommitted write, its reads would wait for that write instead of returning.
     const [first, ...others] = drawTexts(random, ['append'], { ...params, keys: 1 });
     return [{ ...first!, thinkMs: 400 }, ...others];
   });
@@ -97,9 +100,9 @@ function planCutOff(stream: DrawStream, params: GroveParams, clockErrorMs: numbe
 
 const cutOff: GroveScenario = {
   name: 'grove/cut-off',
-  description: 'a replica is cut off with a client, and must stop replying before it is replaced',
-  // Use a large clock error, so that whole operations fit into the time in which it is uncertain
-  // whether a lease has expired.
+  description: "a cut-off replica must stop serving its client's reads before a new epoch starts",
+  // With a large clock error, there is a long period in which a node cannot tell whether a lease
+  // has expired. Whole operations fit into that period, which exposes incorrect lease checks.
   defaults: { clockMs: 100, silenceMs: 5000, spares: 0 },
   layers: { asked: lastMember },
   isGraded: true,
@@ -120,7 +123,7 @@ export const scenarios: readonly GroveScenario[] = [
   cutOff,
   {
     name: 'grove/sealed',
-    description: 'a backup is sealed, restarts, and then hears from its old primary again',
+    description: 'a sealed backup restarts, and then receives operations from its old primary',
     defaults: { servers: 2, spares: 6, silenceMs: 5000 },
     atLeast: { operations: 150, crashes: 1 },
     plan: (stream, params) => ({
@@ -135,7 +138,7 @@ export const scenarios: readonly GroveScenario[] = [
     name: 'grove/broken-clock',
     basedOn: cutOff.name,
     description:
-      "a cut-off replica's clock is slower than its error bound, so it returns stale data",
+      "a cut-off replica's clock lags by more than its error bound, so it returns stale data",
     expect: 'violation',
     plan: (stream, params) => planCutOff(stream, params, -1000),
   },

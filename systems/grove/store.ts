@@ -6,7 +6,7 @@ export interface Version {
   readonly index: number;
 }
 
-/** The replicated state as JSON, for the disk and for the next configuration. */
+/** A serializable copy of the store, which is saved to disk and sent to a new configuration. */
 export interface State {
   readonly next: number;
   readonly versions: readonly (readonly [key: string, version: Version])[];
@@ -16,7 +16,7 @@ export interface State {
 const EMPTY: State = { next: 0, versions: [], replies: [] };
 const UNWRITTEN: Version = { value: '', index: -1 };
 
-/** The state machine that Grove replicates: strings by key, to which clients append. */
+/** The state machine that Grove replicates: a map from keys to strings that clients append to. */
 export class Store {
   /** The index of the next operation. */
   next: number;
@@ -38,7 +38,10 @@ export class Store {
     return this.versions.get(key) ?? UNWRITTEN;
   }
 
-  /** Executes a write as the operation with this index. The reply holds the previous value. */
+  /**
+   * Appends the request's text to its key, as operation number `index`. The reply holds the key's
+   * previous value.
+   */
   write(index: number, client: string, { number, key, text = '' }: Request): Reply {
     this.next = index + 1;
     const last = this.replies.get(client);

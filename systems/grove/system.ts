@@ -21,7 +21,10 @@ import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { type GroveSettings, groupOf, groveWorkload, serversOf } from './workload.ts';
 
-/** Gives a node a clock that is set once per second, to within `clockMs` of the true time. */
+/**
+ * Returns node options for a clock that is synchronized once per second, to within `clockMs` of the
+ * true time.
+ */
 function boundedClock(_: string, { clockMs }: GroveSettings): NodeOptions {
   const error = { syncErrorUs: 1000 * clockMs, boundUs: 1000 * clockMs, driftPpm: 0 };
   return { clock: clockProfile({ name: 'grove', description: '', syncEveryMs: 1000, ...error }) };
@@ -34,7 +37,12 @@ export const grove: Pack = defineSystem({
   params: {
     servers: z.int().min(1).max(20).default(3).describe('number of replicas'),
     spares: z.int().min(0).max(20).default(1).describe('number of spare servers'),
-    administrators: z.int().min(0).max(5).default(2).describe('number of nodes that reconfigure'),
+    administrators: z
+      .int()
+      .min(0)
+      .max(5)
+      .default(2)
+      .describe('number of nodes that change the configuration at random times'),
     leaseMs: settableMs(4, 1000, 'length of a read lease'),
     silenceMs: settableMs(
       4,
@@ -84,25 +92,31 @@ export const grove: Pack = defineSystem({
   client: (env, { params, layers }) =>
     new GroupClient(env, groupOf(params)).texts(layers.asked, 'read', 'write'),
   timeouts: ({ leaseMs, silenceMs }) => ({ lease: leaseMs, silence: silenceMs }),
-  // Clocks are always somewhat wrong, but a clock fault would break the protocol's assumption.
+  // Inject no clock faults, because leases are safe only if clock error stays within `clockMs`.
   chaos: () => ({ disks: ['perfect', 'lossy'], kinds: { ...replicatedKinds, clock: 0 } }),
   scenarios: [...scenarios, replacement],
   bugs,
   checkTitles: {
     'reads go on': 'reads continue during a reconfiguration',
     'one primary in an epoch': 'each epoch has at most one primary',
+    'replicas stop only for a later configuration':
+      'a replica is sealed or steps down only after a later epoch has been reserved',
     'the same at the same index': 'all replicas apply the same operation at each index',
     'what is committed is everywhere': 'every replica has stored each committed operation',
   },
   hints: [
     {
       checks: invariants.map(({ name }) => name),
-      guarantee: 'in each epoch, one primary orders the writes and commits those on every disk',
+      guarantee:
+        'in each epoch, one primary orders the writes, and commits a write only once all ' +
+        'replicas have stored it',
       source: 'the handout',
       tests: [],
       questions: [
-        'What does a replica do with a message from another epoch, or one that arrives twice?',
-        'Which operations can a primary have sent, but not stored, when it crashes?',
+        'Does a replica reject operations from another epoch, and apply a duplicated operation ' +
+          'only once?',
+        'Can a restarted primary reuse the index of an operation that it had sent to the ' +
+          'backups but not stored itself?',
       ],
     },
   ],

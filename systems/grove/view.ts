@@ -60,7 +60,7 @@ const cluster: ClusterView = clusterView<ShownFields>({
     {
       kind: 'intervals',
       title: 'Read leases',
-      caption: "a replica's latest lease; the next epoch starts after all have expired",
+      caption: "each replica's latest lease; a new epoch starts only after all leases have expired",
       read: ({ servers }) => ({
         rows: servers.filter(isReplica).map(({ id, updates }) => {
           const grant = updates.findLast(({ changed }) => changed.leaseUntil !== undefined);
@@ -105,7 +105,7 @@ const messageLabels: MessagesView = {
     committed: ({ next }: LogPrefix) => `${next} committed`,
     stale: ({ epoch }: InEpoch) => ({
       short: 'rejected',
-      told: `accepts no more operations of epoch ${epoch}`,
+      told: `rejects the primary's message, because epoch ${epoch} has ended for this replica`,
     }),
     ask: () => 'get configuration',
     'ask.reply': ({ epoch }: InEpoch) => `epoch ${epoch}`,

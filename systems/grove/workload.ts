@@ -44,7 +44,10 @@ const changeIntent = z.strictObject({
 
 const strings = stringWorkload();
 
-/** The string workload, plus the administrators `a0`, `a1`, ... */
+/**
+ * The standard workload of clients that read and append to strings, plus administrator nodes (`a0`,
+ * `a1`, ...) that change the configuration.
+ */
 export const groveWorkload: Workload<ClientLoad, TextClerk> = {
   ...strings,
   drawClients(stream, params: GroveParams, needs) {
