@@ -65,7 +65,9 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     id: 'LB1',
     title: "Chunks from the worker's own cache are not verified",
     guarantee: 'a read returns the published bytes or fails',
-    lesson: 'A disk can damage a chunk after it was verified. Decryption then returns garbage.',
+    lesson:
+      "A chunk can be damaged on the worker's disk after it was first verified. Unless the " +
+      'worker checks its hash on every read, decryption returns garbage.',
     scenarios: ['lambda/bad-disks'],
     seam: 'contract',
     layers: {
@@ -75,11 +77,12 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
   },
   {
     id: 'LB2',
-    title: 'A chunk in a retired root counts as uploaded',
-    guarantee: "a manifest's root has all of its chunks",
+    title: 'The publisher skips chunks that it has uploaded to an earlier root',
+    guarantee: 'all chunks of an image are stored in the same root as its manifest',
     lesson:
-      'A root is a generation of stored chunks. Only the chunks that a manifest lists are copied ' +
-      'from a retired root to the next one, and the others are deleted.',
+      'The origin stores chunks in generations called roots. When it replaces a root, it ' +
+      'copies only the chunks that a manifest lists. A chunk that was uploaded to an old root ' +
+      'without a manifest is deleted, so the publisher must upload it again.',
     scenarios: ['lambda/root-change'],
     seam: 'contract',
     layers: { makeLambdaPublisher: (...args) => new RememberingPublisher(...args) },
@@ -87,8 +90,8 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
   {
     id: 'LB3',
     class: 'performance',
-    title: 'A read waits for all five stripes',
-    guarantee: 'one slow cache server delays no read',
+    title: 'A cache read waits for all five erasure-coded stripes instead of four',
+    guarantee: 'a single slow cache server does not delay reads',
     lesson:
       'Any four of the five erasure-coded stripes restore a chunk. A read that waits for all ' +
       'five is delayed by any one slow or failed cache.',
@@ -97,7 +100,7 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
   },
   {
     id: 'LB4',
-    title: 'An alarm does not stop the deletion of a root',
+    title: 'The origin deletes an expired root although it is still being read',
     guarantee: 'a root that is still being read is not deleted',
     lesson:
       'A read of an expired root (an old generation of stored chunks) raises an alarm, because ' +
@@ -108,7 +111,7 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
   {
     id: 'LB5',
     title: 'The manifest is saved before the chunks',
-    guarantee: 'a function that has a manifest can read its whole image',
+    guarantee: "once an image's manifest is saved, the whole image can be read",
     lesson:
       'If the publisher crashes after saving the manifest but before uploading the chunks, the ' +
       'image exists but cannot be read.',
@@ -120,7 +123,7 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
     id: 'LB6',
     class: 'performance',
     title: 'The encrypted chunks depend on the time of publication',
-    guarantee: 'equal chunks are uploaded once per root',
+    guarantee: 'identical chunks are uploaded only once per root (generation of storage)',
     lesson: 'Deduplication needs every step from a file to its ciphertext to be deterministic.',
     scenarios: ['lambda/shared-base'],
     seam: 'contract',
@@ -128,11 +131,12 @@ export const bugs: readonly Bug<LambdaLayers>[] = [
   },
   {
     id: 'LB7',
-    title: "A chunk's key does not depend on the salt",
+    title: "A chunk's encryption key does not depend on the salt",
     guarantee: 'images with different salts share no chunk',
     lesson:
-      'Deduplication makes many images depend on one chunk. The salt limits how many of them a ' +
-      'lost or damaged chunk can break.',
+      'Deduplication makes many images depend on the same stored chunk. Images with different ' +
+      'salts get separate copies, which limits how many images one lost or damaged chunk can ' +
+      'break.',
     scenarios: ['lambda/two-salts'],
     seam: 'contract',
     layers: { makeLambdaPublisher: (...args) => new UnsaltedPublisher(...args) },

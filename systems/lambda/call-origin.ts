@@ -2,7 +2,7 @@ import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { LambdaConfig, OriginService } from './contract.ts';
 
-/** Calls the origin until it replies. */
+/** Sends an RPC to the origin (the durable chunk store), and retries until it replies. */
 export function callOrigin<Method extends keyof OriginService>(
   env: Env,
   { origin }: LambdaConfig,

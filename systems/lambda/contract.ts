@@ -15,9 +15,9 @@ export interface Image {
   readonly files: readonly { readonly path: string; readonly chunks: readonly string[] }[];
 }
 
-/** Ideal cryptography. */
+/** Simulated cryptographic primitives, which have no collisions and cannot be broken. */
 export interface Crypto {
-  /** Returns a hash without collisions. */
+  /** Returns a hash of `content`. Different contents always have different hashes. */
   hash(content: unknown): string;
   /** Encrypts deterministically. The result is 16 ASCII characters long. */
   seal(key: string, text: string): string;
@@ -25,14 +25,14 @@ export interface Crypto {
   open(key: string, sealed: string): string;
 }
 
-/** The description of a published image. */
+/** The metadata of a published image: the names of its chunks, and their encryption keys. */
 export interface Manifest {
   /**
-   * The name of the chunk at each position of the block device. The origin uses these names to copy
-   * the image to a new root.
+   * The name (ciphertext hash) of the chunk at each position of the block device. The origin's
+   * garbage collection keeps only the chunks that some manifest names.
    */
   readonly names: readonly string[];
-  /** The chunks' keys, sealed with the key of the image's owner. */
+  /** The encryption keys of all chunks, themselves encrypted with the image owner's key. */
   readonly keys: string;
 }
 
@@ -50,7 +50,7 @@ export interface OriginService {
    * not published.
    */
   getManifest(request: { image: string }): { root?: number; manifest?: Manifest };
-  /** Returns a chunk, unless the root has been deleted. */
+  /** Returns an encrypted chunk. `sealed` is undefined if the root or the chunk does not exist. */
   getChunk(request: { root: number; name: string }): { sealed?: string | undefined };
 }
 
@@ -59,30 +59,34 @@ export type Stripe = readonly number[];
 
 /** The settings of a publisher or a worker. */
 export interface LambdaConfig {
-  /** The name of the origin's node. */
+  /** The node name of the origin, which durably stores all chunks and manifests. */
   readonly origin: string;
   /**
-   * The zone's cache servers. Each stores the one-way message `putStripe`, `{ key, stripe }`, and
-   * replies to the RPC `getStripe`, `{ key }`, with `{ stripe }` or `{}`.
+   * The node names of the cache servers that all workers in the availability zone share. To store a
+   * stripe, send the one-way message `putStripe` with `{ key, stripe }`. To read one, call the RPC
+   * `getStripe` with `{ key }`, which returns `{ stripe }`, or `{}` on a miss.
    */
   readonly caches: readonly string[];
   /** The time after which a worker stops waiting for the cache servers, in ms. */
   readonly cacheTimeoutMs: number;
-  /** The zone's salt, which is part of every chunk's key. */
+  /** The salt that is hashed with a chunk's content to derive the chunk's encryption key. */
   readonly salt: string;
   readonly crypto: Crypto;
-  /** Returns the key of an image's owner. */
+  /** Returns the encryption key of the customer who owns an image. */
   ownerKey(image: string): string;
 }
 
 export interface LambdaPublisher {
-  /** Resolves when workers can start the image. Several calls may be in progress at once. */
+  /**
+   * Uploads an image's chunks and manifest, and resolves once workers can start the image. Several
+   * calls may be in progress at once.
+   */
   publish(image: Image): Promise<void>;
 }
 
 /** The block device of a running function. */
 export interface Device {
-  /** The number of chunks. */
+  /** The size of the device, in chunks. */
   readonly length: number;
   /** Resolves with a chunk, or with undefined if no intact copy exists. */
   read(position: number): Promise<string | undefined>;
@@ -93,10 +97,10 @@ export interface LambdaWorker {
   open(image: string): Promise<Device | undefined>;
 }
 
-/** Creates the publisher. It is called again after each crash. */
+/** Creates the publisher, which uploads images. Called again each time its node restarts. */
 export type MakeLambdaPublisher = (env: Env, config: LambdaConfig) => LambdaPublisher;
 
-/** Creates a worker. It is called again after each crash. */
+/** Creates a worker, which loads images for functions. Called again each time its node restarts. */
 export type MakeLambdaWorker = (env: Env, config: LambdaConfig) => LambdaWorker;
 
 /** The names that the publisher may pass to `env.point`, so that scenarios can crash it there. */

@@ -1,7 +1,7 @@
 import { IdealHash } from '../parts/ideal-hash.ts';
 import type { Crypto } from './contract.ts';
 
-/** Hashes and encryption as lookup tables. All nodes of a run share one instance. */
+/** Simulates hashing and encryption with lookup tables. All nodes of a run share one instance. */
 export class IdealCrypto implements Crypto {
   private readonly hashes = new IdealHash();
   private readonly ciphertexts = new IdealHash();
@@ -17,7 +17,10 @@ export class IdealCrypto implements Crypto {
     return sealed;
   }
 
-  /** Returns true if `text` contains a ciphertext that `key` opens. Only the checks call this. */
+  /**
+   * Returns true if `text` contains a ciphertext that was encrypted with `key`. Only the checks
+   * call this method.
+   */
   hasCiphertext(key: string, text: string): boolean {
     return [...this.plaintexts].some(([sealed, one]) => one.key === key && text.includes(sealed));
   }

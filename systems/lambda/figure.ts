@@ -5,9 +5,15 @@ import { type Code, FOUR_OF_FIVE, serveStripes, type Zone } from './zone.ts';
 
 interface Scheme {
   readonly code: Code;
-  /** Returns the probability that a read is late, if each reply is late with probability `p`. */
+  /**
+   * Returns the probability that a chunk read is late, if each cache server's reply is late with
+   * probability `p`.
+   */
   lateness(p: number): number;
-  /** The half-width of the 99.9% confidence interval, relative to the formula's value. */
+  /**
+   * The allowed relative difference between the measured and the predicted share of late reads.
+   * `readsFor` chooses the sample size so that this is a 99.9% confidence interval.
+   */
   readonly tolerance: number;
 }
 
@@ -24,10 +30,13 @@ const SCHEMES = {
 } as const satisfies Readonly<Record<string, Scheme>>;
 
 const LATE_MS = 20;
-/** A normal variable is within this many standard deviations with a probability of 99.9%. */
+/** The z-score of a two-sided 99.9% confidence interval. */
 const Z_SCORE = 3.29;
 
-/** Returns the number of reads for which the 99.9% interval is as wide as the tolerance. */
+/**
+ * Returns how many reads to measure, so that the share of late reads is within `tolerance` of its
+ * prediction with a probability of 99.9%.
+ */
 function readsFor({ lateness, tolerance }: Scheme, p: number): number {
   const ratio = Z_SCORE / tolerance;
   return Math.ceil((ratio * ratio * (1 - lateness(p))) / lateness(p));
@@ -35,13 +44,18 @@ function readsFor({ lateness, tolerance }: Scheme, p: number): number {
 
 export const tailLatency: Scenario = defineScenario({
   name: 'lambda/tail-latency',
-  description: "measures how many reads from the zone are late if some servers' replies are late",
+  description: 'measures how many chunk reads are late if some cache servers reply late',
   once: true,
   layers: lambdaLayers,
   maxSimMs: 3_600_000,
   params: z.object({
     scheme: z.enum(['4 of 5', '4 of 4', 'one server']).default('4 of 5').describe('erasure code'),
-    late: z.int().min(1).max(50).default(10).describe('percentage of replies that are late'),
+    late: z
+      .int()
+      .min(1)
+      .max(50)
+      .default(10)
+      .describe("percentage of the cache servers' replies that are late"),
   }),
   plan(_, { late }) {
     const delay = { types: ['getStripe.reply'], extraMs: [LATE_MS, LATE_MS] } as const;

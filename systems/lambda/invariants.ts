@@ -1,4 +1,7 @@
-/** Invariants on the origin's events. Faultlab provides the origin, so they always apply. */
+/**
+ * Checks on the events of the origin (the durable chunk store). The origin is never a user's code,
+ * so these checks work with any implementation of the publisher and the workers.
+ */
 import { type EventInvariant, TaskMonitor, type Tester } from '../../harness/index.ts';
 import type { Manifest } from './contract.ts';
 import { IdealCrypto } from './crypto.ts';
@@ -19,7 +22,7 @@ export class LambdaObserver extends TaskMonitor {
   reads = 0;
   /** The latest manifest of each image. */
   readonly manifests: Map<string, Manifest> = new Map();
-  /** The stripes that any incarnation of a cache server has stored, as `SERVER KEY`. */
+  /** Every stripe that a cache server has ever stored in this run, as `<server> <key>`. */
   private readonly stripes = new Set<string>();
   private readonly tester: Tester<unknown, unknown>;
 
@@ -28,7 +31,10 @@ export class LambdaObserver extends TaskMonitor {
     this.tester = t;
   }
 
-  /** Counts a stripe as rebuilt if the cache server had it before a crash. */
+  /**
+   * Records that a cache server has stored a new stripe. If the server had the same stripe before a
+   * crash, the stripe is counted under `rebuilt objects`.
+   */
   onStripeAdded(server: string, key: string): void {
     if (this.stripes.has(`${server} ${key}`)) this.tester.count('rebuilt objects');
     this.stripes.add(`${server} ${key}`);
@@ -44,20 +50,20 @@ export class LambdaObserver extends TaskMonitor {
 }
 
 export const completeImages: EventInvariant<OriginEvent, LambdaObserver> = {
-  name: "a manifest's root has all of its chunks",
+  name: 'all chunks of an image are stored in the same root as its manifest',
   needs: [],
   start: () => (event) => {
     if (event.type !== 'published' || event.missing === 0) return undefined;
     const { image, root, missing } = event;
     const message =
-      `the manifest of ${image} was saved in root ${root}, ` +
-      `which lacks ${missing} of its chunks`;
+      `the manifest of ${image} was saved in root ${root}, but ${missing} of the image's ` +
+      'chunks are not stored in that root';
     return { message, kind: 'a manifest names missing chunks' };
   },
 };
 
 export const alarmsStopDeletion: EventInvariant<OriginEvent, LambdaObserver> = {
-  name: 'a root with an alarm is not deleted',
+  name: 'an expired root that is still being read is not deleted',
   needs: [],
   start() {
     const alarms = new Set<number>();

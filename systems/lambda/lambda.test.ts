@@ -8,7 +8,7 @@ import { decode, encode, FOUR_OF_FIVE } from './zone.ts';
 
 testSystem(lambda, { seeds: 1, slow: [fifthStripe.name] });
 
-// The figure's first points need 100,000 reads, so this tests only the last point of each curve.
+// The figure's first points need about 100,000 reads, so test only the last point of each curve.
 const curves = fifthStripe.curves.map((curve) => ({ ...curve, points: curve.points.slice(-1) }));
 testFiguresBreak({ ...lambda, figures: [{ ...fifthStripe, curves }] });
 
@@ -41,7 +41,7 @@ test('a manifest whose keys are sealed with a shared key is reported', async () 
   };
   const { result } = await runScenario(scenarioOf('lambda/two-salts'), 1, { layers });
 
-  expect(result.check).toBe("a manifest's keys are sealed");
+  expect(result.check).toBe("a manifest's chunk keys are encrypted");
 });
 
 test.each([0, 1, 2, 3, 4])('a chunk is restored without stripe %i', (lost) => {

@@ -16,15 +16,17 @@ const PANEL = 'Where chunks came from';
 const challenge: Challenge = {
   title: 'Publish an image without its chunks',
   text:
-    'This publisher never uploads a chunk twice, even if the active root has changed. The root ' +
-    'changes every 400 ms. Make it save a manifest in a root that lacks the chunks.',
+    'The origin stores chunks in generations called roots, and starts a new root every 400 ms. ' +
+    'This buggy publisher never uploads a chunk twice, even if the root has changed. Make it ' +
+    "save a manifest in a root that lacks the image's chunks.",
   run: runOf(publish(0)),
   bug: 'LB2',
   goal: { check: completeImages.name },
   maxMoves: 3,
   hints: [
     'The chunks must go to root 1, and the manifest to root 2.',
-    'Step until the uploads are in flight. Then pause the publisher until the root has changed.',
+    'Step until the uploads are in flight. Then pause the publisher until the origin has ' +
+      'started a new root.',
   ],
   diff: {
     file: 'systems/lambda/publisher.ts',
@@ -36,9 +38,9 @@ const challenge: Challenge = {
     { do: 'resume', node: 'publisher', atMs: 450 },
   ],
   debrief:
-    'The chunks are in root 1, where no manifest refers ' +
-    'to them, so they will be deleted with it. ' +
-    'Only a chunk in the active root counts as uploaded.',
+    'The chunks are in root 1, but the manifest is in root 2. No manifest in root 1 refers to ' +
+    'the chunks, so they will be deleted with that root. A correct publisher uploads them ' +
+    'again to the new root.',
 };
 
 export const coldStart: Lesson = {
@@ -53,14 +55,21 @@ export const coldStart: Lesson = {
     {
       act: 'Publish an image and start it on w0',
       ask: {
-        question: 'w0 gets each chunk from the origin. How does it store the chunk in the zone?',
-        options: ['As a copy on one server', 'As five copies', 'As five stripes of a quarter each'],
-        answer: 'As five stripes of a quarter each',
+        question:
+          'Worker w0 fetches each chunk from the origin. How does it store the chunk in the ' +
+          'cache servers that all workers of the zone share?',
+        options: [
+          'As one full copy on one server',
+          'As five full copies',
+          'As five stripes, each a quarter of the chunk in size',
+        ],
+        answer: 'As five stripes, each a quarter of the chunk in size',
       },
       windowMs: [0, 100],
       say:
-        'Four stripes hold the data, and the fifth is their parity. Any four of them restore the ' +
-        'chunk, at a cost of 25% more memory.',
+        'Four stripes hold a quarter of the chunk each, and the fifth is their parity. Any ' +
+        'four stripes are enough to restore the chunk, and all five need only 25% more memory ' +
+        'than one copy.',
       highlight: [
         { message: 'putStripe', note: 'stripe' },
         { panel: PANEL, ids: ['w0'], note: 'w0 got all five chunks from the origin' },
@@ -70,38 +79,46 @@ export const coldStart: Lesson = {
       act: 'Pause a cache server, and start the image on w1',
       change: { moves: [{ do: 'pause', node: 'z1', atMs: 150 }] },
       ask: {
-        question: 'z1 has a stripe of every chunk, but does not reply. What does w1 do?',
-        options: ['It waits for a timeout', 'It asks the origin', 'It uses the other four stripes'],
-        answer: 'It uses the other four stripes',
+        question:
+          'Cache server z1 has a stripe of every chunk, but does not reply. ' +
+          'What does worker w1 do?',
+        options: [
+          'w1 waits for a timeout',
+          'w1 fetches the chunks from the origin',
+          'w1 uses the stripes of the other four servers',
+        ],
+        answer: 'w1 uses the stripes of the other four servers',
       },
       windowMs: [149, 200],
       say:
-        'w1 asks all five servers at once and uses the first ' +
-        'four replies. It never has to decide ' +
-        'whether z1 is slow or dead, and no read is delayed.',
+        'w1 asks all five cache servers at once, and uses the first four replies. It never has ' +
+        'to decide whether z1 is slow or dead, and no read is delayed.',
       highlight: [
         { message: 'getStripe.reply' },
         { node: 'z1', note: 'no reply' },
-        { panel: PANEL, ids: ['w1'], note: 'w1 got all five chunks from the zone' },
+        { panel: PANEL, ids: ['w1'], note: "w1 got all five chunks from the zone's cache servers" },
       ],
     },
     {
       act: "Publish and start another customer's image",
       ask: {
-        question: 'Three of its five chunks equal those of the first image. How many are uploaded?',
+        question:
+          "Three of the second image's five chunks are identical to chunks of the first image. " +
+          'How many chunks does the publisher upload?',
         options: ['Five, because each customer has different keys', 'Two'],
         answer: 'Two',
       },
       windowMs: [210, 300],
       say:
-        "A chunk's key is derived from its content, so equal chunks have equal ciphertexts and " +
-        'names. The origin stores them once, and w1 already has them in its own cache.',
+        "A chunk's encryption key is derived from its content, so identical chunks have " +
+        'identical ciphertexts and names. The origin stores the three shared chunks only once, ' +
+        'and w1 already has them in its own cache.',
       highlight: [
         { message: 'findMissing.reply' },
         {
           panel: PANEL,
           ids: ['w1'],
-          note: 'second image: 3 from its own cache, 2 from the origin',
+          note: 'second image: w1 had 3 chunks cached, and got 2 from the origin',
         },
       ],
     },

@@ -1,13 +1,19 @@
-/** The origin stores chunks durably. It collects garbage by copying live images to a new root. */
+/**
+ * The origin, which stores chunks and manifests durably in generations called roots. It collects
+ * garbage by copying all published images to a new root, and later deleting the old root.
+ */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import type { Manifest, OriginService } from './contract.ts';
 
 /** A generation of chunks and manifests. */
 export interface Root {
   readonly id: number;
-  /** A retired root accepts no writes. An expired one should no longer be read either. */
+  /**
+   * Only the active root accepts writes. A retired root is read-only. An expired root has had its
+   * images copied to a newer root, and a read from it raises an alarm.
+   */
   status: 'active' | 'retired' | 'expired';
-  /** True if the root was read after it had expired. It is then kept for an operator to examine. */
+  /** True if the root was read after it had expired. Such a root is never deleted automatically. */
   hasAlarm: boolean;
   readonly manifests: Record<string, Manifest>;
 }
@@ -26,9 +32,9 @@ export type OriginEvent =
     };
 
 export interface OriginConfig {
-  /** The time between two changes of the active root, in ms. */
+  /** The interval at which the origin starts a new root (generation of storage), in ms. */
   readonly rotateMs: number;
-  /** The maximum number of chunk reads in progress. Further reads wait. */
+  /** The maximum number of chunk reads that the origin runs concurrently. Further reads wait. */
   readonly maxReads: number;
   readonly report: (event: OriginEvent) => void;
 }
@@ -36,15 +42,18 @@ export interface OriginConfig {
 type Request<Method extends keyof OriginService> = Parameters<OriginService[Method]>[0];
 
 const READ_MS = 10;
-/** The number of rotations for which an expired root must be unused before it is deleted. */
+/** The number of root rotations without a read after which an expired root is deleted. */
 const QUIET_ROTATIONS = 2;
 
 export class Origin {
   private readonly env: Env;
   private readonly config: OriginConfig;
-  /** The roots, with the active one first. */
+  /** All roots that have not been deleted, newest first. The first one is the active root. */
   private roots: Root[];
-  /** The reads that are waiting or in progress, by file. Requests for one chunk share a read. */
+  /**
+   * The reply for each queued or running disk read, by file name. Concurrent requests for the same
+   * chunk share one read.
+   */
   private readonly reads = new Map<string, LaterReply>();
   private readonly queue: string[] = [];
 
@@ -69,9 +78,7 @@ export class Origin {
     env.setTimer(config.rotateMs, () => this.rotate());
   }
 
-  /**
-   * Returns true if a root may be deleted once it has been expired for `QUIET_ROTATIONS` rotations.
-   */
+  /** Called for an expired root that is due for deletion. Returns false to keep the root. */
   protected mayDelete(root: Root): boolean {
     return !root.hasAlarm;
   }
@@ -128,8 +135,9 @@ export class Origin {
   }
 
   /**
-   * Starts a new active root. The previous active root is retired, the retired root expires after
-   * its images have been copied, and old expired roots are deleted.
+   * Starts a new active root, and moves each older root one stage further. The active root is
+   * retired. The retired root has its images copied to the new root, and expires. Roots that
+   * expired long enough ago are deleted.
    */
   private rotate(): void {
     const { env, config } = this;
@@ -150,7 +158,7 @@ export class Origin {
     env.setTimer(config.rotateMs, () => this.rotate());
   }
 
-  /** Copies the manifests and their chunks. Chunks without a manifest are left behind. */
+  /** Copies all images of one root to another. Chunks that no manifest lists are not copied. */
   private copyImages(from: Root, to: Root): void {
     const { disk } = this.env;
     Object.assign(to.manifests, from.manifests);

@@ -1,9 +1,12 @@
-/** The publisher flattens an image, encrypts its chunks convergently, and uploads the new ones. */
+/**
+ * The publisher, which uploads container images. It flattens an image into chunks, encrypts each
+ * chunk with a key derived from its content, and uploads the chunks that the origin lacks.
+ */
 import type { Env } from '../../sim/index.ts';
 import { callOrigin } from './call-origin.ts';
 import type { Image, LambdaConfig, LambdaPublisher, Manifest } from './contract.ts';
 
-/** An image that is ready for upload. */
+/** An image whose chunks have been encrypted, ready for upload. */
 export interface SealedImage {
   readonly image: string;
   readonly manifest: Manifest;
@@ -45,7 +48,8 @@ export class Publisher implements LambdaPublisher {
 
   /**
    * Uploads the missing chunks, and then saves the manifest. The manifest comes last, because
-   * workers may start the image as soon as it exists. Returns false if `root` is no longer active.
+   * workers may start the image as soon as the manifest exists. Returns false if `root` no longer
+   * accepts writes.
    */
   protected async store(root: number, sealed: SealedImage, missing: string[]): Promise<boolean> {
     if (!(await this.upload(root, sealed, missing))) return false;

@@ -8,10 +8,13 @@ import { type Code, FOUR_OF_FIVE, Zone, type ZoneConfig } from './zone.ts';
 
 type MakeZone = (env: Env, config: ZoneConfig, code: Code) => Zone;
 
-/** The replaceable parts of Lambda. */
+/** The parts of Lambda that a known bug or a user's code can replace. */
 export interface LambdaLayers {
   readonly makeLambdaPublisher: MakeLambdaPublisher;
-  /** The contract's export. Only the reference implementation uses `makeZone`. */
+  /**
+   * Creates a worker. A user's implementation exports this function, and can ignore `makeZone`,
+   * which creates the reference worker's client for the cache servers.
+   */
   readonly makeLambdaWorker: (env: Env, config: LambdaConfig, makeZone: MakeZone) => LambdaWorker;
   readonly makeZone: MakeZone;
   readonly makeOrigin: (env: Env, config: OriginConfig) => Origin;

@@ -1,4 +1,4 @@
-/** The scenarios that Lambda has in addition to the standard ones. */
+/** The Lambda-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   type ClientPlan,
   fleet,
@@ -19,7 +19,7 @@ type LambdaParams = SystemParams<
 
 type LambdaScenario = SystemScenario<LambdaParams, LambdaLayers, LambdaObserver, OriginEvent>;
 
-/** The extra delay of a slow cache server, in ms. It is below the workers' timeout. */
+/** The extra delay of a slow cache server, in ms. It is too short to make a worker time out. */
 const SLOW_MS = 40;
 const NO_ROTATION = { rotateMs: 3_600_000 };
 
@@ -27,7 +27,10 @@ function clientOf(intents: readonly Intent[], id = 'c0'): ClientPlan {
   return { id, settings: {}, intents };
 }
 
-/** Returns the plan of one client on a network with a constant latency. */
+/**
+ * Returns a plan in which one client runs `intents` in order, with constant network latency and the
+ * given faults.
+ */
 function script(
   intents: readonly Intent[],
   ...faults: FaultAction[]
@@ -47,8 +50,9 @@ function withSlowCaches(...from: string[]): NonNullable<LambdaScenario['plan']> 
 export const scenarios: readonly LambdaScenario[] = [
   {
     name: 'lambda/chaos',
-    // The caches fill during the warm-up, and cold starts continue throughout the fault phase.
-    // On a lossy network, a publication often needs more than the default time between two roots.
+    // With 12 images, some are cached during the warm-up, and others still start cold during the
+    // faults. Roots rotate slowly, because publishing must finish within one rotation, and takes
+    // longer on a lossy network.
     defaults: { images: 12, thinkMs: 300, rotateMs: 1000, warmUpMs: 1000, chaosMs: 3000 },
     atLeast: {
       'under faults': 5,
@@ -67,7 +71,8 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/shared-base',
-    description: 'two images share a base, and one is published twice; no chunk is uploaded twice',
+    description:
+      'two images share base chunks, and one is published again; each chunk is uploaded once',
     defaults: NO_ROTATION,
     plan: script([publish(0), publish(1, 10), publish(0, 10), start(1, 0)]),
     async run(t, cluster) {
@@ -81,7 +86,8 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/two-salts',
-    description: 'two images share a base, but have different salts, and must not share any chunk',
+    description:
+      'two images with common content but different salts must not share any stored chunk',
     defaults: NO_ROTATION,
     atLeast: { 'saved manifests': 2 },
     plan: script([publish(0), start(0, 0)]),
@@ -95,21 +101,24 @@ export const scenarios: readonly LambdaScenario[] = [
       const [first = [], second = []] = [...manifests.values()].map(({ names }) => names);
       const shared = first.filter((name) => second.includes(name));
       t.expect('different salts give different chunks', shared.length === 0, () => ({
-        kind: 'a chunk ignores the salt',
+        kind: "a chunk's key does not depend on the salt",
         message: `two images with different salts share these chunks: ${shared.join(', ')}`,
       }));
       for (const [image, { keys }] of manifests) {
         const isSealed = crypto.hasCiphertext(config.ownerKey(image), JSON.stringify({ keys }));
-        t.expect("a manifest's keys are sealed", isSealed, () => ({
-          kind: "the keys are not sealed with the owner's key",
-          message: `the keys in the manifest of ${image} are not sealed with its owner's key`,
+        t.expect("a manifest's chunk keys are encrypted", isSealed, () => ({
+          kind: "the chunk keys are not encrypted with the owner's key",
+          message:
+            `the chunk keys in the manifest of ${image} are not encrypted with the key of the ` +
+            "image's owner",
         }));
       }
     },
   },
   {
     name: 'lambda/retry',
-    description: "a function's reply is lost with its worker and the caches, so it runs again",
+    description:
+      "a worker and all caches crash before a function's reply arrives, so the function reruns",
     defaults: NO_ROTATION,
     atLeast: { 'repeated tasks': 1, 'rebuilt objects': 25 },
     plan(stream, params) {
@@ -123,7 +132,8 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/throwing',
-    description: "a function's handler throws, and its job must fail with the task's name",
+    description:
+      "a function's handler throws, and the client must get an error that names the handler",
     defaults: { handler: 'throwing' },
     atLeast: { 'failed jobs': 1 },
     plan: script([publish(0), start(0, 0)]),
@@ -138,7 +148,8 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/burst',
-    description: 'many workers start a new image at once, and the origin reads each chunk rarely',
+    description:
+      'many workers start a new image at once, and the caches must keep most reads off the origin',
     defaults: { ...NO_ROTATION, workers: 50, caches: 20 },
     atLeast: { 'functions started': 50 },
     plan(stream, { workers }) {
@@ -152,8 +163,9 @@ export const scenarios: readonly LambdaScenario[] = [
     async run(t, cluster) {
       await cluster.audit();
       const { reads } = cluster.observer;
-      // A worker may miss the zone just before the stripes arrive, and cause a second read.
-      t.expectWithin('the zone absorbs a burst', reads <= 10, () => ({
+      // Allow two origin reads per chunk. A worker can miss in the cache just before another
+      // worker's stripes arrive there, and then reads the same chunk from the origin.
+      t.expectWithin('the cache servers absorb a burst of cold starts', reads <= 10, () => ({
         kind: 'too many reads reached the origin',
         message: `the origin read ${reads} chunks for an image of 5 chunks; the limit is 10`,
       }));
@@ -178,7 +190,7 @@ export const scenarios: readonly LambdaScenario[] = [
   {
     name: 'lambda/root-change',
     description:
-      'the active root changes between the upload of the chunks and that of the manifest',
+      "the origin starts a new root after an image's chunks are uploaded, but before its manifest",
     atLeast: { 'functions started': 1 },
     plan: script([publish(0), start(0, 0, 2000)], {
       id: 'hold the manifest',
@@ -191,8 +203,8 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/late-reader',
-    description: 'a slow function still reads its root after the root has expired',
-    // An implementation that reads ahead raises no alarm.
+    description: 'a slow function reads its chunks from a root that has already expired',
+    // Not graded, because a correct worker that prefetches chunks never reads the expired root.
     isGraded: false,
     defaults: { readPauseMs: 450 },
     atLeast: { alarms: 1 },
@@ -209,7 +221,7 @@ export const scenarios: readonly LambdaScenario[] = [
       const tookMs = last === undefined ? 0 : (last.completedUs! - last.invokedUs) / 1000;
       t.expectWithin('a slow cache server delays no read', tookMs < SLOW_MS, () => ({
         kind: 'a read waited for a slow cache server',
-        message: `a start from a warm zone took ${tookMs} ms; the limit is ${SLOW_MS} ms`,
+        message: `a function start from the cache took ${tookMs} ms; the limit is ${SLOW_MS} ms`,
       }));
     },
   },

@@ -23,10 +23,19 @@ export const lambda: Pack = defineSystem({
   file: 'systems/lambda/system.ts',
   title: 'AWS Lambda',
   params: {
-    caches: z.int().min(5).max(100).default(6).describe('number of cache servers; a chunk needs 5'),
-    rotateMs: settableMs(200, 400, 'time between two changes of the active root'),
+    caches: z
+      .int()
+      .min(5)
+      .max(100)
+      .default(6)
+      .describe('number of cache servers; each chunk is striped over 5 of them'),
+    rotateMs: settableMs(
+      200,
+      400,
+      'interval at which the origin starts a new root (generation of storage)',
+    ),
     maxReads: z.int().min(1).default(4).describe('number of chunks that the origin reads at once'),
-    readPauseMs: settableMs(0, 0, 'pause of a function after each read'),
+    readPauseMs: settableMs(0, 0, 'time that a function pauses after reading each chunk'),
   },
   sizes: ['caches'],
   layers: lambdaLayers,
@@ -79,7 +88,8 @@ export const lambda: Pack = defineSystem({
   },
   client: () => undefined,
   timeouts: ({ rotateMs }) => ({ cache: CACHE_TIMEOUT_MS, rotation: rotateMs }),
-  // Faults at random nodes would rarely repeat a function, or lose more than one stripe of a chunk.
+  // Add targeted crashes of workers and cache servers. Purely random faults would rarely make a
+  // function run twice, or destroy more than one stripe of a chunk.
   chaos(stream, params) {
     const workers = fleet('w', params.workers);
     const repeat = {
@@ -107,37 +117,49 @@ export const lambda: Pack = defineSystem({
       source: "the system's handout",
       tests: [],
       questions: [
-        'Does publish() resolve only once the manifest is saved? A new skeleton saves none yet.',
-        'Is every chunk compared with its name, including those from the local disk?',
-        'What does the publisher do if the root is retired before it has saved the manifest?',
-        'What does a worker do if its root has been deleted?',
+        'Does publish() resolve only once the manifest is saved? The unmodified skeleton never ' +
+          'saves it.',
+        'Does the worker check that every chunk hashes to its name, including chunks from its ' +
+          'local disk?',
+        'Does the publisher upload the chunks again if the origin starts a new root before the ' +
+          'manifest is saved?',
+        'If the origin has deleted the root that a worker reads from, does the worker look up ' +
+          "the image's current root?",
       ],
     },
     {
       checks: ['equal chunks are uploaded once'],
-      guarantee: 'equal chunks have equal names, even in different images',
+      guarantee: 'identical chunks get the same name, even in different images',
       source: "the system's handout",
       tests: [],
-      questions: ["Does a chunk's key depend on anything but the salt and its content?"],
+      questions: [
+        "Is a chunk's encryption key derived only from the salt and the chunk's content?",
+      ],
     },
     {
-      checks: ['different salts give different chunks', "a manifest's keys are sealed"],
-      guarantee: 'a bad chunk affects only one salt, and only its owner can decrypt an image',
+      checks: ['different salts give different chunks', "a manifest's chunk keys are encrypted"],
+      guarantee:
+        "images with different salts share no chunks, and only an image's owner can decrypt it",
       source: "the system's handout",
       tests: [],
       questions: [
         "Does a chunk's key depend on config.salt?",
-        'Are the keys in the manifest sealed with config.ownerKey(image)?',
+        'Are the chunk keys in the manifest encrypted with config.ownerKey(image)?',
       ],
     },
     {
-      checks: ['the zone absorbs a burst', 'a slow cache server delays no read'],
-      guarantee: 'any four of five stripes serve a read without the origin',
+      checks: [
+        'the cache servers absorb a burst of cold starts',
+        'a slow cache server delays no read',
+      ],
+      guarantee:
+        'a worker restores a cached chunk from any four of its five stripes, without the origin',
       source: "the system's handout",
       tests: [],
       questions: [
-        'Does a worker store a chunk in the zone after it has read it from the origin?',
-        'Does a read finish as soon as four stripes have arrived, or two are known to be missing?',
+        'Does a worker store a chunk in the cache servers after reading it from the origin?',
+        'Does a cache read finish as soon as four stripes have arrived, or two are known to be ' +
+          'missing?',
       ],
     },
   ],

@@ -27,11 +27,12 @@ const cluster = clusterView<ShownNode>({
   narrate({ id, fields: { hits, roots } }, before) {
     const active = roots?.[0]?.id;
     if (before.roots !== undefined && active !== before.roots[0]?.id) {
-      return `Root ${active} becomes active, and the previous root is retired.`;
+      return `The origin now writes to root ${active}, and the previous root becomes read-only.`;
     }
     if (hits === undefined) return undefined;
     if (hits.origin > (before.hits?.origin ?? 0)) return `${id} gets a chunk from the origin.`;
-    if (hits.zone > (before.hits?.zone ?? 0)) return `${id} restores a chunk from four stripes.`;
+    if (hits.zone > (before.hits?.zone ?? 0))
+      return `${id} restores a chunk from four stripes that the cache servers returned.`;
     return `${id} finds a chunk in its own cache.`;
   },
   playground: {
@@ -64,8 +65,8 @@ const cluster = clusterView<ShownNode>({
       kind: 'table',
       title: 'Roots',
       caption:
-        'a root is a generation of stored chunks: active, then retired, then expired, then ' +
-        'deleted unless it was read',
+        'a root is a generation of stored chunks. It is first active, then retired, then ' +
+        'expired, and is deleted unless it is read after it has expired',
       read: (state) => ({
         columns: ['root', 'status', 'images'],
         rows: (state.node('origin').fields.roots ?? []).map(({ id, status, images }) => ({

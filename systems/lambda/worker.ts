@@ -1,10 +1,13 @@
-/** A worker loads chunks on demand: from its own disk, from the zone, or from the origin. */
+/**
+ * A worker, which loads an image's chunks on demand. It tries its own disk first, then the zone's
+ * cache servers, and finally the origin.
+ */
 import type { Env } from '../../sim/index.ts';
 import { callOrigin } from './call-origin.ts';
 import type { Device, LambdaConfig, LambdaWorker } from './contract.ts';
 import type { Zone } from './zone.ts';
 
-/** The number of chunks that each tier has supplied. */
+/** The number of chunks that a worker has loaded from its disk, the zone's cache and the origin. */
 export type TierCounts = Readonly<Record<'local' | 'zone' | 'origin', number>>;
 
 /**
@@ -43,7 +46,10 @@ export class Worker implements LambdaWorker {
     };
   }
 
-  /** Returns a chunk from the worker's disk, and removes it if it is damaged. */
+  /**
+   * Returns a chunk from the worker's disk, or undefined if it is missing or damaged. A damaged
+   * chunk is deleted.
+   */
   protected readLocal(name: string): string | undefined {
     const sealed = this.env.disk.read(name) as string | undefined;
     if (sealed === undefined || this.isIntact(name, sealed)) return sealed;

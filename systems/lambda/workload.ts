@@ -28,10 +28,13 @@ export interface ImageLoad {
 const HANDLER_NAMES = ['echo', 'throwing', 'unserializable', 'nondeterministic'] as const;
 type HandlerName = (typeof HANDLER_NAMES)[number];
 
-/** A request to publish or start the image number `seed`. The default handler is `echo`. */
+/**
+ * A request to publish or start an image. The job's `seed` field holds the image's number, and
+ * `handler` names the code that the function runs (default: `echo`).
+ */
 type ImageJob = Job & { readonly handler?: HandlerName };
 
-/** The users' code, which a function runs once it has read its image. */
+/** The customer code that a function can run, by name. Each handler gets the image's chunks. */
 const handlers: Readonly<Record<HandlerName, (chunks: string[], random: () => number) => unknown>> =
   {
     echo: (chunks) => chunks,
@@ -56,7 +59,7 @@ export const READS_CHECK = 'functions read the published bytes';
 export const BEFORE_REPLY = 'function:before-reply';
 const NOT_PUBLISHED = 'the image is not published';
 
-/** Returns an image with two chunks of its own, and three of a base that all images share. */
+/** Returns test image number `n`. It has two chunks of its own, and three that all images share. */
 export function imageOf(n: number): Image {
   const files = [
     { path: '/lib/runtime', chunks: ['runtime 0', 'runtime 1', 'runtime 2'] },
@@ -73,7 +76,10 @@ export function start(image: number, worker: number, thinkMs = 0): Intent {
   return { op: 'start', image, worker, thinkMs };
 }
 
-/** Runs a function. It reads its image, with a pause after each chunk, and calls its handler. */
+/**
+ * Runs one function invocation. It reads all chunks of its image, pausing for `pauseMs` after each
+ * one, and then passes them to its handler.
+ */
 export async function runFunction(
   env: Env,
   worker: LambdaWorker,
@@ -116,14 +122,17 @@ const publishedBytes: Check = {
       );
       if ('error' in outcome && outcome.error === NOT_PUBLISHED && !wasPublished) continue;
       const chunks = flatten(imageOf(image));
-      // If the image could not be read, the message names its chunks instead of a handler's error.
+      // If the handler ran, expect its result for the correct chunks. If the function failed
+      // earlier, report the image's chunks as the expected result.
       const hasRun = !('error' in outcome) || outcome.error.startsWith(`task ${taskOf(job)} `);
       const expected = describeOutcome(
         hasRun ? callHandler(job, chunks, () => 0) : { value: chunks },
       );
       const actual = describeOutcome(outcome);
       if (actual === expected) continue;
-      const message = `${client} started image${image} and got ${actual} instead of ${expected}`;
+      const message =
+        `${client} started a function from image${image}, ` +
+        `which returned ${actual} instead of ${expected}`;
       const kind = 'error' in outcome ? 'unreadable image' : 'wrong bytes';
       return { verdict: 'violation', class: 'safety', message, kind };
     }
@@ -139,8 +148,8 @@ const intent = z.strictObject({
 });
 
 /**
- * The workload that publishes images and starts functions. Its requests use the protocol of the job
- * workload, with the image's number as the job's `seed`.
+ * The workload that publishes images and starts functions. It reuses the `Job` request of the
+ * generic job workload, and passes the image's number in the `seed` field.
  */
 export const imageWorkload: Workload<ImageLoad, undefined> = {
   params: {
@@ -149,7 +158,10 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
     thinkMs: z.int().min(0).default(120).describe('longest pause before an operation, in ms'),
     images: z.int().min(1).max(100).default(6).describe('number of images'),
     workers: z.int().min(1).max(1000).default(3).describe('number of workers'),
-    handler: z.enum(HANDLER_NAMES).default('echo').describe('code that each function runs'),
+    handler: z
+      .enum(HANDLER_NAMES)
+      .default('echo')
+      .describe('handler that each function runs after it has read its image'),
   },
   checks: [publishedBytes],
   drawClients: (stream, params, needs) =>
@@ -166,7 +178,7 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
     t.addClient(client.id, async (env) => {
       for (const [i, { op, image, worker, thinkMs }] of intents.entries()) {
         await env.sleep(thinkMs);
-        // Shrinking reduces the number of workers, so the planned worker may not exist.
+        // Wrap the index, because shrinking a failing run may have removed the planned worker.
         const node = op === 'publish' ? 'publisher' : `w${worker % t.params.workers}`;
         const { handler } = t.params;
         const request = { id: `${client.id}.${i}`, program: op, seed: image, width: 1 };
@@ -177,7 +189,7 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
       }
     });
   },
-  // An invariant checks each manifest when it is saved, so there is nothing to read at the end.
+  // No final reads are needed, because `completeImages` checks each image when it is published.
   audit: () => Promise.resolve(),
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };

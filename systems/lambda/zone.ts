@@ -1,8 +1,14 @@
-/** The zone's cache: its servers, and the client that stripes chunks over them. */
+/**
+ * The chunk cache that all workers of an availability zone share: its servers, and the client that
+ * erasure-codes chunks across them.
+ */
 import { type Env, hashString } from '../../sim/index.ts';
 import type { LambdaConfig, Stripe } from './contract.ts';
 
-/** An erasure code. The parity stripe is the XOR of the data stripes. */
+/**
+ * An erasure code, given as the numbers of data and parity stripes per chunk. The parity stripe is
+ * the XOR of the data stripes.
+ */
 export interface Code {
   readonly data: number;
   readonly parity: 0 | 1;
@@ -14,7 +20,7 @@ export const FOUR_OF_FIVE: Code = { data: 4, parity: 1 };
 
 /**
  * Runs a cache server. It keeps stripes in memory, and loses them when it crashes.
- * @param onAdded called with the key of each stripe that this incarnation did not have yet
+ * @param onAdded called with the key of each stripe that was not already in memory
  */
 export function serveStripes(env: Env, onAdded?: (key: string) => void): void {
   const stripes = new Map<string, Stripe>();
@@ -93,7 +99,10 @@ export class Zone {
     }
   }
 
-  /** Returns true if the remaining replies cannot change the outcome of a read. */
+  /**
+   * Returns true if a chunk read can finish: either enough stripes were found to decode the chunk,
+   * or too many are missing.
+   */
   protected isDecided(found: number, missing: number): boolean {
     return found >= this.code.data || missing > this.code.parity;
   }
