@@ -9,7 +9,7 @@ import { aurora } from './system.ts';
 
 testSystem(aurora, { seeds: 1 });
 
-test('six copies can write without a zone, and read without one more node', async () => {
+test('six copies can write after a zone fails, and read after one more node fails', async () => {
   const { result } = await runScenario(quorums, 1, { params: { failures: 3 } });
 
   expect(result.activity).toMatchObject({
@@ -21,7 +21,7 @@ test('six copies can write without a zone, and read without one more node', asyn
   });
 });
 
-test('three copies cannot be read without a zone and one more node', async () => {
+test('three copies cannot be read after a zone and one more node fail', async () => {
   const { result } = await runScenario(quorums, 1, { params: { copies: 3 } });
 
   expect(result.activity).toMatchObject({

@@ -55,10 +55,11 @@ const DURABLE = 'an acknowledged commit survives every failure that leaves a rea
 export const bugs: readonly Bug<AuroraLayers>[] = [
   {
     id: 'AU1',
-    title: 'Three acknowledgements are enough',
+    title: 'The writer commits after three acknowledgements instead of four',
     guarantee: DURABLE,
     lesson:
-      'Recovery reads three of six nodes. It is certain to find a record only if four have it.',
+      'Recovery reads from only three of the six storage nodes. If a committed record is on ' +
+      'only three nodes, recovery may read from the other three and miss the record.',
     scenarios: ['aurora/two-halves'],
     layers: {
       makeAuroraWriter: (env, config) =>
@@ -67,12 +68,12 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
   },
   {
     id: 'AU2',
-    title: 'The VCL is the highest record with four acknowledgements',
+    title: 'The writer treats its log as complete despite a gap in the acknowledged records',
     guarantee: DURABLE,
     lesson:
-      'Recovery stops at the first gap in the log, and annuls every record above it. The volume ' +
-      'complete LSN (VCL) must therefore not pass a record that has fewer than four ' +
-      'acknowledgements.',
+      'Recovery stops at the first gap in the log, and annuls every record above the gap. The ' +
+      'writer may therefore commit a record only when that record and all earlier records have ' +
+      'four acknowledgements each.',
     scenarios: ['aurora/gap'],
     layers: { makeAuroraWriter: (env, config) => new GapSkippingWriter(env, config) },
   },
@@ -81,8 +82,8 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     title: 'The writer serves reads without checking its lease',
     guarantee: 'a read sees every transaction that committed before it started',
     lesson:
-      'Epochs stop the writes of a replaced writer. Its reads come ' +
-      'from its cache, so only the lease stops them.',
+      'Storage nodes reject the writes of a replaced writer, because its epoch is old. But the ' +
+      'writer serves reads from its own cache, so only a lease check prevents stale reads.',
     scenarios: ['aurora/deposed-writer'],
     layers: {
       makeAuroraWriter: (env, config) => new Writer(env, { ...config, isLeaseHeld: () => true }),
@@ -92,14 +93,16 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     id: 'AU4',
     title: 'A storage node acknowledges a record before it is flushed',
     guarantee: DURABLE,
-    lesson: 'Six copies in memory do not survive a power failure in all zones.',
+    lesson:
+      'If all zones lose power at once, a record that was only in memory is lost on all six ' +
+      'storage nodes. A node must flush a record to disk before acknowledging it.',
     scenarios: ['aurora/power-failure'],
     layers: { makeStorageNode: (env, config) => new UnflushedStorageNode(env, config) },
   },
   {
     id: 'AU5',
-    title: 'The replica applies records above the VDL',
-    guarantee: 'a replica shows only committed transactions',
+    title: 'The read replica applies log records that are not yet durable',
+    guarantee: 'a read replica returns only the results of committed transactions',
     lesson:
       'Recovery may annul any record above the volume durable LSN (VDL). A replica that has ' +
       'applied such a record has then returned a value that was never committed.',
@@ -108,11 +111,11 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
   },
   {
     id: 'AU6',
-    title: 'Recovery does not copy the records that it adopts',
-    guarantee: 'a transaction that one recovery has adopted survives the next',
+    title: 'Recovery does not copy the recovered records to a write quorum',
+    guarantee: 'a transaction that one recovery has found is also found by every later recovery',
     lesson:
-      'Recovery may find a record on a single node. The record ' +
-      'is not durable until four nodes have it.',
+      'Recovery may find a record that only one storage node has. It must copy the record to ' +
+      'four nodes, or else the failure of that one node loses the record.',
     scenarios: ['aurora/single-copy'],
     layers: {
       makeAuroraWriter: (env, config) =>
@@ -122,10 +125,11 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
   {
     id: 'AU7',
     title: 'The writer ignores the LSN allocation limit',
-    guarantee: 'recovery annuls every record above the VDL',
+    guarantee: 'recovery annuls every record above the volume durable LSN (VDL)',
     lesson:
-      'Recovery annuls records only up to the allocation limit. A record above the limit ' +
-      'survives, although the next writer reuses its LSN.',
+      'Recovery annuls a fixed number of LSNs above the last durable record. That number is ' +
+      'the allocation limit. If the old writer used a higher LSN, its record survives ' +
+      'recovery, and the new writer assigns the same LSN to a different record.',
     scenarios: ['aurora/backlog'],
     layers: { makeAuroraWriter: (env, config) => new UnlimitedWriter(env, config) },
   },
@@ -134,14 +138,15 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     title: 'A storage node serves a page despite a gap in its log',
     guarantee: 'a read sees every transaction that committed before it started',
     lesson:
-      'A page is read without a quorum, so the node must have every record that may change it.',
+      'The writer reads a page from a single storage node, without a quorum. That node may ' +
+      'reply only if it has every log record that could have changed the page.',
     scenarios: ['aurora/stale-segment'],
     layers: { makeStorageNode: (env, config) => new GapIgnoringStorageNode(env, config) },
   },
   {
     id: 'AU9',
     title: 'A restarted replica serves reads before it has caught up',
-    guarantee: 'a replica never shows an older state than it has shown before',
+    guarantee: 'a read replica never returns older data than it has returned before',
     lesson:
       "A restart erases the replica's pages, so reads must wait until the replica has rebuilt " +
       'them.',

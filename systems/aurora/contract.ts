@@ -7,11 +7,14 @@ import type { Step } from '../parts/transaction.ts';
 
 /** The layout of the storage volume (§2.1). */
 export interface Volume {
-  /** The storage nodes of each protection group. */
+  /** The IDs of the storage nodes, with one array per protection group. */
   readonly groups: readonly (readonly string[])[];
   readonly writeQuorum: number;
   readonly readQuorum: number;
-  /** The LSN allocation limit: no record may have an LSN above VDL + `lal` (§4.2.1). */
+  /**
+   * The LSN allocation limit (§4.2.1). No record may have an LSN that exceeds the volume durable
+   * LSN (VDL) by more than this number.
+   */
   readonly lal: number;
   /** The base interval of retransmissions and of gossip between storage nodes, in ms. */
   readonly retryMs: number;
@@ -20,7 +23,7 @@ export interface Volume {
 /** A redo log record, which replaces the content of one page. */
 export interface RedoRecord {
   readonly lsn: number;
-  /** The LSN of the previous record in the same protection group, or 0. */
+  /** The LSN of the previous record in the same protection group, or 0 for the first record. */
   readonly link: number;
   readonly group: number;
   readonly page: string;
@@ -29,44 +32,56 @@ export interface RedoRecord {
   readonly isLast: boolean;
 }
 
-/** All LSN ranges that recoveries have annulled (§4.3). Only the highest epoch's list counts. */
+/**
+ * The LSN ranges that all recoveries so far have annulled (§4.3). If storage nodes hold different
+ * truncations, the truncation with the highest epoch replaces the others.
+ */
 export interface Truncation {
   readonly epoch: number;
   readonly ranges: readonly (readonly [above: number, upTo: number])[];
 }
 
-/** The durable state of a storage node, which it returns for the request `fence`. */
+/**
+ * The durable state of a storage node. The node returns this state in its reply to the `fence` RPC,
+ * which a new writer sends at the start of recovery.
+ */
 export interface Segment {
   readonly records: readonly RedoRecord[];
   readonly truncation: Truncation;
 }
 
-/** A client's transaction. A retry has the same `number`. */
+/** A client's transaction. A retry has the same `number` as the original request. */
 export interface AuroraRequest {
   readonly client: string;
   readonly number: number;
   readonly steps: readonly Step[];
 }
 
-/** The events of a run. A writer may report `recovered` and `durable`: both, or neither. */
+/**
+ * The events that nodes report to Faultlab's invariant checks. A writer must report either both
+ * `recovered` and `durable` events, or neither kind.
+ */
 export type AuroraEvent =
-  /** Recovery has computed the VDL from a read quorum of each protection group. */
+  /**
+   * Recovery has computed the volume durable LSN (VDL) from a read quorum of each protection group.
+   */
   | { readonly type: 'recovered'; readonly epoch: number; readonly vdl: number }
   /**
-   * The writer's VDL has advanced. Right after recovery, the VDL is the end of the annulled range.
+   * The writer's volume durable LSN (VDL) has advanced. In the first such event after recovery,
+   * `vdl` is the last LSN of the range that recovery annulled.
    */
   | { readonly type: 'durable'; readonly epoch: number; readonly vdl: number }
   /** The read replica has applied the records up to `lsn`. */
   | { readonly type: 'applied'; readonly lsn: number }
-  /** The read replica has replied to a read, from the records up to `lsn`. */
+  /** The read replica has replied to a read, using the state after the record `lsn`. */
   | { readonly type: 'served'; readonly lsn: number }
-  /** A storage node has received records or a truncation. */
+  /** A storage node has received log records, or a list of annulled LSN ranges. */
   | { readonly type: 'stored'; readonly segment: Partial<Segment> };
 
 /** The settings of a writer for one epoch. */
 export interface AuroraWriterConfig extends Volume {
   readonly epoch: number;
-  /** Returns true while no other writer can have been started. */
+  /** Returns true while this writer's lease is valid, so that no newer writer can exist. */
   readonly isLeaseHeld: () => boolean;
   /** Returns true once the node has learned of a later epoch. The writer should stop retrying. */
   readonly isDeposed: () => boolean;
@@ -76,11 +91,14 @@ export interface AuroraWriterConfig extends Volume {
 /** The database instance that writes the volume. */
 export interface AuroraWriter {
   /**
-   * Runs a transaction, and passes the balance that each step read to `reply`. The writer is
-   * allowed to never call `reply`, because the client retries.
+   * Runs a transaction, and calls `reply` with the account balance that each step read. The writer
+   * may drop a request without calling `reply`, because the client retries.
    */
   transact(request: AuroraRequest, reply: (values: readonly number[]) => void): void;
-  /** Optionally returns the records above an LSN and the VDL, for the read replica (§4.2.4). */
+  /**
+   * Returns the log records above `lsn`, and the current volume durable LSN (VDL). The read replica
+   * polls this optional method (§4.2.4).
+   */
   logAfter?(lsn: number): { records: readonly RedoRecord[]; vdl: number } | undefined;
 }
 

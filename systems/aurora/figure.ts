@@ -5,35 +5,49 @@ import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
 import { type AuroraLayers, auroraLayers, peersOf, volumeOf, zoneOf } from './reference.ts';
 
 const LEASE_MS = 100;
-/** The time within which a commit or a recovery finishes if its quorum is available. */
+/**
+ * The time that the scenario allows for a recovery, in ms. Recovery needs less if a quorum is up.
+ */
 const WAIT_MS = 300;
 
 const params = z.object({
   copies: z
     .union([z.literal(6), z.literal(3)])
     .default(6)
-    .describe('number of copies: 6 or 3'),
-  failures: z.int().min(0).max(6).default(6).describe('largest number of failed nodes'),
-  access: z.enum(['write', 'read']).default('write').describe('what the counter "sets" counts'),
+    .describe('number of storage nodes that hold a copy of the log: 6 or 3'),
+  failures: z
+    .int()
+    .min(0)
+    .max(6)
+    .default(6)
+    .describe('maximum number of storage nodes that fail at the same time'),
+  access: z
+    .enum(['write', 'read'])
+    .default('write')
+    .describe(
+      'count the sets of failed nodes that still allow a commit (write) or a recovery (read)',
+    ),
 });
 
-/**
- * The VDLs in the writer's last `durable` and `recovered` events, and the number of commits tried.
- */
+/** The progress of the writer under test. */
 interface Progress {
+  /** The volume durable LSN (VDL) in the writer's last `durable` event. */
   durable: number;
+  /** The volume durable LSN (VDL) in the writer's last `recovered` event. */
   recovered: number;
+  /** The number of commits attempted so far. */
   commits: number;
 }
 
 /**
- * Takes the given storage nodes down, and returns whether a commit (`write`) and then a recovery
- * (`read`) succeed without them.
+ * Takes the storage nodes in `failed` down, tries a commit, and then restarts the writer. In the
+ * result, `write` is true if the commit succeeded, and `read` is true if the restarted writer
+ * recovered all durable records.
  */
 async function tryWithout(
   t: Tester<z.output<typeof params>, AuroraLayers>,
   progress: Progress,
-  node: readonly string[],
+  failed: readonly string[],
 ): Promise<{ write: boolean; read: boolean }> {
   const commit = async (): Promise<boolean> => {
     const request = {
@@ -45,11 +59,11 @@ async function tryWithout(
   };
   await t.sleep(WAIT_MS);
   t.expectInTime(
-    'commits succeed with all nodes',
+    'commits succeed when all storage nodes are up',
     await commit(),
     () => 'a commit failed although all nodes were up',
   );
-  for (const id of node) t.world.holdDown(id);
+  for (const id of failed) t.world.holdDown(id);
   const write = await commit();
   const { durable } = progress;
   progress.recovered = 0;
@@ -57,11 +71,11 @@ async function tryWithout(
   t.world.letUp('w0');
   await t.sleep(WAIT_MS);
   const read = progress.recovered >= durable;
-  for (const id of node) t.world.letUp(id);
+  for (const id of failed) t.world.letUp(id);
   return { write, read };
 }
 
-/** Runs the protocol with every set of failed nodes, instead of sampling the sets. */
+/** Tests Aurora's quorums exhaustively, with one trial per subset of failed storage nodes. */
 export const quorums: Scenario = defineScenario({
   name: 'aurora/quorums',
   description: 'tries a commit and a recovery with every set of failed storage nodes',
@@ -116,7 +130,8 @@ export const quorumFigure: Figure = {
   name: 'quorums',
   title: 'Sets of failed nodes with which the volume can be written and read',
   source:
-    'Verbitski et al., SIGMOD 2017, §2.1: sums of binomial coefficients for quorums of 4 and 3',
+    'Verbitski et al., SIGMOD 2017, §2.1: the number of subsets of six nodes whose failure ' +
+    'leaves a write quorum of 4 or a read quorum of 3',
   kind: 'formula',
   brokenBy: 'AU1',
   scenario: quorums.name,

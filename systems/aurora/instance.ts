@@ -1,11 +1,17 @@
-/** The control plane, and the part of a database instance that holds the writer's lease. */
+/**
+ * Writer failover. The control plane grants a lease to one database instance at a time, and that
+ * instance runs the writer.
+ */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { isOver, Lease } from '../parts/lease.ts';
 import type { AuroraRequest, AuroraWriter, AuroraWriterConfig } from './contract.ts';
 
 export const CONTROL = 'control';
 
-/** The current epoch, and the incarnation of a database instance that is its writer. */
+/**
+ * The control plane's reply to a lease request. `holder` identifies the writer of `epoch`, in the
+ * form `NODE/INCARNATION`.
+ */
 interface Grant {
   readonly epoch: number;
   readonly holder?: string;

@@ -2,7 +2,7 @@ import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts
 import type { AuroraEvent } from './contract.ts';
 import { volumeOf } from './reference.ts';
 
-/** Passes the storage nodes' records to the view, and counts recoveries. */
+/** Records what each storage node holds, for display in the viewer, and counts recoveries. */
 export class AuroraObserver {
   private readonly t: Tester<unknown, unknown>;
   private epoch = 0;
@@ -14,7 +14,8 @@ export class AuroraObserver {
   onEvent(event: AuroraEvent, { node }: EventSource): void {
     if (event.type !== 'stored') return;
     this.t.reveal('segment', node, () => event.segment);
-    // Truncations are counted instead of `recovered` events, which a writer need not report.
+    // Every recovery stores a truncation with a new epoch, so count those. `recovered` events
+    // cannot be used for counting, because a writer is not required to report them.
     const epoch = event.segment.truncation?.epoch ?? 0;
     if (epoch <= this.epoch) return;
     this.epoch = epoch;
@@ -32,17 +33,19 @@ export const vdlNeverFalls: EventInvariant<AuroraEvent> = {
       if (event.type !== 'recovered') return undefined;
       const higher = [...byEpoch].find(([epoch, vdl]) => epoch < event.epoch && vdl > event.vdl);
       if (higher === undefined) return undefined;
-      const found = `${node} recovered only up to LSN ${event.vdl} in epoch ${event.epoch}`;
+      const [earlierEpoch, earlierVdl] = higher;
       return {
         kind: 'durable records were lost',
-        message: `${found}, but the VDL of epoch ${higher[0]} was ${higher[1]}`,
+        message:
+          `${node} recovered the log only up to LSN ${event.vdl} in epoch ${event.epoch}, ` +
+          `although LSN ${earlierVdl} was already durable in epoch ${earlierEpoch}`,
       };
     };
   },
 };
 
 export const replicaFollowsVdl: EventInvariant<AuroraEvent> = {
-  name: 'the replica applies only durable records',
+  name: 'the read replica applies only durable records',
   needs: ['durable', 'applied'],
   start() {
     let vdl = 0;
@@ -50,16 +53,22 @@ export const replicaFollowsVdl: EventInvariant<AuroraEvent> = {
       if (event.type === 'durable') vdl = Math.max(vdl, event.vdl);
       if (event.type !== 'applied' || event.lsn <= vdl) return undefined;
       return {
-        kind: 'applied above the VDL',
-        message: `${node} applied LSN ${event.lsn}, but the VDL is only ${vdl}`,
+        kind: 'the read replica applied a record that is not durable',
+        message:
+          `${node} applied the record with LSN ${event.lsn}, but the log is durable only up to ` +
+          `LSN ${vdl}`,
       };
     };
   },
 };
 
 /**
- * Checks the LSN allocation limit from the storage nodes' events alone. The VDL is at most the
- * larger of two LSNs: the highest one on a write quorum, and the end of the highest annulled range.
+ * Checks that no record's LSN exceeds the volume durable LSN (VDL) by more than the allocation
+ * limit.
+ *
+ * A writer is not required to report its VDL, so the check uses an upper bound from the storage
+ * nodes' events. The bound is the highest LSN that a write quorum has stored or that a recovery has
+ * annulled.
  */
 export const lsnsStayWithinLimit: EventInvariant<AuroraEvent> = {
   name: 'LSNs stay within the allocation limit',
@@ -75,10 +84,11 @@ export const lsnsStayWithinLimit: EventInvariant<AuroraEvent> = {
       for (const { lsn } of records) {
         if (lsn > maxVdl + lal) {
           return {
-            kind: 'above the allocation limit',
+            kind: 'an LSN exceeds the allocation limit',
             message:
-              `${node} received LSN ${lsn}, but the VDL is at most ${maxVdl} and the limit is ` +
-              `${lal}, so a recovery would not annul this record`,
+              `${node} received a record with LSN ${lsn}, which is more than the allocation ` +
+              `limit of ${lal} above the durable LSN (at most ${maxVdl}). A recovery would ` +
+              'fail to annul this record',
           };
         }
         const nodes = (holders.get(lsn) ?? new Set<string>()).add(node);
@@ -91,7 +101,7 @@ export const lsnsStayWithinLimit: EventInvariant<AuroraEvent> = {
 };
 
 export const replicaNeverGoesBack: EventInvariant<AuroraEvent> = {
-  name: 'the replica never goes back',
+  name: 'the read replica never returns older data than before',
   needs: ['served'],
   start() {
     let highest = 0;
@@ -101,7 +111,9 @@ export const replicaNeverGoesBack: EventInvariant<AuroraEvent> = {
       if (event.lsn === highest) return undefined;
       return {
         kind: 'served older data',
-        message: `${node} served a read at LSN ${event.lsn}, after one at LSN ${highest}`,
+        message:
+          `${node} served a read as of LSN ${event.lsn}, although it had already served a read ` +
+          `as of the later LSN ${highest}`,
       };
     };
   },

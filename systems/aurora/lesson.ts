@@ -3,7 +3,7 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 const DEPOSIT = { op: 'write', steps: [{ key: 'k0', add: 1 }], thinkMs: 0 };
 const PANEL = 'Newest log records';
 
-/** The lesson's run has one protection group, and a client that commits the first transaction. */
+/** The run that all steps start from: one protection group, and one client with one deposit. */
 const run: RunSpec = {
   scenario: 'aurora/quiet',
   seed: '1',
@@ -18,16 +18,18 @@ const crash = (atMs: number, ...nodes: string[]): Move[] =>
 const challenge: Challenge = {
   title: 'Lose a committed transaction',
   text:
-    'This writer commits after three acknowledgements instead of four. Make the next ' +
-    'writer recover without a transaction that was acknowledged.',
+    'The writer has a bug: it commits after three acknowledgements instead of four. Cause a ' +
+    'failover in which the new writer loses a committed transaction.',
   run,
   bug: 'AU1',
   goal: { check: 'the VDL never falls' },
   maxMoves: 3,
   startMs: 300,
   hints: [
-    'Three nodes for the write and three for the recovery need not overlap.',
-    'Cut w0, s0, s1 and s2 off from the other servers, and send a deposit at once.',
+    'The three storage nodes that acknowledge a write can all be different from the three that ' +
+      'the next recovery reads.',
+    'Partition the writer w0 and the storage nodes s0, s1 and s2 from the other servers. Then ' +
+      'send a deposit immediately, before the lease of w0 expires.',
   ],
   diff: {
     file: 'systems/aurora/reference.ts',
@@ -46,17 +48,19 @@ const challenge: Challenge = {
     deposit(310),
   ],
   debrief:
-    'w0 committed on s0, s1 and s2, and w1 recovered from the other three nodes. With a write ' +
-    'quorum of four, every read quorum contains a node that has the record.',
+    'The writer w0 committed the deposit on s0, s1 and s2, and the new writer w1 recovered ' +
+    'from the other three storage nodes. With the correct write quorum of four, any three ' +
+    'nodes include one that has the record.',
 };
 
 export const zonePlusOne: Lesson = {
   name: 'zone-plus-one',
-  title: 'Surviving a zone and one more node',
+  title: 'Surviving the failure of a zone and one more node',
   source: 'Aurora §2.1, §4.3',
   text:
-    'Aurora stores six copies of its log, two in each of three zones. It writes to four and ' +
-    'reads from three. This lesson shows which failures those numbers tolerate.',
+    'Aurora stores six copies of its log, two in each of three zones. A write needs four ' +
+    'copies, and a recovery needs three. This lesson shows which failures these quorums ' +
+    'tolerate.',
   run,
   steps: [
     {
@@ -69,8 +73,9 @@ export const zonePlusOne: Lesson = {
       },
       windowMs: [299, 310],
       say:
-        'The writer sends the records to all six nodes, and waits for only four. Zones A and B ' +
-        'are a write quorum, so the VDL advances and the client gets its reply.',
+        'The writer sends the records to all six storage nodes, and waits for only four. The ' +
+        'four nodes of zones A and B reply, so the volume durable LSN (VDL) advances and the ' +
+        'client gets its reply.',
       highlight: [{ message: 'store.reply' }, { panel: PANEL, ids: ['volume'] }],
       shows: [{ node: 'w0', fields: { vdl: 104 }, byMs: 310 }],
     },
@@ -79,15 +84,15 @@ export const zonePlusOne: Lesson = {
       change: { moves: [...crash(290, 's3', 's4', 's5'), deposit(300)] },
       ask: {
         question:
-          'The run starts over, and this time s3 is also down before the write. Can the writer ' +
-          'commit?',
+          'The run starts over. This time the storage node s3 is down in addition to zone C. ' +
+          'Can the writer commit?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [299, 330],
       say:
-        'This time only three nodes store LSN 103 and 104, which is one too few. The records ' +
-        'never become durable, so the VDL stays at 102 and the client waits.',
+        'Only three nodes store the records with LSN 103 and 104, but the write quorum is ' +
+        'four. The volume durable LSN (VDL) stays at 102, and the client gets no reply.',
       highlight: [
         { node: 'w0', note: 'needs a fourth ack' },
         { panel: PANEL, ids: ['volume'] },
@@ -95,7 +100,7 @@ export const zonePlusOne: Lesson = {
       ],
     },
     {
-      act: 'Lose the writer as well',
+      act: 'Crash the writer after a commit',
       change: {
         moves: [
           ...crash(290, 's4', 's5'),
@@ -107,16 +112,17 @@ export const zonePlusOne: Lesson = {
       },
       ask: {
         question:
-          'Back to step 1. After the commit on s0 to s3, the writer, zone A and s2 fail, and ' +
-          'zone C returns. Does the new writer find the commit?',
-        options: ['Yes', 'No, because only one node has it'],
+          'As in step 1, a transaction commits on s0 to s3 while zone C is down. Then the ' +
+          'writer, s0, s1 and s2 fail, and zone C comes back. Does the new writer find the ' +
+          'transaction?',
+        options: ['Yes', 'No, because only one running node has the transaction'],
         answer: 'Yes',
       },
       windowMs: [309, 760],
       say:
-        'Any three nodes include one of the four that stored the ' +
-        'commit. w1 gets the records from s3 and copies ' +
-        'them to the others. It accepts new transactions only when a fourth node returns.',
+        'Any three storage nodes include one of the four that stored the transaction. The new ' +
+        'writer w1 gets the records from s3 and copies them to s4 and s5. It cannot accept new ' +
+        'transactions until a fourth storage node is up.',
       highlight: [
         { node: 's3', note: 'in both quorums' },
         { node: 'w1', note: 'found LSN 104' },

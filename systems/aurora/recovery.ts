@@ -4,7 +4,10 @@ import { retryUntilReply } from '../parts/retry.ts';
 import type { AuroraWriterConfig, RedoRecord, Segment, Truncation } from './contract.ts';
 import { isAnnulled } from './storage.ts';
 
-/** The outcome of recovery. `vdl` is the end of the truncated range, where new LSNs start. */
+/**
+ * The outcome of recovery: the surviving records, and the volume durable LSN (VDL). The new writer
+ * assigns LSNs from `vdl + 1`.
+ */
 export interface RecoveredLog {
   readonly records: readonly RedoRecord[];
   readonly vdl: number;
@@ -44,7 +47,10 @@ export class Recovery {
     this.config = config;
   }
 
-  /** Fences off earlier writers, finds the VDL, and annuls all records above the VDL. */
+  /**
+   * Fences off earlier writers, finds the volume durable LSN (VDL), and annuls all records above
+   * that LSN.
+   */
   run(done: (log: RecoveredLog) => void): void {
     const { epoch, readQuorum, writeQuorum, lal, report } = this.config;
     this.onQuorums<Segment>(
@@ -83,7 +89,10 @@ export class Recovery {
     this.onQuorums('store', this.config.writeQuorum, requestOf, done);
   }
 
-  /** Sends a request to all storage nodes, until `needed` of each protection group have replied. */
+  /**
+   * Sends a request to all storage nodes, and retries until `needed` nodes of each protection group
+   * have replied. Then calls `done` with the replies.
+   */
   private onQuorums<Reply>(
     method: string,
     needed: number,

@@ -6,7 +6,10 @@ import { ReadReplica, type ReplicaConfig } from './replica.ts';
 import { type StorageConfig, StorageNode } from './storage.ts';
 import { SESSION_PREFIX, Writer } from './writer.ts';
 
-/** The replaceable parts of Aurora. Only the writer belongs to the contract. */
+/**
+ * The factories for Aurora's components, which a known bug can replace. A user's implementation
+ * provides only `makeAuroraWriter`.
+ */
 export interface AuroraLayers {
   readonly makeAuroraWriter: MakeAuroraWriter;
   readonly makeStorageNode: (env: Env, config: StorageConfig) => StorageNode;

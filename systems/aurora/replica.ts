@@ -12,7 +12,10 @@ export interface ReplicaConfig {
   readonly report: (event: AuroraEvent) => void;
 }
 
-/** A part of the writer's log, which may extend beyond the VDL. */
+/**
+ * A writer's reply to the read replica's poll. `records` may include records that are not yet
+ * durable, which are those with an LSN above `vdl`.
+ */
 export interface LogStream {
   readonly records: readonly RedoRecord[];
   readonly vdl: number;
@@ -47,7 +50,7 @@ export class ReadReplica {
     this.poll();
   }
 
-  /** Returns true if this incarnation has applied all records that an earlier one had. */
+  /** Returns true if the replica has reapplied all records that it had applied before a restart. */
   protected hasCaughtUp(): boolean {
     return this.applied >= this.shown;
   }
@@ -62,7 +65,10 @@ export class ReadReplica {
     env.setTimer(2 * config.retryMs, () => this.poll());
   }
 
-  /** Applies the records up to the VDL, which is always the end of a mini-transaction. */
+  /**
+   * Applies the records up to the volume durable LSN (VDL). The VDL is always the end of a
+   * mini-transaction, so no mini-transaction is applied partially.
+   */
   protected apply({ records, vdl }: LogStream): void {
     for (const { lsn, page, value } of records) {
       if (lsn <= this.applied || lsn > vdl) continue;

@@ -1,4 +1,4 @@
-/** The scenarios that Aurora has in addition to the standard ones. */
+/** Aurora's scenarios, in addition to the standard ones that `defineSystem` generates. */
 import {
   chaosProbes,
   type ClientLoad,
@@ -30,7 +30,10 @@ import { type AuroraLayers, makeClient, REPLICAS, volumeOf, WRITERS, zoneOf } fr
 type AuroraParams = SystemParams<{ readonly groups: number; readonly leaseMs: number }, ClientLoad>;
 type AuroraScenario = SystemScenario<AuroraParams, AuroraLayers, AuroraObserver, AuroraEvent>;
 
-/** Lets a read take effect before it was called, because a replica lags behind the writer. */
+/**
+ * A serializability check that allows stale reads, because the read replica lags behind the writer.
+ * It treats each read-only transaction as if it had been invoked at the start of the run.
+ */
 const readsMayLag = judgedOn(transactionsAreSerializable, (line) => {
   if (!(line.input as Transaction).steps.every(isRead)) return [line];
   return [
@@ -38,7 +41,10 @@ const readsMayLag = judgedOn(transactionsAreSerializable, (line) => {
   ];
 });
 
-/** Returns a scenario with fixed faults. On a steady network, w0 is always the first writer. */
+/**
+ * Returns the `plan` and `run` of a scenario that injects exactly the given faults. The network is
+ * otherwise fault-free, so w0 is always the first writer and the faults can target it by name.
+ */
 function scripted(
   faults: (params: AuroraParams) => FaultAction[],
   disk = 'perfect',
@@ -51,7 +57,10 @@ function scripted(
 
 const storageOf = ({ groups }: AuroraParams): string[] => volumeOf(groups).groups.flat();
 
-/** Returns clients that each run a small transfer, and 300 ms later one over all accounts. */
+/**
+ * Returns the plans of clients that each run a transfer between two accounts, and 300 ms later a
+ * transfer that changes all accounts.
+ */
 function largeTransfers({ clients, keys }: AuroraParams): ClientPlan[] {
   const steps = fleet('k', keys).map((key, i) => ({ key, add: i === 0 ? 1 - keys : 1 }));
   const intents = [
@@ -73,7 +82,9 @@ export const scenarios: readonly AuroraScenario[] = [
   {
     name: 'aurora/replica-reads',
     basedOn: 'aurora/chaos',
-    description: 'random faults, with reads at the replica, which must see some committed state',
+    description:
+      'injects random faults while clients read from the read replica, which may return stale ' +
+      'data but only committed data',
     clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
     checks: [readsMayLag],
   },
@@ -84,7 +95,8 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/zone-down',
-    description: 'a zone and the writer fail permanently, and commits must resume soon',
+    description:
+      'one zone and the writer fail permanently, and the standby must soon commit transactions',
     atLeast: { crashes: 3 },
     plan(stream, params) {
       const zone = stream('zone').pick(['A', 'B', 'C']);
@@ -93,13 +105,14 @@ export const scenarios: readonly AuroraScenario[] = [
     },
     async run(t, cluster) {
       await cluster.audit();
-      expectPrompt(t, 'commits continue without one zone', 2 * t.params.leaseMs + 1000);
+      expectPrompt(t, 'commits continue when one zone is down', 2 * t.params.leaseMs + 1000);
     },
   },
   {
     name: 'aurora/two-halves',
     description:
-      'the writer is cut off with three storage nodes, and the standby recovers from the others',
+      'a partition isolates the writer with three storage nodes, and the standby recovers from ' +
+      'the other three',
     defaults: { groups: 1 },
     ...scripted(() => [
       {
@@ -124,7 +137,8 @@ export const scenarios: readonly AuroraScenario[] = [
   {
     name: 'aurora/deposed-writer',
     description:
-      'the writer is cut off with a client, and must stop serving reads before it is replaced',
+      'a partition isolates the writer with one client, and the writer must stop serving reads ' +
+      'before the standby takes over',
     defaults: { keys: 2 },
     plan(stream, params) {
       const others = [
@@ -159,7 +173,9 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/single-copy',
-    description: 'recovery adopts a record that only s0 has, and then s0 and the new writer fail',
+    description:
+      'recovery finds a record on only one storage node, and then that node and the new writer ' +
+      'fail',
     defaults: { groups: 1 },
     ...scripted(() => [
       {
@@ -177,7 +193,9 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/backlog',
-    description: 'the writer has no write quorum, while clients send more records than its limit',
+    description:
+      'three storage nodes are down, while clients submit more log records than the LSN ' +
+      'allocation limit allows',
     defaults: { groups: 1, clients: 12, keys: 10, operations: 2 },
     invariants: [vdlNeverFalls, replicaFollowsVdl, lsnsStayWithinLimit],
     plan: (_, params) => ({
@@ -191,7 +209,9 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/stale-segment',
-    description: 's0 misses the latest records, and a new writer can still ask it for pages',
+    description:
+      'the storage node s0 misses the latest log records, and a new writer may then read pages ' +
+      'from s0',
     defaults: { groups: 1 },
     ...scripted(() => [
       { id: 'no records', kind: 'cut', to: 's0', types: ['store', 'fill'], atMs: 250 },
@@ -200,7 +220,8 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/replica-restart',
-    description: 'the read replica restarts, and gets reads before it can reach the writer',
+    description:
+      'the read replica restarts, and receives reads before it can fetch the log from the writer',
     clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
     checks: [readsMayLag],
     invariants: [vdlNeverFalls, replicaFollowsVdl, replicaNeverGoesBack],

@@ -2,7 +2,10 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 import type { AuroraEvent, RedoRecord, Segment, Truncation } from './contract.ts';
 
-/** A request of a writer, which is also an entry of the storage node's log. */
+/**
+ * An update to a storage node's state: new records, a new truncation or a new epoch. The node
+ * appends each update to its write-ahead log.
+ */
 export type Change = Partial<Segment> & { readonly epoch?: number };
 
 export interface StorageConfig {
@@ -23,8 +26,8 @@ export class StorageNode {
   protected readonly log: WriteAheadLog<Change>;
   private readonly config: StorageConfig;
   /**
-   * The redo records, by LSN. Annulled records stay in this map, because a later epoch can replace
-   * an unfinished truncation.
+   * The redo records, by LSN. Annulled records are not deleted, because the recovery that annulled
+   * them may not finish, and the next recovery may then decide to keep them.
    */
   protected readonly records: Map<number, RedoRecord> = new Map();
   private truncation: Truncation = { epoch: 0, ranges: [] };
@@ -52,7 +55,8 @@ export class StorageNode {
   }
 
   /**
-   * Applies a writer's request unless a later epoch has started, and replies once it is on disk.
+   * Applies a writer's request, and replies once the change is on disk. Ignores the request if this
+   * node has already seen a later epoch.
    */
   private onChange(change: Change, result: () => object): LaterReply<object> | undefined {
     if (change.epoch! < this.epoch) return undefined;
@@ -65,7 +69,10 @@ export class StorageNode {
     this.log.force(change, done);
   }
 
-  /** Applies a change in memory, and returns it without the records that were already here. */
+  /**
+   * Applies a change in memory. Returns the change without the records that this node already had,
+   * so that the caller does not log them twice.
+   */
   private apply(change: Change): Change {
     const records = (change.records ?? []).filter(({ lsn }) => !this.records.has(lsn));
     for (const record of records) this.records.set(record.lsn, record);

@@ -40,7 +40,7 @@ export const aurora: Pack = defineSystem({
       .min(1)
       .max(4)
       .default(2)
-      .describe('number of protection groups, of six nodes each'),
+      .describe('number of protection groups, each of which has six storage nodes'),
     leaseMs: settableMs(100, 300, "length of the writer's lease"),
   },
   defaults: { clients: 3, operations: 20, thinkMs: 80 },
@@ -89,7 +89,8 @@ export const aurora: Pack = defineSystem({
   },
   client: (env) => makeClient(env),
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),
-  // Most nodes are storage nodes, so faults at random nodes would rarely cause a recovery.
+  // Aim extra faults at the writers. Most nodes are storage nodes, so faults at randomly chosen
+  // nodes would rarely cause a failover and a recovery.
   chaos: () => ({ aimed: [{ name: 'writer', node: { oneOf: WRITERS }, counts: [1, 2, 4] }] }),
   scenarios,
   measurements: [quorums],
@@ -97,27 +98,38 @@ export const aurora: Pack = defineSystem({
   hints: [
     {
       checks: [vdlNeverFalls.name, replicaFollowsVdl.name],
-      guarantee: 'every record up to the VDL is on four nodes, so every recovery finds it',
+      guarantee:
+        'every record up to the volume durable LSN (VDL) is on four storage nodes, so every ' +
+        'recovery finds it',
       source: 'Aurora §4.1, §4.3',
       tests: [],
       questions: [
-        'Can the VDL pass a record that has fewer than four acknowledgements?',
-        'On how many nodes is a record that recovery has just adopted?',
+        'Can the writer advance its durable LSN past a record with fewer than four ' +
+          'acknowledgements?',
+        'If recovery finds a record on only one storage node, does it copy the record to four?',
       ],
     },
     {
       checks: [lsnsStayWithinLimit.name],
-      guarantee: 'recovery annuls every record that an earlier writer may have sent above the VDL',
+      guarantee:
+        'recovery annuls every record that an earlier writer may have sent with an LSN above ' +
+        'the volume durable LSN (VDL)',
       source: 'Aurora §4.2.1, §4.3',
       tests: [],
-      questions: ['What does the writer do with a transaction whose LSNs would exceed VDL + lal?'],
+      questions: [
+        'What does the writer do with a transaction whose LSNs would exceed the durable LSN by ' +
+          'more than the allocation limit, `lal`?',
+      ],
     },
     {
-      checks: ['commits continue without one zone'],
+      checks: ['commits continue when one zone is down'],
       guarantee: 'four nodes of each protection group are enough to recover and to commit',
       source: 'Aurora §2.1',
       tests: [],
-      questions: ['Does any step wait for all six nodes, or for one particular node?'],
+      questions: [
+        'Does a commit or a recovery ever wait for all six storage nodes, or for one ' +
+          'particular node?',
+      ],
     },
   ],
   figures: [quorumFigure],

@@ -84,13 +84,13 @@ const cluster = clusterView<Shown>({
   narrate({ id, fields: { role, epoch, vdl } }, before) {
     if (role === 'recovering') {
       return before.role === role
-        ? `${id} has read three copies, and finds the VDL ${vdl}.`
+        ? `${id} has read three copies of the log, and finds it durable up to LSN ${vdl}.`
         : `${id} starts recovery in epoch ${epoch}.`;
     }
     if (role !== 'writer') return undefined;
     return before.role === role
-      ? `Four nodes have every record up to LSN ${vdl}.`
-      : `${id} has truncated the log up to LSN ${vdl}, and accepts transactions.`;
+      ? `Every record up to LSN ${vdl} is now on four storage nodes, and is durable.`
+      : `${id} has finished recovery. It accepts transactions, with LSNs above ${vdl}.`;
   },
   playground: {
     scenario: 'aurora/quiet',
@@ -110,8 +110,8 @@ const cluster = clusterView<Shown>({
       kind: 'table',
       title: 'Newest log records',
       caption:
-        'A record is durable once it and all earlier records are on four nodes. ' +
-        'The VDL is the highest durable LSN.',
+        'A record is durable once it and all earlier records are on four storage nodes. The ' +
+        'volume durable LSN (VDL) is the LSN of the last durable record.',
       read: recordTable,
     },
   ],

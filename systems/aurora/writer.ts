@@ -16,24 +16,36 @@ interface Session {
   readonly values: readonly number[];
 }
 
-/** The start of the name of each {@link Session} page. No account may have such a name. */
+/** The prefix of the names of {@link Session} pages. Account names must not use this prefix. */
 export const SESSION_PREFIX = 'session of ';
 
 type Reply = (values: readonly number[]) => void;
 
-/** The writer. It sends only redo records to storage, and never pages (§3.2). */
+/**
+ * The database instance that executes transactions. It sends only redo records to the storage
+ * nodes, and never whole pages (§3.2).
+ */
 export class Writer implements AuroraWriter {
   protected readonly env: Env;
   protected readonly config: AuroraWriterConfig;
-  /** The records above the VDL in LSN order, each with the nodes that have acknowledged it. */
+  /**
+   * The records that are not yet durable, in LSN order. `acks` holds the storage nodes that have
+   * acknowledged the record.
+   */
   protected readonly inFlight: { readonly record: RedoRecord; readonly acks: Set<string> }[] = [];
-  /** The buffer cache. `lsn` is the page's last change in this epoch, or 0. */
+  /**
+   * The buffer cache, by page name. `lsn` is the LSN of the page's last change, or 0 if this writer
+   * has not changed the page.
+   */
   private readonly cache = new Map<string, { value: unknown; lsn: number }>();
-  /** The redo log, from which the read replica is served. Undefined during recovery. */
+  /** The whole redo log, which the read replica polls. Undefined until recovery has finished. */
   private records: RedoRecord[] | undefined;
   /** The LSN of the latest record in each protection group. */
   private readonly links = new Map<number, number>();
-  /** The LSN of the latest record in each protection group at the end of recovery. */
+  /**
+   * The LSN of the last recovered record in each protection group. Pages are read from storage as
+   * of this LSN.
+   */
   private readonly readPoints = new Map<number, number>();
   private lastLsn = 0;
   private vdl = 0;
@@ -87,7 +99,8 @@ export class Writer implements AuroraWriter {
     if (this.cache.has(page)) return done();
     const { groups, retryMs, isDeposed } = this.config;
     const group = partOf(page, groups.length);
-    // No page is evicted, so a page that is not cached has not changed since recovery.
+    // Read the page as of the end of recovery. This writer cannot have changed the page since then,
+    // because a changed page stays in the cache forever.
     const request = { page, at: this.readPoints.get(group) ?? 0 };
     const onReply = ({ value }: { value?: unknown }): void => {
       if (!this.cache.has(page)) this.cache.set(page, { value, lsn: 0 });
@@ -116,7 +129,8 @@ export class Writer implements AuroraWriter {
     const page = sessionPage(request);
     const session = (): Session | undefined => this.cache.get(page)!.value as Session | undefined;
     if (number > (session()?.number ?? 0)) {
-      // The client retries, so a transaction beyond the allocation limit can be dropped (§4.2.1).
+      // Drop the transaction if its records would exceed the LSN allocation limit (§4.2.1). The
+      // client will retry.
       if (!this.canAllocate(steps.length + 1)) return;
       const first = this.inFlight.length;
       const values = steps.map(({ key, add }) => {
@@ -175,13 +189,19 @@ export class Writer implements AuroraWriter {
     }
   }
 
-  /** Returns the number of records in flight up to the volume complete LSN (§4.1). */
+  /**
+   * Returns the length of the prefix of `inFlight` in which every record has reached a write
+   * quorum. The last of those records is at the volume complete LSN (§4.1).
+   */
   protected completeCount(): number {
     const gap = this.inFlight.findIndex(({ acks }) => acks.size < this.config.writeQuorum);
     return gap < 0 ? this.inFlight.length : gap;
   }
 
-  /** Moves the VDL to the highest consistency point that is not above the VCL (§4.1). */
+  /**
+   * Advances the volume durable LSN (VDL) to the end of the last mini-transaction up to which all
+   * records have reached a write quorum (§4.1).
+   */
   private advance(): void {
     const last = this.inFlight
       .slice(0, this.completeCount())
