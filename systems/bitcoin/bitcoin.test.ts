@@ -44,7 +44,8 @@ test.each(['before', 'after'])(
     for (const block of order === 'before' ? [child, parent] : [parent, child]) mine(block);
 
     expect(log).toHaveBeenLastCalledWith(
-      `rejected block ${network.idOfBlock(child)} of m0: its parent ${child.parent} is invalid`,
+      `rejected block ${network.idOfBlock(child)} of m0: ` +
+        `the parent block ${child.parent} is invalid`,
     );
   },
 );

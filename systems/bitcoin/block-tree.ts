@@ -12,7 +12,7 @@ import { type BitcoinRules, Ledger } from './ledger.ts';
 /** A valid block in the block tree, with the unspent coins after that block. */
 export interface Link {
   readonly id: string;
-  /** The block and its parent. Both are undefined for the genesis block. */
+  /** The block itself. Undefined for the genesis block, which also has no `parent`. */
   readonly block: Block | undefined;
   readonly parent: Link | undefined;
   readonly height: number;
@@ -46,9 +46,10 @@ export class BlockTree {
   add(id: string, block: Block): string | undefined {
     const { config, rules } = this;
     const parent = this.links.get(block.parent)!;
-    if (!config.hasProofOfWork(block)) return 'it has no proof of work';
+    if (!config.hasProofOfWork(block)) return 'the block has no proof of work';
     const difficulty = this.difficultyAfter(parent);
-    if (block.difficulty !== difficulty) return `its difficulty must be ${difficulty}`;
+    if (block.difficulty !== difficulty)
+      return `the block has difficulty ${block.difficulty}, but must have ${difficulty}`;
     const ledger = new Ledger(this.coinsAfter(parent), config, rules);
     const problem = ledger.applyBlock(id, block);
     if (problem !== undefined) return problem;
@@ -78,7 +79,8 @@ export class BlockTree {
   }
 
   /**
-   * Returns the blocks of an earlier best chain that the current one does not have, oldest first.
+   * Returns the blocks that are in the chain ending in `oldHead` but not in the current best chain,
+   * oldest first.
    */
   abandonedSince(oldHead: Link): Block[] {
     const abandoned: Block[] = [];

@@ -47,7 +47,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
   {
     id: 'BC1',
     title: 'The transactions of abandoned blocks are forgotten',
-    guarantee: 'a valid payment that conflicts with no other ends up in the chain',
+    guarantee:
+      'a valid payment ends up in the chain, unless another transaction spends the same coin',
     class: 'liveness',
     lesson:
       'A payment in an abandoned block may be missing from the winning branch. It must return to ' +
@@ -62,9 +63,9 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     guarantee: 'honest nodes agree on all but the last few blocks',
     class: 'liveness',
     lesson:
-      'Two branches often spend the same coins. A node that ' +
-      'takes this for double spending rejects ' +
-      'the other branch forever, however long it grows.',
+      'Two branches often contain the same transaction. If a node checks a block of the other ' +
+      'branch against its own best chain, that transaction looks like a double spend. The node ' +
+      'then rejects the other branch forever, however long it grows.',
     scenarios: ['bitcoin/partition'],
     seam: 'contract',
     layers: nodeOf(SingleStateNode),
@@ -83,7 +84,7 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
   },
   {
     id: 'BC4',
-    title: 'Inputs are checked against the state before the block',
+    title: "A transaction's inputs are checked against the coins at the start of its block",
     guarantee: 'no coin is spent twice',
     lesson:
       'Each transaction must be checked against the state after the earlier transactions of its ' +
@@ -94,16 +95,17 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
   {
     id: 'BC5',
     title: 'A merchant counts confirmations from when it first saw the payment',
-    guarantee: 'an accepted payment has z confirmations in the best chain',
+    guarantee: 'a merchant accepts only a payment that has the required number of confirmations',
     lesson:
-      'After a switch to another branch, the chain is longer but may not contain the payment.',
+      'A merchant must recount confirmations in the current best chain. After the node ' +
+      'switches to another branch, the chain is longer but may no longer contain the payment.',
     scenarios: ['bitcoin/partition'],
     seam: 'contract',
     layers: nodeOf(FirstSightNode),
   },
   {
     id: 'BC6',
-    title: 'The reward is not checked',
+    title: "A node does not check the miner's reward in a block",
     guarantee: 'a block creates no more money than the subsidy',
     lesson:
       'A proof of work shows only that a miner made an effort. Every node must also check the ' +
@@ -113,21 +115,22 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
   },
   {
     id: 'BC7',
-    title: 'A merchant counts the pool as a confirmation',
-    guarantee: 'an accepted payment has z confirmations in the best chain',
+    title: 'A merchant counts one confirmation for a payment that is not yet in a block',
+    guarantee: 'a merchant accepts only a payment that has the required number of confirmations',
     lesson:
-      'A payment in the pool is not in any block yet, so the merchant waits for one block too ' +
-      'few. Each block makes a double spend several times less likely to succeed.',
+      'A payment that is not yet in a block has no confirmations. A merchant that starts ' +
+      'counting at one waits for one block too few, which makes a double spend several times ' +
+      'more likely to succeed.',
     scenarios: ['bitcoin/chaos'],
     layers: { rules: { isConfirmed: (confirmations, z) => confirmations + 1 >= z } },
   },
   {
     id: 'BC8',
-    title: 'The difficulty never changes',
-    guarantee: 'blocks keep their mean interval when the mining power changes',
+    title: 'The mining difficulty is never adjusted',
+    guarantee: 'the mean time between blocks stays the same when the total mining power changes',
     lesson:
-      'With a fixed difficulty, more mining power means faster blocks and more forks, and an ' +
-      'attacker needs less time to redo each confirmation.',
+      'If the difficulty is fixed and mining power grows, blocks are found faster. Forks then ' +
+      'become more frequent, and an attacker needs less time to replace confirmed blocks.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { retarget: (difficulty) => difficulty } },
   },
@@ -136,8 +139,8 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: 'A transaction may list the same input twice',
     guarantee: 'no coin is spent twice',
     lesson:
-      'If a transaction lists a coin twice, both inputs are unspent when they are checked, so ' +
-      'the value of the coin counts twice.',
+      'A node must reject a transaction that lists the same coin twice. Otherwise both inputs ' +
+      'pass the check for being unspent, and the payer can spend twice the value of the coin.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { areDistinct: () => true } },
   },
@@ -146,26 +149,30 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     title: "A transaction's outputs may exceed its inputs",
     guarantee: 'a transaction creates no money',
     lesson:
-      "Each transaction must be checked separately. A check of the block's totals misses an " +
-      'overspending transaction if the fees of other transactions cover the difference.',
+      'A node must compare inputs and outputs for each transaction, not just for the whole ' +
+      'block. In the totals of a block, the fees of other transactions can hide a transaction ' +
+      'that spends more than its inputs.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { createsMoney: (_, outputs) => outputs.some(({ amount }) => amount < 0) } },
   },
   {
     id: 'BC11',
-    title: 'An output may be negative',
+    title: "A transaction's output may have a negative amount",
     guarantee: 'a transaction creates no money',
     lesson:
-      'A negative output offsets an output that is larger than the inputs, so the sums still ' +
-      'match. The payer keeps the large output and never spends the negative one.',
+      'With an input of 10, outputs of 1000 and -990 have the right sum. The payer keeps the ' +
+      'output of 1000 and never spends the negative one, so the transaction creates money.',
     scenarios: ['bitcoin/invalid-blocks'],
     layers: { rules: { createsMoney: (fee) => fee < 0 } },
   },
   {
     id: 'BC12',
-    title: 'The chain with the most blocks wins',
+    title: 'A node follows the chain with the most blocks instead of the most work',
     guarantee: 'a node follows the chain with the most work',
-    lesson: 'An attacker can lower the difficulty of its own branch, and then add blocks cheaply.',
+    lesson:
+      'An attacker can lower the difficulty of its own branch by faking timestamps, and then ' +
+      'add many blocks cheaply. Nodes must therefore compare chains by total work, not by ' +
+      'length.',
     scenarios: ['bitcoin/most-work'],
     layers: { rules: { workOf: () => 1 } },
   },

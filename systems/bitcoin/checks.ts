@@ -14,28 +14,28 @@ import {
 } from './contract.ts';
 import { BitcoinNetwork, genesisOf } from './network.ts';
 
-/** The parameters that the checks need. */
+/** The scenario parameters that Bitcoin's correctness checks use. */
 interface Settings {
   readonly miners: number;
   readonly blockMs: number;
   readonly confirmations: number;
 }
 
-/** Honest nodes may disagree about this many of the last blocks. */
+/** The number of blocks at the end of the chain on which honest nodes may still disagree. */
 const UNSETTLED_BLOCKS = 3;
-/** After healing, the nodes get this many block intervals to agree. */
+/** The time that nodes get to agree after all faults have ended, in mean block intervals. */
 const SETTLE_INTERVALS = 200;
 
-/** The honest nodes of one run, and the payments that merchants have accepted. */
+/** Tracks a run's nodes and the payments that merchants have accepted, and checks them. */
 export class BitcoinObserver {
   readonly network: BitcoinNetwork;
   readonly nodes: Map<string, BitcoinNode> = new Map();
   readonly accepted: Set<string> = new Set();
-  /** The payments whose coins their owners also spent in another transaction. */
+  /** The IDs of the payments for which the payer also spent the same coin a second time. */
   readonly contested: Set<string> = new Set();
   /**
-   * If false, accepting a payment too early is not an error by itself. The run then fails only if
-   * such a payment is undone.
+   * If true, the run fails as soon as a merchant accepts a payment with too few confirmations. If
+   * false, the run fails only if an accepted payment later disappears from the best chain.
    */
   checksAcceptance = true;
   private readonly t: Tester<Settings, unknown>;
@@ -66,21 +66,21 @@ export class BitcoinObserver {
     return index < 0 ? 0 : chain.length - index;
   }
 
-  /** Asserts that a payment that a node has just accepted is deep enough in its best chain. */
+  /** Asserts that the payment `id`, which `node` has just accepted, has enough confirmations. */
   checkAcceptance(node: string, id: string): void {
     if (!this.checksAcceptance) return;
     const { confirmations } = this.t.params;
     const depth = this.depthIn(this.nodes.get(node)!.bestChain(), id);
-    this.t.expect('a merchant waits for its confirmations', depth >= confirmations, () => {
+    this.t.expect('a merchant waits for enough confirmations', depth >= confirmations, () => {
       return `${node} accepted a payment with ${depth} confirmations instead of ${confirmations}`;
     });
   }
 
-  /** Asserts that a node's best chain is a legal ledger. */
+  /** Asserts that a node's best chain contains only valid blocks and transactions. */
   checkLedger(node: string): void {
-    const problem = this.problemOf(this.nodes.get(node)?.bestChain() ?? []);
-    this.t.expect('the best chain is a legal ledger', problem === undefined, () => {
-      return `the best chain of ${node} has ${problem}`;
+    const violation = this.firstViolation(this.nodes.get(node)?.bestChain() ?? []);
+    this.t.expect('the best chain contains only valid blocks', violation === undefined, () => {
+      return `the best chain of ${node} is invalid: ${violation}`;
     });
   }
 
@@ -111,12 +111,17 @@ export class BitcoinObserver {
       const isSettled = chains.every(({ length }) => length >= height + UNSETTLED_BLOCKS);
       if (isSettled && new Set(ids).size === 1) return undefined;
       const heights = chains.map(({ length }) => length).join(', ');
-      return `the nodes have heights ${heights} and no common block ${height}`;
+      return (
+        `the honest nodes have not all reached height ${height + UNSETTLED_BLOCKS} with the ` +
+        `same block at height ${height}; their heights are ${heights}`
+      );
     });
     await expectSoon('a valid payment stays in the chain', () => {
       const missing = this.undone().find((id) => !this.contested.has(id));
       return (
-        missing && `the payment ${missing}, which conflicts with no other, is not in the chain`
+        missing &&
+        `the accepted payment ${missing} is not in the best chain, although no other ` +
+          'transaction spends its coin'
       );
     });
   }
@@ -137,40 +142,43 @@ export class BitcoinObserver {
     return [...this.accepted].filter((id) => this.depthIn(chain, id) === 0);
   }
 
-  private problemOf(chain: readonly Block[]): string | undefined {
+  private firstViolation(chain: readonly Block[]): string | undefined {
     const { genesis, mined, blockMs, idOfBlock, idOfTransaction, isSignedBy } = this.network;
     const coins = new Map(genesis);
     let difficulty: number = DIFFICULTY.initial;
     for (const [i, block] of chain.entries()) {
-      const at = `in block ${i + 1}`;
+      const height = i + 1;
       if (i > 0 && i % RETARGET_BLOCKS === 0) {
         const tookMs = chain[i - 1]!.timeMs - (chain[i - 1 - RETARGET_BLOCKS]?.timeMs ?? 0);
         difficulty = retarget(difficulty, tookMs, blockMs);
       }
       if (block.parent !== (i === 0 ? GENESIS : idOfBlock(chain[i - 1]!)))
-        return `a wrong parent ${at}`;
-      if (!mined.has(idOfBlock(block))) return `no proof of work ${at}`;
+        return `block ${height} does not name the previous block as its parent`;
+      if (!mined.has(idOfBlock(block))) return `block ${height} has no proof of work`;
       if (block.difficulty !== difficulty)
-        return `difficulty ${block.difficulty} instead of ${difficulty} ${at}`;
+        return `block ${height} has difficulty ${block.difficulty} instead of ${difficulty}`;
       let allowed = SUBSIDY;
       for (const transaction of block.transactions) {
         let fee = 0;
         for (const name of transaction.inputs) {
           const coin = coins.get(name);
-          if (coin === undefined) return `a coin that is spent twice ${at}`;
-          if (!isSignedBy(transaction, coin.owner)) return `a stolen coin ${at}`;
+          if (coin === undefined)
+            return `block ${height} spends a coin that is already spent or does not exist`;
+          if (!isSignedBy(transaction, coin.owner))
+            return `block ${height} spends a coin without the signature of its owner`;
           coins.delete(name);
           fee += coin.amount;
         }
         for (const [n, output] of transaction.outputs.entries()) {
           coins.set(`${idOfTransaction(transaction)}:${n}`, output);
-          if (output.amount < 0) return `a negative output ${at}`;
+          if (output.amount < 0) return `block ${height} has an output with a negative amount`;
           fee -= output.amount;
         }
-        if (fee < 0) return `a transaction whose outputs exceed its inputs ${at}`;
+        if (fee < 0) return `block ${height} has a transaction whose outputs exceed its inputs`;
         allowed += fee;
       }
-      if (block.reward > allowed) return `a reward of ${block.reward} instead of ${allowed} ${at}`;
+      if (block.reward > allowed)
+        return `block ${height} pays a reward of ${block.reward}, but the limit is ${allowed}`;
       coins.set(`${idOfBlock(block)}:reward`, { owner: block.miner, amount: block.reward });
     }
     return undefined;

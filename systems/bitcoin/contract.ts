@@ -12,8 +12,8 @@ export interface Output {
 }
 
 /**
- * The unspent outputs by name. Output `i` of a transaction is called `ID:i`, and the reward of a
- * block is called `ID:reward`.
+ * The unspent outputs, by name. Output `i` of a transaction is named `TRANSACTION_ID:i`, and the
+ * reward of a block is named `BLOCK_ID:reward`.
  */
 export type Coins = ReadonlyMap<string, Output>;
 
@@ -33,14 +33,16 @@ export interface Block {
   readonly miner: string;
   /** The miner's `env.monotonic()` when it built the block. */
   readonly timeMs: number;
-  /** The work that the block represents. Finding it takes time in proportion to this. */
+  /**
+   * The amount of work that mining this block takes. The mean mining time is proportional to it.
+   */
   readonly difficulty: number;
   /** The amount that the miner pays itself. */
   readonly reward: number;
   readonly transactions: readonly Transaction[];
 }
 
-/** The ID of the implicit block at height 0. Its time is 0. */
+/** The ID of the genesis block, which has height 0 and timestamp 0 and is never sent or stored. */
 export const GENESIS = 'genesis';
 /** The new money per block. A block's reward may be at most this amount plus its fees (§6). */
 export const SUBSIDY = 50;
@@ -51,7 +53,9 @@ export const RETARGET_BLOCKS = 10;
 
 /**
  * Returns the difficulty of the next {@link RETARGET_BLOCKS} blocks (§4).
- * @param tookMs the difference between the times of the last block and of the tenth before it
+ * @param tookMs how long the last {@link RETARGET_BLOCKS} blocks took to mine, according to their
+ *   timestamps
+ * @param blockMs the intended mean time between blocks
  */
 export function retarget(difficulty: number, tookMs: number, blockMs: number): number {
   const wanted = (difficulty * RETARGET_BLOCKS * blockMs) / Math.max(1, tookMs);
@@ -63,7 +67,10 @@ export function retarget(difficulty: number, tookMs: number, blockMs: number): n
 export interface PeerMessages {
   readonly block: Block;
   readonly transaction: Transaction;
-  /** The sender's best block, and the IDs of the transactions in its pool. */
+  /**
+   * Announces the ID of the last block in the sender's best chain, and the IDs of the sender's
+   * unconfirmed transactions.
+   */
   readonly inventory: { readonly head: string; readonly pool: readonly string[] };
   /** Asks for blocks and transactions by ID. */
   readonly getData: { readonly ids: readonly string[] };
@@ -89,17 +96,21 @@ export interface BitcoinNode {
   candidate(): Block;
   /** Called when the node has found a proof of work for its latest candidate. */
   onMined(block: Block): void;
-  /** Takes a transaction from a wallet. Calls `done` once it is on disk, or has been rejected. */
+  /**
+   * Receives a transaction from a wallet. Calls `done` once the transaction is on disk or has been
+   * rejected.
+   */
   submit(transaction: Transaction, done: () => void): void;
   /** Returns the blocks of the best chain, from height 1. */
   bestChain(): readonly Block[];
   /**
-   * Returns true if the transaction is in the best chain, with at least `z - 1` blocks after it.
+   * Returns true if the transaction has at least `z` confirmations: it is in a block of the best
+   * chain, and at least `z - 1` blocks follow that block.
    */
   isConfirmed(id: string, z: number): boolean;
 }
 
-/** Starts a node from its disk. */
+/** Creates a node, which restores its state from its disk. Called at every start and restart. */
 export type MakeBitcoinNode = (env: Env, config: BitcoinConfig) => BitcoinNode;
 
 /** The names that a node may pass to `env.point`, so that scenarios can crash it there. */

@@ -1,4 +1,6 @@
-/** A miner that is honest until a scenario or the playground's user tells it to cheat. */
+/**
+ * A miner that behaves honestly until a scenario, or a user in the playground, tells it to cheat.
+ */
 import type { Env } from '../../sim/index.ts';
 import {
   type BitcoinConfig,
@@ -12,7 +14,7 @@ import { bitcoinRules } from './ledger.ts';
 import { type BitcoinNetwork, COIN } from './network.ts';
 import { Node } from './node.ts';
 
-/** The ways in which the miner's next block can be invalid. */
+/** The kinds of invalid block that the dishonest miner can be told to publish. */
 export const CHEATS = [
   'inflate',
   'spend-twice',
@@ -28,7 +30,10 @@ export type Cheat = (typeof CHEATS)[number];
 export class DishonestMiner extends Node {
   private readonly network: BitcoinNetwork;
   private cheat: Cheat | undefined;
-  /** True while the miner extends a secret chain, and neither sends nor takes blocks (§11). */
+  /**
+   * True while the miner extends a secret chain (§11). During that time it sends no messages to its
+   * peers and ignores their blocks.
+   */
   private isHiding = false;
 
   constructor(env: Env, config: BitcoinConfig, network: BitcoinNetwork) {
@@ -40,7 +45,8 @@ export class DishonestMiner extends Node {
         else this.cheat = cheat;
         return true;
       },
-      // The scenario has chosen these blocks, so they get their proofs of work without mining.
+      // Publishes blocks that a scenario has built. They are marked as having a proof of work,
+      // without actually being mined.
       release: ({ blocks }: { blocks: readonly Block[] }) => {
         for (const block of blocks) {
           network.mined.set(network.idOfBlock(block), block);
@@ -74,8 +80,8 @@ export class DishonestMiner extends Node {
     const spend = (inputs: string[], ...amounts: number[]): Transaction =>
       this.network.sign(id, { inputs, outputs: amounts.map((amount) => ({ owner: id, amount })) });
     const own = `${id}:0`;
-    // In an overspending block, the reward is lowered to offset the negative fee, so that only the
-    // transaction itself is invalid.
+    // Overspending makes the transaction's fee negative, which lowers the allowed reward. Claim no
+    // reward, so that the transaction is the only invalid part of the block.
     if (this.cheat === 'overspend') return { ...withOnly(spend([own], COIN + SUBSIDY)), reward: 0 };
     if (this.cheat === 'repeat-input') return withOnly(spend([own, own], 2 * COIN));
     if (this.cheat === 'negative-output') return withOnly(spend([own], 1000, COIN - 1000));
@@ -104,7 +110,8 @@ export class DishonestMiner extends Node {
   }
 
   private publishInvalid(block: Block): void {
-    // `easy-block` produces a valid block if the difficulty is already at its minimum.
+    // The `easy-block` cheat sets a block's difficulty to the minimum. If the required difficulty
+    // is already the minimum, the block is valid and must not be recorded as invalid.
     const isValid = this.cheat === 'easy-block' && super.candidate().difficulty === DIFFICULTY.min;
     if (!isValid && !this.isHiding) this.network.invalid.add(this.network.idOfBlock(block));
     this.broadcast('block', block);

@@ -15,8 +15,8 @@ import type { Random } from '../../sim/index.ts';
 import type { BitcoinRules } from './ledger.ts';
 import { bitcoinLayers } from './reference.ts';
 
-/** An attacker that is this many blocks behind gives up. */
-const HOPELESS = 60;
+/** The attacker gives up when its chain is this many blocks shorter than the honest chain. */
+const GIVE_UP_DEFICIT = 60;
 
 /** Returns true if the attacker's chain replaces the honest one after the merchant has accepted. */
 function attackerWins(
@@ -26,7 +26,7 @@ function attackerWins(
   confirmations: number,
 ): boolean {
   let [honest, attacker] = [0, 1];
-  while (honest - attacker < HOPELESS) {
+  while (honest - attacker < GIVE_UP_DEFICIT) {
     if (rules.isConfirmed(honest, confirmations) && rules.isBetter(attacker, honest)) return true;
     if (random.below(100) < percent) attacker++;
     else honest++;
@@ -40,8 +40,18 @@ export const race: Scenario = defineScenario({
   once: true,
   params: z.object({
     q: z.int().min(1).max(45).default(10).describe("the attacker's percentage of the mining power"),
-    z: z.int().min(1).max(50).default(3).describe('number of confirmations'),
-    races: z.int().min(1).max(10_000_000).default(100_000).describe('number of races'),
+    z: z
+      .int()
+      .min(1)
+      .max(50)
+      .default(3)
+      .describe('number of confirmations that the merchant waits for'),
+    races: z
+      .int()
+      .min(1)
+      .max(10_000_000)
+      .default(100_000)
+      .describe('number of attacks to simulate'),
   }),
   layers: bitcoinLayers,
   setup(t) {
@@ -55,8 +65,8 @@ export const race: Scenario = defineScenario({
 });
 
 /**
- * The attacker's chance of success in percent, by the number of confirmations z. The values come
- * from the exact formula and from the table in §11.
+ * The exact probability that the attacker undoes a payment. The key is the attacker's percentage of
+ * the mining power, and each point is [confirmations, probability in percent].
  */
 const EXACT: Readonly<Record<number, readonly FigurePoint[]>> = {
   10: [
@@ -73,6 +83,7 @@ const EXACT: Readonly<Record<number, readonly FigurePoint[]>> = {
     [20, 0.86739],
   ],
 };
+/** The approximate probabilities from the table in §11, in the same format as {@link EXACT}. */
 const NAKAMOTO: Readonly<Record<number, readonly FigurePoint[]>> = {
   10: [
     [1, 20.45873],
@@ -89,13 +100,15 @@ const NAKAMOTO: Readonly<Record<number, readonly FigurePoint[]>> = {
   ],
 };
 
-/** A normal variable is within this many standard deviations of its mean 99.9% of the time. */
+/** The half-width of a 99.9% confidence interval, in standard deviations. */
 const DEVIATIONS = 3.29;
 
 /**
- * Returns a curve of the attacker's exact success probabilities. The tolerance is the 99.9%
- * confidence interval of the least likely point, so `races` must be large enough for that interval
- * to exclude Nakamoto's value at every point.
+ * Returns a curve of the attacker's exact success probabilities, which the simulation must match.
+ * The tolerance is the relative 99.9% sampling error of the smallest probability in `points`.
+ *
+ * Choose `races` large enough that the approximations in Nakamoto's table fall outside the
+ * tolerance. Otherwise the figure cannot show which of the two the simulation matches.
  */
 function exactCurve(
   name: string,
@@ -126,9 +139,8 @@ export const doubleSpend: Figure = {
   name: 'race',
   title: 'Probability that a payment with z confirmations is undone',
   source:
-    'the exact probability of the race, and the table in ' +
-    '§11 of Nakamoto, 2008, which assumes that ' +
-    'the honest blocks take exactly their mean time',
+    'the exact probability that the attacker catches up, and the approximation in §11 of ' +
+    'Nakamoto, 2008, which assumes that honest blocks take exactly their mean time',
   kind: 'formula',
   brokenBy: 'BC7',
   scenario: race.name,
@@ -137,8 +149,8 @@ export const doubleSpend: Figure = {
   vary: 'z',
   runs: 1,
   curves: [
-    // For z = 1, the exact formula and Nakamoto's differ by only 2.3%, so the first points need
-    // more races.
+    // With one confirmation, the exact probability and Nakamoto's approximation differ by only
+    // 2.3%. The first curve simulates more races so that it can tell the two apart.
     exactCurve('q = 10%, exact, z ≤ 2', 10, 500_000, EXACT[10]!.slice(0, 2)),
     exactCurve('q = 10%, exact, z ≥ 3', 10, 200_000, EXACT[10]!.slice(2)),
     nakamotoCurve(10),

@@ -9,7 +9,10 @@ import {
   type Transaction,
 } from './contract.ts';
 
-/** A node's protocol rules. Tests override one of them to inject a bug. */
+/**
+ * The decisions that a node makes about transactions, blocks and chains. Each is a separate method
+ * so that a known bug can override it.
+ */
 export interface BitcoinRules {
   /**
    * Returns the coins that a transaction may spend, which are the coins that remain unspent after
@@ -28,7 +31,10 @@ export interface BitcoinRules {
    * node stays on the chain that it received first (§5).
    */
   isBetter(work: number, bestWork: number): boolean;
-  /** Returns true if a merchant accepts a payment. A payment in the pool has 0 confirmations. */
+  /**
+   * Returns true if a merchant that requires `z` confirmations accepts a payment. A payment that is
+   * not yet in a block has 0 confirmations.
+   */
   isConfirmed(confirmations: number, z: number): boolean;
   readonly retarget: typeof retarget;
 }
@@ -44,7 +50,7 @@ export const bitcoinRules: BitcoinRules = {
   retarget,
 };
 
-/** The unspent coins, as transactions are applied one after the other. */
+/** Validates transactions one at a time, and tracks the coins that remain unspent. */
 export class Ledger {
   readonly coins: Map<string, Output>;
   /** The sum of the fees of the applied transactions. */
@@ -64,17 +70,19 @@ export class Ledger {
   apply(transaction: Transaction): string | undefined {
     const { inputs, outputs } = transaction;
     const spendable = this.rules.spendable(this.coins, this.before);
-    if (inputs.length === 0 || !this.rules.areDistinct(inputs)) return 'it needs distinct inputs';
+    if (inputs.length === 0 || !this.rules.areDistinct(inputs))
+      return 'the transaction has no inputs, or lists an input twice';
     let fee = 0;
     for (const name of inputs) {
       const coin = spendable.get(name);
       if (coin === undefined) return `the coin ${name} is spent or does not exist`;
       if (!this.config.isSignedBy(transaction, coin.owner))
-        return `${coin.owner} has not signed it`;
+        return `${coin.owner}, who owns the coin ${name}, has not signed the transaction`;
       fee += coin.amount;
     }
     for (const { amount } of outputs) fee -= amount;
-    if (this.rules.createsMoney(fee, outputs)) return 'it creates money';
+    if (this.rules.createsMoney(fee, outputs))
+      return 'the transaction has a negative output, or its outputs exceed its inputs';
     const id = this.config.idOfTransaction(transaction);
     for (const name of inputs) this.coins.delete(name);
     for (const [i, output] of outputs.entries()) this.coins.set(`${id}:${i}`, output);
@@ -86,10 +94,10 @@ export class Ledger {
   applyBlock(id: string, { transactions, reward, miner }: Block): string | undefined {
     for (const transaction of transactions) {
       const problem = this.apply(transaction);
-      if (problem !== undefined) return `a transaction is invalid, because ${problem}`;
+      if (problem !== undefined) return `the block has an invalid transaction (${problem})`;
     }
     if (!this.rules.isRewardAllowed(reward, this.fees))
-      return `its reward of ${reward} is too high`;
+      return `the miner's reward of ${reward} exceeds the subsidy plus the fees`;
     this.coins.set(`${id}:reward`, { owner: miner, amount: reward });
     return undefined;
   }

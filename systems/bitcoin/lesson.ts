@@ -1,10 +1,10 @@
 import type { Challenge, Lesson } from '../../harness/index.ts';
 
 const challenge: Challenge = {
-  title: 'Take your payment back',
+  title: 'Pay a merchant, and then take the payment back',
   text:
-    'You are the miner x0, with 30% of the power. This merchant accepts a payment that is not ' +
-    'yet in any block. Pay, and then undo the payment.',
+    'You are the miner x0, with 30% of the mining power. The merchant has a bug: it accepts a ' +
+    'payment that is not yet in any block. Pay the merchant, and then undo the payment.',
   run: {
     scenario: 'bitcoin/quiet',
     seed: '2',
@@ -15,8 +15,8 @@ const challenge: Challenge = {
   maxMoves: 2,
   startMs: 100,
   hints: [
-    'Your attacks are in the "Send request" menu. Start with the one that mines in secret.',
-    'Watch the block tree, and publish while your branch is the longest.',
+    'Your attacks are in the "Send request" menu. Start with "pay, and mine a refund in secret".',
+    'Watch the block tree, and publish your secret branch while it is the longest branch.',
   ],
   diff: {
     file: 'systems/bitcoin/ledger.ts',
@@ -28,27 +28,31 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'publish' }, atMs: 400 },
   ],
   debrief:
-    'One lucky block was enough. Had the merchant waited for z confirmations, you would have ' +
-    'had to outrun z honest blocks. With a minority of the power, that chance falls ' +
-    'exponentially with z.',
+    'You needed to mine only one block before the honest miners did. If the merchant had ' +
+    'waited for z confirmations, your branch would have had to overtake z honest blocks. With ' +
+    'a minority of the mining power, the chance of that falls exponentially with z.',
 };
 
 export const longestChain: Lesson = {
   name: 'longest-chain',
-  title: 'A payment is only as safe as the work on top of it',
+  title: 'A payment is only as safe as the work in the blocks that follow it',
   source: 'Bitcoin §4, §5, §11',
   text:
-    'Miners follow the chain with the most work, whoever made it. Here, a merchant waits for ' +
-    'three confirmations, and the attacker x0 has 70% of the mining power.',
+    'Miners follow the chain with the most work, no matter who mined it. In this lesson, a ' +
+    'merchant waits for three confirmations, and the attacker x0 has 70% of the mining power.',
   run: { scenario: 'bitcoin/majority-attack', seed: '1' },
   steps: [
     {
       act: 'Pay the merchant',
       ask: {
         question:
-          'x0 mines a secret branch that returns the coin to the payer. Does the merchant accept?',
-        options: ['Yes, after three honest blocks', 'No, it sees the conflict'],
-        answer: 'Yes, after three honest blocks',
+          'The attacker x0 mines a secret branch in which the coin goes back to the payer. ' +
+          'Does the merchant accept the payment?',
+        options: [
+          'Yes, once the honest miners have confirmed the payment three times',
+          'No, the merchant sees that the coin is spent twice',
+        ],
+        answer: 'Yes, once the honest miners have confirmed the payment three times',
       },
       windowMs: [0, 945],
       say:
@@ -67,13 +71,17 @@ export const longestChain: Lesson = {
       act: 'Publish the secret branch',
       ask: {
         question: 'The secret branch is valid and has more work. What do the honest miners do?',
-        options: ['They keep the chain that they saw first', 'They switch to it'],
-        answer: 'They switch to it',
+        options: [
+          'The honest miners keep the chain that they saw first',
+          "The honest miners switch to the attacker's branch",
+        ],
+        answer: "The honest miners switch to the attacker's branch",
       },
       windowMs: [945, 2160],
       say:
-        'They cannot tell an attack from a healed partition. The payment now conflicts with the ' +
-        'best chain and is lost. Bitcoin assumes that honest miners have most of the power.',
+        'The honest miners switch, because they cannot distinguish an attack from a partition ' +
+        'that has healed. The new best chain spends the coin differently, so the payment is ' +
+        'lost. Bitcoin is safe only if honest miners have most of the mining power.',
       reason: 'not in the best chain',
       highlight: [
         { message: 'block', from: 'x0', note: 'secret blocks' },

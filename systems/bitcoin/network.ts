@@ -1,4 +1,4 @@
-/** The ideal hashes, signatures and proofs of work that all nodes of a run share. */
+/** Simulated hashes, signatures and proofs of work, which all nodes of a run share. */
 import type { Env } from '../../sim/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
@@ -11,10 +11,13 @@ import {
   type Transaction,
 } from './contract.ts';
 
-/** Every coin of the genesis block is worth this much. */
+/** The amount of each coin that exists at the start of a run. */
 export const COIN = 10;
 
-/** Creates the genesis coins `OWNER:0`, `OWNER:1`, ... from the number of coins of each owner. */
+/**
+ * Creates the coins that exist at the start of a run. For example, `['alice', 2]` creates the coins
+ * `alice:0` and `alice:1`.
+ */
 export function genesisOf(counts: readonly (readonly [owner: string, count: number])[]): Coins {
   return new Map(
     counts.flatMap(([owner, count]) =>
@@ -77,9 +80,9 @@ export class BitcoinNetwork {
   }
 
   /**
-   * Mines for a node. Each ms is one attempt. A node with `power` 100 finds one block of the
-   * initial difficulty per `blockMs` on average.
-   * @param onMined called before the node receives a block that it has found
+   * Simulates mining on `node`, with one attempt per millisecond. A node with `power` 100 finds one
+   * block of the initial difficulty per `blockMs` on average.
+   * @param onMined called with each newly mined block, before the block is passed to `node`
    */
   mine(
     env: Env,
@@ -89,8 +92,9 @@ export class BitcoinNetwork {
   ): void {
     if (power === 0) return;
     const { random } = env;
-    // Decide in two random stages whether a mining attempt succeeds. Only an attempt that passes
-    // the first stage needs the candidate block, which is expensive to build.
+    // Building the candidate block is expensive, so an attempt is decided by two random draws. This
+    // loop finds the next attempt that would succeed at the minimum difficulty. Only then is the
+    // block built, and a second draw accounts for its actual difficulty.
     let waitMs = 1;
     while (!random.chance(power, DIFFICULTY.min * this.blockMs)) waitMs++;
     env.setTimer(waitMs, () => {

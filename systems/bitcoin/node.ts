@@ -28,7 +28,7 @@ export class Node implements BitcoinNode {
   protected readonly pool: Map<string, Transaction> = new Map();
   /** The unspent coins after applying the best chain and then the pool. */
   private pooled: Ledger;
-  /** Blocks whose parent is unknown, by their own IDs. */
+  /** The blocks whose parent has not arrived yet, by block ID. */
   private readonly orphans = new Map<string, Block>();
   private readonly invalid = new Set<string>();
   private readonly log: WriteAheadLog<Stored>;
@@ -53,14 +53,15 @@ export class Node implements BitcoinNode {
     this.announce();
   }
 
-  // --- Steps 1 and 2: transactions are broadcast, and collected into a block --------------------
+  // --- §5, steps 1 and 2: broadcast transactions, and collect them into a block -----------------
 
   submit(transaction: Transaction, done: () => void): void {
     const problem = this.addToPool(transaction);
     if (problem !== undefined) this.env.log(`ignored a transaction: ${problem}`);
     else this.broadcast('transaction', transaction);
-    // A repeated request must wait for the disk too, because the first write may still be pending.
-    // That also applies if the transaction has moved into a block, because blocks are not forced.
+    // Force the transaction to disk even if this node already knows it, because the earlier write
+    // may still be pending. This includes a transaction that is already in a block, because blocks
+    // are written without waiting for a flush.
     const id = this.config.idOfTransaction(transaction);
     if (this.pool.has(id) || this.depthOf(id) !== undefined) this.log.force({ transaction }, done);
     else done();
@@ -84,7 +85,7 @@ export class Node implements BitcoinNode {
     return problem;
   }
 
-  // --- Steps 4 to 6: blocks are broadcast, checked and extended ---------------------------------
+  // --- §5, steps 4 to 6: broadcast blocks, validate them, and extend the best chain -------------
 
   onMined(block: Block): void {
     this.onBlock(block, this.env.id);
@@ -137,7 +138,7 @@ export class Node implements BitcoinNode {
   }
 
   private rejectChild(id: string, block: Block): void {
-    this.reject(id, block, `its parent ${block.parent} is invalid`);
+    this.reject(id, block, `the parent block ${block.parent} is invalid`);
   }
 
   /**
@@ -153,7 +154,7 @@ export class Node implements BitcoinNode {
     for (const transaction of waiting) this.addToPool(transaction);
   }
 
-  // --- Repairing lost messages ------------------------------------------------------------------
+  // --- Recovering from lost messages: peers announce what they have, and fetch what they lack ---
 
   private announce(): void {
     this.broadcast('inventory', { head: this.tree.head.id, pool: [...this.pool.keys()] });
@@ -199,7 +200,7 @@ export class Node implements BitcoinNode {
     this.env.send(to, type, message);
   }
 
-  // --- §11: merchants ---------------------------------------------------------------------------
+  // --- §11: queries that a merchant uses to decide whether to accept a payment ------------------
 
   bestChain(): readonly Block[] {
     return this.tree.chainTo(this.tree.head);
@@ -211,8 +212,9 @@ export class Node implements BitcoinNode {
   }
 
   /**
-   * Counts a payment's confirmations in the current best chain, because the block that first
-   * contained it may have been abandoned.
+   * Returns a payment's confirmations: 0 if it is only in the pool, and undefined if it is in
+   * neither the pool nor the best chain. The count is not cached, because the payment's block may
+   * be abandoned later.
    */
   protected confirmationsOf(id: string): number | undefined {
     return this.depthOf(id) ?? (this.pool.has(id) ? 0 : undefined);

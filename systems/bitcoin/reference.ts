@@ -3,10 +3,11 @@ import type { BitcoinConfig, BitcoinNode } from './contract.ts';
 import { type BitcoinRules, bitcoinRules } from './ledger.ts';
 import { Node } from './node.ts';
 
-/** The replaceable parts of Bitcoin. */
+/** The parts of a Bitcoin node that a known bug or a user's implementation can replace. */
 export interface BitcoinLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Creates a node. A user's implementation exports this function, and can ignore `rules`, which
+   * exists to inject known bugs into the reference implementation.
    */
   readonly makeBitcoinNode: (env: Env, config: BitcoinConfig, rules: BitcoinRules) => BitcoinNode;
   readonly rules: BitcoinRules;

@@ -1,4 +1,4 @@
-/** The scenarios that Bitcoin has in addition to the standard ones. */
+/** Bitcoin's scenarios, in addition to the standard ones that `defineSystem` generates. */
 import { type ClientPlan, type Intent, type SystemScenario } from '../../harness/index.ts';
 import type { BitcoinObserver } from './checks.ts';
 import { type Block, DIFFICULTY, GENESIS, retarget, RETARGET_BLOCKS, SUBSIDY } from './contract.ts';
@@ -11,7 +11,7 @@ export type BitcoinScenario = SystemScenario<BitcoinParams, BitcoinLayers, Bitco
 
 const wallet = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: {}, intents });
 
-/** Cuts m0 off from the other miners. Wallets still reach all of them. */
+/** Returns a fault that partitions m0 from the other miners. Wallets still reach every miner. */
 const partitionUntil = (untilMs: number) =>
   ({
     id: 'partition',
@@ -22,8 +22,8 @@ const partitionUntil = (untilMs: number) =>
   }) as const;
 
 /**
- * The number of blocks over which the mean block interval is measured. The honest nodes first get
- * the same number of blocks to adjust the difficulty.
+ * The number of blocks over which the mean block interval is measured. The measurement starts after
+ * a warm-up of equally many blocks, during which the difficulty adjusts.
  */
 const MEASURED_BLOCKS = 60;
 
@@ -49,14 +49,16 @@ const totalWork = (chain: readonly Block[]): number =>
 
 const mostWork: BitcoinScenario = {
   name: 'bitcoin/most-work',
-  description: 'a miner publishes a short chain with more work and a long chain with less',
+  description:
+    'a miner publishes a short chain with more work and a longer chain with less work, and all ' +
+    'nodes must choose the short one',
   defaults: { power: 1, attackerPower: 0 },
   plan: () => ({ profile: 'steady', clients: [] }),
   async run(t, { observer }) {
     const { blockMs } = t.params;
     const heavy = emptyChain(observer.network, 12, 1);
     const long = emptyChain(observer.network, 15, blockMs);
-    // Wait until the times of all blocks are in the past.
+    // Wait until no block in either chain has a timestamp in the future.
     await t.sleep(long.length * blockMs);
     await t.call('x0', 'release', { blocks: [...heavy, ...long] });
     await t.sleep(20 * blockMs);
@@ -74,10 +76,12 @@ const mostWork: BitcoinScenario = {
 export const scenarios: readonly BitcoinScenario[] = [
   {
     name: 'bitcoin/chaos',
-    description: 'random faults, conflicting payments, and a miner that publishes invalid blocks',
+    description:
+      'injects random faults, while wallets spend coins twice and a miner publishes invalid blocks',
     atLeast: { 'under faults': 2, 'abandoned blocks': 1 },
   },
-  // A payment takes several blocks, so these faults need more wallets to hit enough payments.
+  // Each payment takes several blocks, so a wallet makes only a few. The next two scenarios use
+  // more wallets, so that enough payments are in progress when the faults occur.
   { name: 'bitcoin/near-timeouts', defaults: { clients: 8 } },
   { name: 'bitcoin/delay-then-cut', defaults: { clients: 8 } },
   {
@@ -98,7 +102,9 @@ export const scenarios: readonly BitcoinScenario[] = [
   },
   {
     name: 'bitcoin/partition',
-    description: 'miners on both sides of a partition confirm payments, and one side then loses',
+    description:
+      'miners on both sides of a partition confirm payments, and after it heals one side must ' +
+      'abandon its branch',
     defaults: { confirmations: 2 },
     atLeast: { 'abandoned blocks': 2 },
     plan: () => ({
@@ -111,10 +117,11 @@ export const scenarios: readonly BitcoinScenario[] = [
   },
   {
     name: 'bitcoin/invalid-blocks',
-    description: 'a strong miner publishes one invalid block of each kind',
+    description:
+      'a dishonest miner with about half of the mining power publishes each kind of invalid block',
     defaults: { attackerPower: 100, chaosMs: 5000 },
-    // The miner skips a kind of invalid block if it finds no block before it receives the next
-    // instruction to cheat.
+    // Allow two kinds of invalid block to be missing. The miner skips a kind if it is told to use
+    // the next kind before it has mined a block.
     atLeast: { 'rejected blocks': CHEATS.length - 2 },
     plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
     run: (_, cluster) => cluster.healAndFinish(),
@@ -134,10 +141,10 @@ export const scenarios: readonly BitcoinScenario[] = [
       const tookMs =
         (chain().at(-1)?.timeMs ?? Infinity) - (chain().at(-1 - MEASURED_BLOCKS)?.timeMs ?? 0);
       const ratio = tookMs / MEASURED_BLOCKS / blockMs;
-      t.expectWithin('the difficulty follows the mining power', ratio > 0.5 && ratio < 2, () => {
+      t.expectWithin('the difficulty adjusts to the mining power', ratio > 0.5 && ratio < 2, () => {
         return (
-          `blocks arrive every ${Math.round(ratio * blockMs)} ` +
-          `ms instead of every ${blockMs} ms`
+          `a block is mined every ${Math.round(ratio * blockMs)} ms on average, but the ` +
+          `intended interval is ${blockMs} ms`
         );
       });
     },

@@ -27,7 +27,7 @@ import { type BitcoinParams, paymentWorkload, Wallet } from './workload.ts';
 
 type Context = NodeContext<BitcoinParams, BitcoinLayers, BitcoinObserver, SystemEvent>;
 
-/** Starts a node that mines with this power. */
+/** Creates a node with `make`, and starts mining on it with the given mining power. */
 function startMining(
   env: Env,
   { params, observer, t }: Context,
@@ -78,14 +78,22 @@ export const bitcoin: Pack = defineSystem({
       .min(1)
       .max(50)
       .default(3)
-      .describe('blocks that a merchant waits for (z)'),
-    power: z.int().min(1).max(1000).default(90).describe('mining power of all honest miners'),
+      .describe('number of confirmations that a merchant waits for (z in the paper)'),
+    power: z
+      .int()
+      .min(1)
+      .max(1000)
+      .default(90)
+      .describe(
+        'total mining power of the honest miners; a power of 100 mines one block per blockMs ' +
+          'at the initial difficulty',
+      ),
     attackerPower: z
       .int()
       .min(0)
       .max(1000)
       .default(10)
-      .describe('mining power of the dishonest miner'),
+      .describe('mining power of the dishonest miner, in the same unit as the parameter "power"'),
   },
   defaults: { clients: 3, operations: 4, thinkMs: 300, chaosMs: 3000, convergeMs: 90_000 },
   layers: bitcoinLayers,
@@ -114,7 +122,8 @@ export const bitcoin: Pack = defineSystem({
   afterHealing: (_, { observer }) => observer.expectAgreement(),
   count(t, { observer }) {
     const chain = observer.chains()[0]!;
-    // The attacker's blocks may be invalid, so only those of honest miners indicate a fork.
+    // Count only honest miners' blocks as abandoned in a fork. A block of the attacker x0 may be
+    // missing from the chain simply because it is invalid.
     const countHonest = (blocks: readonly Block[]): number =>
       blocks.filter(({ miner }) => miner !== 'x0').length;
     t.count('blocks', chain.length);
@@ -131,12 +140,15 @@ export const bitcoin: Pack = defineSystem({
   bugs,
   hints: [
     {
-      checks: ['the best chain is a legal ledger', 'the difficulty follows the mining power'],
+      checks: [
+        'the best chain contains only valid blocks',
+        'the difficulty adjusts to the mining power',
+      ],
       guarantee: 'a node accepts a block only if the block and all of its transactions are valid',
       source: 'Bitcoin §4, §5, §6',
       tests: [],
       questions: [
-        'Against which coins is the second transaction of a block checked?',
+        'Is each transaction checked against the coins left by earlier transactions in its block?',
         'Does the node check the proof of work, the difficulty, the signatures and the reward?',
       ],
     },
@@ -145,16 +157,17 @@ export const bitcoin: Pack = defineSystem({
         'honest nodes agree',
         'the chain with the most work wins',
         'a valid payment stays in the chain',
-        'a merchant waits for its confirmations',
+        'a merchant waits for enough confirmations',
       ],
       guarantee:
-        'a node switches to the chain with the most work, and loses no payment when it does',
+        'a node switches to the chain with the most work, and loses no valid payment in the switch',
       source: 'Bitcoin §5, §11',
       tests: [],
       questions: [
         'Does the node compare chains by their length or by their work?',
-        'What happens to a block whose parent is unknown, or that is on another branch?',
-        'After a switch, what happens to the abandoned transactions and to their confirmations?',
+        'Does the node keep a block whose parent is unknown, or that is not on its best chain?',
+        'When the node switches branches, do the transactions of the abandoned blocks return ' +
+          'to the pool and lose their confirmations?',
       ],
     },
   ],

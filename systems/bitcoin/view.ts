@@ -14,7 +14,7 @@ interface ShownNode {
   readonly isHiding: boolean;
 }
 
-/** A mined block, as the scenario reveals it to the viewer. */
+/** A mined block together with its ID, for the block tree in the viewer. */
 export interface ShownBlock extends Block {
   readonly id: string;
 }
@@ -54,8 +54,8 @@ const cluster: ClusterView = clusterView<ShownNode>({
       kind: 'tree',
       title: 'Block tree',
       caption:
-        'box = a block and its miner; green = the best chain of m0, red = blocks of x0 ' +
-        'outside that chain',
+        'Each box is a block, labelled with its miner. Green blocks are the best chain of m0. ' +
+        'Red blocks were mined by the attacker x0 and are not in that chain.',
       read(state) {
         const blocks = state.node('').revealed<ShownBlock>('blocks');
         const best = new Set<string>();

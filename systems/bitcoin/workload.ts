@@ -1,4 +1,6 @@
-/** Wallets that pay a merchant. Their plans may also tell the dishonest miner to cheat. */
+/**
+ * Bitcoin's clients: wallets that pay a merchant, and sometimes tell the dishonest miner to cheat.
+ */
 import { z } from 'zod';
 import {
   type ClientLoad,
@@ -21,9 +23,9 @@ export type BitcoinParams = SystemParams<
 
 /**
  * The kinds of payment that a wallet can make.
- * - `pay`: pays the merchant at one node.
- * - `conflict`: also pays the same coin to the payer, at the next node.
- * - `double-spend`: gives that second payment to the dishonest miner, which mines it in secret.
+ * - `pay`: submits a payment to the merchant at one node.
+ * - `conflict`: also submits a refund, which pays the same coin back to the payer, at another node.
+ * - `double-spend`: sends the refund to the dishonest miner instead, which mines it in secret.
  */
 const PAYMENTS = ['pay', 'conflict', 'double-spend'] as const;
 type Payment = (typeof PAYMENTS)[number];
@@ -98,8 +100,12 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
     const miners = fleet('m', (t.params as BitcoinParams).miners);
-    const stranger = intents.find(({ node }) => !miners.includes(node));
-    if (stranger !== undefined) t.refuse(`${client.id}: there is no miner ${stranger.node}`);
+    const unknownMiner = intents.find(({ node }) => !miners.includes(node));
+    if (unknownMiner !== undefined)
+      t.refuse(
+        `client ${client.id} names the unknown miner "${unknownMiner.node}"; use one of ` +
+          `${miners.join(', ')}`,
+      );
     t.addClient(client.id, async (env) => {
       const wallet = connect(env);
       for (const [coin, { op, node, thinkMs }] of intents.entries()) {
@@ -111,8 +117,9 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
       }
     });
   },
-  // No final read is needed, because Bitcoin's own checks replay the chains.
+  // Skip the usual final read of all data, because `BitcoinObserver` checks the chains directly.
   audit: () => Promise.resolve(),
-  // A fifth of the planned operations are cheats, which are not part of the history.
+  // Require only half of the planned operations to appear in the history. About a fifth of them are
+  // instructions to the dishonest miner, which are not recorded.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };
