@@ -21,7 +21,9 @@ const sign = (by: string, action: Action): Operation =>
 const PREORDER: Action = { op: 'preorder', commitment: 'a.id,salt,alice' };
 const REGISTER: Action = { op: 'register', name: 'a.id', salt: 'salt' };
 
-/** Processes the blocks, and returns the record of `a.id`. */
+/**
+ * Processes the blocks on a new virtual chain, and returns the resulting record of the name `a.id`.
+ */
 function recordAfter(...blocks: (readonly Operation[])[]) {
   const hash = new IdealHash();
   const chain = new VirtualChain(
@@ -63,7 +65,7 @@ test('a replayed update does not undo a later one', () => {
   expect(record).toMatchObject({ zoneHash: 'new' });
 });
 
-test('a thin client that ignores the trusted hash is caught', async () => {
+test('a thin client that ignores the trusted hash fails the scenario', async () => {
   const makeThinClient: BlockstackLayers['makeThinClient'] = (config, rules) => ({
     async operationsAt(target, { height }, fetchLevel) {
       const { consensus } = await fetchLevel(height);
@@ -73,14 +75,14 @@ test('a thin client that ignores the trusted hash is caught', async () => {
   });
   const { result } = await runScenario(scenarioOf('lying-node'), 1, { layers: { makeThinClient } });
 
-  expect(result.reason).toContain('accepted false operations');
+  expect(result.reason).toContain('accepted forged operations');
 });
 
-test('the trace says why a thin client rejected a level', async () => {
+test('the trace says why a thin client rejected the data for a block', async () => {
   const trace = new Trace();
   await runScenario(scenarioOf('lying-node'), 1, { trace });
   const records = JSON.stringify(trace.records);
 
-  expect(records).toMatch(/rejected level \d+: its operations do not match their hash/);
-  expect(records).toMatch(/rejected level \d+: its hashes do not lead to the trusted/);
+  expect(records).toMatch(/rejected the data for block \d+: the operations do not match/);
+  expect(records).toMatch(/rejected the data for block \d+: it does not match the trusted/);
 });

@@ -5,55 +5,63 @@ import type { BlockstackLayers } from './reference.ts';
 export const bugs: readonly Bug<BlockstackLayers>[] = [
   {
     id: 'BS1',
-    title: 'A registration needs no preorder',
+    title: 'A name can be registered without a preorder',
     guarantee: 'the first user to ask for a name gets it',
     lesson:
-      'A registration is public before it is in the chain, so anyone can copy it and be faster.',
+      'A registration reveals the name before miners have put it in a block. If no earlier ' +
+      'preorder is required, an attacker can submit its own registration for that name and get ' +
+      'it mined first.',
     scenarios: ['blockstack/front-runner'],
     layers: { rules: { isPreordered: () => true } },
   },
   {
     id: 'BS2',
-    title: "A preorder's commitment does not cover its owner",
+    title: 'The hash in a preorder does not include the user who made the preorder',
     guarantee: 'the first user to ask for a name gets it',
-    lesson: 'The registration reveals the name and the salt. Anyone can then claim the preorder.',
+    lesson:
+      "A registration reveals the name and the salt. If the preorder's hash contains only " +
+      'these two, an attacker can copy them into its own registration, which then matches the ' +
+      "victim's preorder.",
     scenarios: ['blockstack/front-runner'],
     layers: { rules: { committedTo: (name, salt) => [name, salt] } },
   },
   {
     id: 'BS3',
-    title: 'A name node processes blocks at once',
-    guarantee: 'a short fork of the chain does not affect the names',
+    title: 'A name node processes blocks without waiting for confirmations',
+    guarantee: 'a short fork of the blockchain does not change who owns a name',
     lesson:
-      'The last few blocks of the chain are often replaced by a fork. A name node must wait for ' +
-      'ten confirmations, which make that very unlikely.',
+      'A fork often replaces the last few blocks of the chain. A name node must process a ' +
+      'block only after ten more blocks follow it, because such a block is very unlikely to be ' +
+      'replaced.',
     scenarios: ['blockstack/shallow-forks'],
     layers: { rules: { isSettled: () => true } },
   },
   {
     id: 'BS4',
     title: "An operation's consensus hash is ignored",
-    guarantee: 'an operation that misses its 30 blocks never takes effect',
+    guarantee:
+      'an operation that is not mined within 30 blocks of its consensus hash never takes effect',
     lesson:
-      'The consensus hash makes an operation expire. Without it, a signed operation stays valid ' +
-      'forever, and an attacker with a copy can submit it later to undo newer operations.',
+      'Each operation contains a recent consensus hash, and expires when that hash becomes too ' +
+      'old. Without expiry, an attacker can hold a signed operation back and submit it later ' +
+      'to undo newer operations.',
     scenarios: ['blockstack/held-update'],
     layers: { rules: { isRecent: () => true } },
   },
   {
     id: 'BS5',
-    title: "A consensus hash does not cover its block's operations",
-    guarantee: 'two nodes with the same consensus hash have the same names',
+    title: "A block's consensus hash is computed without the block's operations",
+    guarantee: 'two name nodes with the same consensus hash have the same name records',
     lesson:
-      'Without the operations, the consensus hash depends only on the block height, and proves ' +
-      'nothing about who owns a name.',
+      'If the consensus hash does not include the operations, it depends only on the block ' +
+      'height. It then proves nothing about who owns a name.',
     scenarios: ['blockstack/deep-fork', 'blockstack/lying-node'],
     layers: { rules: { consensusOver: (_, previous) => previous } },
   },
   {
     id: 'BS6',
     title: 'A thin client does not hash the operations that it fetches',
-    guarantee: 'a thin client accepts no false operation',
+    guarantee: 'a thin client never accepts a forged operation',
     lesson:
       "The skip list of consensus hashes authenticates only the hash of a block's operations. A " +
       'client that does not recompute that hash accepts forged operations.',
@@ -62,20 +70,23 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
   },
   {
     id: 'BS7',
-    title: 'A thin client goes back one block at a time',
-    guarantee: 'verification is logarithmic in the age of the block',
+    title: 'A thin client verifies an old block by fetching every later block',
+    guarantee: "the number of requests to verify a block is logarithmic in the block's age",
     class: 'performance',
     lesson:
-      'Following one block at a time is safe, but takes as many requests as reading the whole ' +
-      'chain. The skip list needs only a logarithmic number.',
+      'Walking back one block at a time is safe, but takes one request per block. The ' +
+      'consensus hashes form a skip list, which lets a client reach an old block in a ' +
+      'logarithmic number of requests.',
     scenarios: ['blockstack/long-walk'],
     layers: { rules: { jump: () => 0 } },
   },
   {
     id: 'BS8',
     title: "An operation's signature is not verified",
-    guarantee: 'only its owner can change a name',
-    lesson: 'Miners check who pays for a transaction, but not the operation that it carries.',
+    guarantee: 'only the owner of a name can change the name',
+    lesson:
+      'Bitcoin miners verify the signature on a payment, but not the signature on the name ' +
+      'operation that the payment carries. Name nodes must verify that signature themselves.',
     scenarios: ['blockstack/invalid-operations'],
     seam: 'contract',
     layers: {
@@ -86,8 +97,10 @@ export const bugs: readonly Bug<BlockstackLayers>[] = [
   {
     id: 'BS9',
     title: 'A name that is taken can be registered again',
-    guarantee: 'only its owner can change a name',
-    lesson: 'A preorder hides its name, so any user can preorder a name that has an owner.',
+    guarantee: 'only the owner of a name can change the name',
+    lesson:
+      'A preorder contains only a hash, so a name node cannot reject a preorder for a name ' +
+      'that is taken. It must check that the name is free when it processes the registration.',
     scenarios: ['blockstack/invalid-operations'],
     layers: { rules: { isFree: () => true } },
   },

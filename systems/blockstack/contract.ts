@@ -16,31 +16,35 @@ export type Action =
   | { readonly op: 'revoke'; readonly name: string };
 
 /**
- * An action in a Bitcoin transaction. `consensus` is a recent consensus hash that its signer saw.
+ * A signed action, which is stored in a Bitcoin transaction. `consensus` is a recent consensus hash
+ * that the signer saw. The operation expires when that hash becomes too old.
  */
 export type Operation = Signed<Action & { readonly consensus: string }>;
 
 export interface NameRecord {
   readonly owner: string;
-  /** The hash of the name's zone file, or `''`. */
+  /** The hash of the name's zone file, or `''` if the name has no zone file yet. */
   readonly zoneHash: string;
-  /** A revoked name can never be changed or registered again. */
+  /** True if the owner has revoked the name. It can then never be changed or registered again. */
   readonly isRevoked: boolean;
 }
 
-/** The state of the name system after one block. */
+/**
+ * One entry of the virtual chain: the valid operations of one Bitcoin block, and the hashes that
+ * link the block to earlier blocks. Level `h` belongs to the block at height `h`.
+ */
 export interface Level {
   /** The block's operations that took effect, in order. */
   readonly operations: readonly Operation[];
   /** The hash of `operations`. */
   readonly operationsHash: string;
-  /** The consensus hashes of the levels 1, 2, 4, 8, ... below this one, down to level 0. */
+  /** The consensus hashes of the blocks that are 1, 2, 4, 8, ... blocks before this one. */
   readonly previous: readonly string[];
-  /** The hash of `[operationsHash, previous]`. */
+  /** The block's consensus hash, which is the hash of `[operationsHash, previous]`. */
   readonly consensus: string;
 }
 
-/** Level 0, which precedes the first block. */
+/** The virtual chain's entry for height 0, before the first block. It has no operations. */
 export const FIRST_LEVEL: Level = {
   operations: [],
   operationsHash: '',
@@ -48,14 +52,17 @@ export const FIRST_LEVEL: Level = {
   consensus: 'genesis',
 };
 
-/** A block is processed once this many blocks follow it. */
+/** A name node processes a block only once this many later blocks follow it. */
 export const CONFIRMATIONS = 10;
-/** An operation's consensus hash must belong to one of this many preceding blocks. */
+/**
+ * The lifetime of an operation, in blocks. An operation is valid only if its consensus hash is from
+ * a block at most this many blocks before the block that contains the operation.
+ */
 export const CONSENSUS_BLOCKS = 30;
-/** A registration's preorder must be in one of this many preceding blocks. */
+/** The lifetime of a preorder, in blocks. The registration must follow within this many blocks. */
 export const PREORDER_BLOCKS = 144;
 
-/** The RPC of a miner. */
+/** The RPC with which a name node reads the blockchain from a Bitcoin miner. */
 export interface Miner {
   /** Returns the blocks of the best chain from height `from` on. The first block has height 1. */
   chain(request: { readonly from: number }): readonly {
@@ -71,10 +78,11 @@ export interface NameNodeConfig {
   readonly blockMs: number;
   readonly hash: (content: unknown) => string;
   readonly commitmentOf: (name: string, salt: string, owner: string) => string;
-  /** Returns true if `operation.by` has really signed the operation. */
+  /** Returns true if the operation has a valid signature from the user `operation.by`. */
   readonly verify: (operation: Operation) => boolean;
   /**
-   * Reports that a processed block has been replaced. The node must then process no more blocks.
+   * The name node must call this function if a fork replaces a block that it has already processed.
+   * After the call, it must process no more blocks.
    */
   readonly onRewrite: (height: number) => void;
 }
@@ -86,10 +94,12 @@ export interface NameNode {
   namesAt(height: number): ReadonlyMap<string, NameRecord>;
 }
 
-/** Starts a name node from its disk. */
+/**
+ * Creates a name node, which restores its state from its disk. Called at every start and restart.
+ */
 export type MakeNameNode = (env: Env, config: NameNodeConfig) => NameNode;
 
-/** Fetches the name system's state after block `height` from a node that may lie. */
+/** Fetches the operations and hashes of block `height` from an untrusted node. */
 export type FetchLevel = (height: number) => Promise<Level>;
 
 /**
@@ -99,7 +109,7 @@ export type FetchLevel = (height: number) => Promise<Level>;
 export interface ThinClient {
   /**
    * Fetches and verifies the operations that took effect in block `height`, which is between 1 and
-   * `trusted.height`. Returns undefined if a fetched level fails verification.
+   * `trusted.height`. Returns undefined if any result of `fetchLevel` fails verification.
    */
   operationsAt(
     height: number,
@@ -110,7 +120,7 @@ export interface ThinClient {
 
 /** The settings of a thin client. */
 export interface ThinClientConfig extends Pick<NameNodeConfig, 'hash'> {
-  /** Writes a line to the trace, such as the reason for rejecting a level. */
+  /** Writes a line to the trace, such as the reason for rejecting fetched data. */
   readonly log: (message: string) => void;
 }
 

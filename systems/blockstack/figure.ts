@@ -5,8 +5,8 @@ import type { BlockstackScenario } from './scenarios.ts';
 import { VirtualChain } from './virtual-chain.ts';
 
 /**
- * Returns a scenario body in which a thin client verifies block 1 of a chain of empty blocks, and
- * which counts the client's skip-list jumps.
+ * Returns the body of a scenario that counts a thin client's skip-list jumps. The scenario builds a
+ * chain of empty blocks, and the client verifies block 1 from the hash of the last block.
  */
 const walk = (
   distanceOf: (params: object) => number,
@@ -24,16 +24,23 @@ const walk = (
       return Promise.resolve(chain.levels[at]!);
     };
     const trusted = { height, consensus: chain.levels[height]!.consensus };
-    // This client runs outside any node and gets only true levels, so it has no trace to write to.
+    // Discard log messages. This client does not run on a simulated node, so it has no trace.
     const config = { hash: cryptography.hash, log: () => {} };
     const operations = await makeThinClient(config, rules).operationsAt(1, trusted, fetchLevel);
-    t.expect('a thin client accepts exactly the true operations', operations !== undefined, () => {
-      return 'the thin client rejected true levels';
-    });
+    t.expect(
+      'a thin client accepts genuine operations and rejects forged ones',
+      operations !== undefined,
+      () => {
+        return 'the thin client rejected the data for a block, although nothing was forged';
+      },
+    );
     t.count('jumps', fetched - 1);
     if (!('distance' in t.params)) {
-      t.expectWithin('verification is logarithmic', fetched <= 11, () => {
-        return `the thin client fetched ${fetched} levels to go back ${height - 1} blocks`;
+      t.expectWithin('a thin client needs a logarithmic number of requests', fetched <= 11, () => {
+        return (
+          `the thin client fetched data for ${fetched} blocks to verify a block that is ` +
+          `${height - 1} blocks old; the limit is 11`
+        );
       });
     }
   },
@@ -43,14 +50,20 @@ export const jumps: BlockstackScenario = {
   name: 'blockstack/jumps',
   description: 'counts the skip-list jumps that a thin client needs to verify an old block',
   params: {
-    distance: z.int().min(1).max(100_000).default(100).describe('number of blocks'),
+    distance: z
+      .int()
+      .min(1)
+      .max(100_000)
+      .default(100)
+      .describe('number of blocks between the trusted block and the block to verify'),
   } as object,
   ...walk((params) => (params as { readonly distance: number }).distance),
 };
 
 export const longWalk: BlockstackScenario = {
   name: 'blockstack/long-walk',
-  description: 'a thin client goes back 1,023 blocks, and may fetch only eleven levels',
+  description:
+    'a thin client must verify a block that is 1,023 blocks old with at most eleven requests',
   ...walk(() => 1023),
 };
 
@@ -62,8 +75,10 @@ const DISTANCES: Readonly<Record<string, readonly number[]>> = {
 
 export const skipList: Figure = {
   name: 'jumps',
-  title: 'Jumps that a thin client needs to reach an old block',
-  source: 'the number of ones in the binary form of the distance, from §4.1 of Ali et al., 2017',
+  title: 'Skip-list jumps that a thin client needs to verify an old block',
+  source:
+    "the number of 1 bits in the block's distance from the trusted block, which follows from " +
+    'the skip list in §4.1 of Ali et al., 2017',
   kind: 'formula',
   brokenBy: 'BS7',
   scenario: jumps.name,

@@ -3,17 +3,18 @@ import type { Challenge, Lesson } from '../../harness/index.ts';
 const challenge: Challenge = {
   title: 'Steal a name',
   text:
-    'You are the relay through which c0 registers alice.id. ' +
-    "In this system, a preorder's commitment " +
-    'does not cover its owner. Get the name for yourself.',
+    'You are the relay through which the user c0 registers alice.id. The system has a bug: the ' +
+    'hash in a preorder does not include the user who made the preorder. Get the name for ' +
+    'yourself.',
   run: { scenario: 'blockstack/quiet', seed: '1', params: { chaosMs: 3000 } },
   bug: 'BS2',
-  goal: { check: 'the first to preorder gets the name' },
+  goal: { check: 'the first user to preorder a name gets it' },
   maxMoves: 2,
   startMs: 100,
   hints: [
     'The preorder hides the name, but the registration reveals the name and the salt.',
-    'Your attacks are in the "Send request" menu. Start before c0 sends its registration.',
+    'Your attacks are in the "Send request" menu. Start copying registrations before the user ' +
+      'c0 sends its registration.',
   ],
   diff: {
     file: 'systems/blockstack/rules.ts',
@@ -22,33 +23,34 @@ const challenge: Challenge = {
   },
   solution: [{ do: 'request', intent: { op: 'copy' }, atMs: 100 }],
   debrief:
-    "Your copy came first, and it matched c0's preorder. " +
-    'With the owner in the commitment, you would ' +
-    'have needed your own preorder in an earlier block, when you did not know the name.',
+    'Your copy of the registration was mined first, and it matched the preorder of c0. If the ' +
+    "preorder's hash had included the user, you would have needed your own preorder in an " +
+    'earlier block. At that time you did not know the name yet.',
 };
 
 export const namesOnAChain: Lesson = {
   name: 'names-on-a-chain',
-  title: 'Names on a chain that knows nothing about them',
+  title: 'Building a name system on a blockchain that knows nothing about names',
   source: 'Blockstack §3.1, §4.1',
   text:
-    'Bitcoin orders the operations, but does not understand them. Each name node reads the chain ' +
-    'and decides for itself who owns a name.',
+    'Bitcoin puts operations on names in order, but does not interpret them. Each name node ' +
+    'reads the blockchain and computes for itself who owns each name.',
   run: { scenario: 'blockstack/front-runner', seed: '1' },
   steps: [
     {
       act: 'Register a name through a dishonest relay',
       ask: {
         question:
-          "The relay x0 copies c0's registration, and gets its " +
-          'copy into the chain first. Who gets the name?',
+          'The relay x0 copies the registration of the user c0, and gets the copy into the ' +
+          'blockchain first. Who gets the name?',
         options: ['x0', 'c0', 'Nobody'],
         answer: 'c0',
       },
       windowMs: [0, 2230],
       say:
-        'The miners include both registrations. The name nodes ignore that of x0, because no ' +
-        'earlier block has a preorder by x0. The preorder of c0 did not reveal the name.',
+        'The miners include both registrations, but the name nodes ignore the one from x0, ' +
+        'because x0 has no preorder in an earlier block. x0 could not have preordered in time, ' +
+        'because the preorder of c0 did not reveal the name.',
       highlight: [
         { message: 'submit', from: 'c0', to: 'x0', note: 'register' },
         { message: 'submit', from: 'x0', to: 'm0', note: 'its own copy' },
@@ -62,18 +64,21 @@ export const namesOnAChain: Lesson = {
       change: { scenario: 'blockstack/deep-fork' },
       ask: {
         question:
-          'c0 and c1 register the same name on different sides. ' +
-          'Who owns it after ten confirmations?',
-        options: ['Whoever was first', 'Each of them, on their own side'],
-        answer: 'Each of them, on their own side',
+          'The users c0 and c1 register the same name on different sides of the partition. Who ' +
+          'owns the name after ten confirmations?',
+        options: [
+          'The user who registered first',
+          'Each user owns the name on its own side of the partition',
+        ],
+        answer: 'Each user owns the name on its own side of the partition',
       },
       windowMs: [0, 4840],
       say:
-        'Each name node trusts its own chain after ten blocks, ' +
-        'and cannot know that another one exists.',
+        'Each name node treats a block as final after ten confirmations. It cannot know that ' +
+        'the miners on the other side of the partition are building a different chain.',
       highlight: [
-        { node: 'n0', note: 'on the side of m0' },
-        { node: 'n1', note: 'on the side of m1' },
+        { node: 'n0', note: 'follows miner m0' },
+        { node: 'n1', note: 'follows miner m1' },
         { panel: 'Names', ids: ['n0', 'n1'], note: 'one name with two owners' },
         { panel: 'Blocks with operations', note: 'two branches' },
       ],
@@ -83,16 +88,18 @@ export const namesOnAChain: Lesson = {
       change: { scenario: 'blockstack/deep-fork' },
       ask: {
         question:
-          'The miners switch to the chain with more work. What ' +
-          'does the name node of the other side do?',
-        options: ['It changes the owner', 'It stops and reports the rewrite'],
-        answer: 'It stops and reports the rewrite',
+          'After the partition heals, all miners switch to the chain with more work. What does ' +
+          'the name node that followed the losing chain do?',
+        options: [
+          'The name node changes the owner of the name',
+          'The name node stops, and reports that confirmed blocks were replaced',
+        ],
+        answer: 'The name node stops, and reports that confirmed blocks were replaced',
       },
       windowMs: [4840, 5010],
       say:
-        'In the surviving chain, the name has the other owner. ' +
-        'Users may already have relied on the ' +
-        'old one, so the node stops and leaves the repair to people.',
+        'The name has a different owner in the winning chain. Users may already have relied on ' +
+        'the previous owner, so the name node stops and leaves the repair to human operators.',
       highlight: [
         { node: 'n0', note: 'its chain was replaced' },
         { panel: 'Names', ids: ['n0'], note: 'n0 stays at block 14 of the abandoned branch' },

@@ -43,7 +43,8 @@ export class FollowingNode implements NameNode {
   }
 
   /**
-   * Fetches the chain from the last processed block on, to see whether that block is still in it.
+   * Periodically fetches new blocks from the miner. The request includes the last processed block,
+   * so that this node notices if a fork has replaced that block.
    */
   private poll(): void {
     const { env, config } = this;
@@ -63,8 +64,8 @@ export class FollowingNode implements NameNode {
     const settled = blocks.filter((_, i) => this.rules.isSettled(blocks.length - 1 - i));
     if (this.isStopped || settled.length === 0) return;
     if (this.lastId !== undefined && settled.shift()!.id !== this.lastId) {
-      // Stop, because users may have relied on the names in the abandoned branch. The paper leaves
-      // this repair to human operators.
+      // A fork has replaced a processed block. Stop, because users may have relied on the names in
+      // the abandoned branch. The paper leaves the repair to human operators.
       this.isStopped = true;
       return this.config.onRewrite(this.height());
     }

@@ -14,7 +14,7 @@ import {
 import type { BlockstackObserver } from './observer.ts';
 
 export const MINERS: readonly string[] = ['m0', 'm1', 'm2'];
-/** Name node `nI` follows miner `mI`. */
+/** The IDs of the name nodes. `n0` reads the blockchain from miner `m0`, and `n1` from `m1`. */
 export const NAME_NODES: readonly string[] = ['n0', 'n1'];
 
 /** Runs a Bitcoin miner with a third of the mining power. */
@@ -48,14 +48,14 @@ export function serveMiner(
 export interface Progress {
   readonly height: number;
   readonly consensus: string;
-  /** The height at which the operation took effect, if it has. */
+  /** The height of the block in which the operation took effect, or undefined if it has not. */
   readonly effectiveAt?: number | undefined;
   readonly owner?: string | undefined;
 }
 
 /**
- * Serves a name node's state to users. Zone files are not in the chain (§3.2): a node stores them
- * by their hashes, and gets the ones that it lacks from its peer.
+ * Serves a name node's state to users. Zone files are not in the blockchain (§3.2). Each name node
+ * stores them by hash, and fetches a missing one from the other name node.
  */
 export function serveNames(env: Env, node: NameNode, hash: (zone: string) => string): void {
   const stored = (zoneHash: string): string | null =>
@@ -98,15 +98,19 @@ export function serveNames(env: Env, node: NameNode, hash: (zone: string) => str
 }
 
 /**
- * The ways in which the relay can falsify a level.
- * - `operations`: it replaces the operations, but keeps the hashes.
- * - `hash`: it also replaces the level's own hashes, so that they match the operations.
- * - `history`: it also replaces all later levels, so that only the trusted hash reveals the lie.
+ * The ways in which the relay can forge the data for a block that a thin client is verifying.
+ * - `operations`: replaces the block's operations, but keeps its hashes.
+ * - `hash`: also recomputes the block's hashes, so that they match the forged operations.
+ * - `history`: also forges all other blocks to match, so that only a comparison with the client's
+ *   trusted hash reveals the forgery.
  */
 export const LEVEL_LIES = ['none', 'operations', 'hash', 'history'] as const;
 export type LevelLie = (typeof LEVEL_LIES)[number];
 
-/** Returns the level at `height` of an invented history whose only operations are at `target`. */
+/**
+ * Builds a forged virtual chain in which block `target` contains `operations` and all other blocks
+ * are empty. Returns that chain's entry for block `height`.
+ */
 function inventLevel(
   height: number,
   target: number,
@@ -129,12 +133,16 @@ function inventLevel(
   return levels[height]!;
 }
 
-/** Runs a relay that users may send their transactions through, and fetch levels from. */
+/**
+ * Runs the untrusted relay. It forwards users' transactions to a miner, and thin clients' requests
+ * to a name node. A scenario can tell it to copy registrations, delay transactions or forge
+ * replies.
+ */
 export function serveRelay(env: Env, observer: BlockstackObserver): void {
   let isCopying = false;
   /**
-   * The false operations that the relay puts into levels. They are signed only once, so that all
-   * levels of an invented history are consistent with each other.
+   * The forged operations that the relay returns to thin clients. They are created once and reused,
+   * so that the hashes in successive replies are consistent with each other.
    */
   let falseOperations: readonly Operation[] | undefined;
   const submit = async (transaction: Transaction): Promise<true> => {

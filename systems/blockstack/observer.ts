@@ -1,4 +1,4 @@
-/** The state that the nodes of one run share, and the checks on the name nodes. */
+/** Holds the simulated cryptography that a run's nodes share, and checks the name nodes' state. */
 import type { Tester } from '../../harness/index.ts';
 import type { Transaction } from '../bitcoin/contract.ts';
 import { BitcoinNetwork, genesisOf } from '../bitcoin/network.ts';
@@ -17,7 +17,7 @@ import type { BlockstackLayers } from './reference.ts';
  * has to repeat operations needs several per name.
  */
 const COINS_PER_USER = 60;
-/** After the users have finished, the name nodes get this many block intervals to catch up. */
+/** The time that name nodes get to catch up after the users finish, in mean block intervals. */
 const SETTLE_INTERVALS = 300;
 
 export class BlockstackObserver {
@@ -26,11 +26,11 @@ export class BlockstackObserver {
   readonly nodes: Map<string, NameNode> = new Map();
   /** The name nodes that have stopped because a block that they had processed was replaced. */
   readonly stopped: Set<string> = new Set();
-  /** The record that each name must end with, according to its owner's confirmed operations. */
+  /** The expected final record of each name, according to its owner's confirmed operations. */
   readonly expected: Map<string, NameRecord> = new Map();
   /**
-   * True once a block that counted as confirmed has been replaced. Most guarantees no longer hold
-   * after that.
+   * True once a fork has replaced a block that had ten confirmations. After that, name nodes are no
+   * longer required to agree or to make progress.
    */
   isRewritten = false;
   private readonly t: Tester<{ readonly blockMs: number }, BlockstackLayers>;
@@ -54,8 +54,9 @@ export class BlockstackObserver {
   }
 
   /**
-   * Returns a transaction that carries an operation, signed by `user`.
-   * @param by the user whom the operation names as its signer. Any other than `user` is a forgery
+   * Returns a Bitcoin transaction that carries `action`, signed by `user`.
+   * @param by the signer that the operation claims to have. Pass a different user than `user` to
+   *   create a forged operation.
    */
   transactionOf(
     user: string,
@@ -76,7 +77,8 @@ export class BlockstackObserver {
    */
   sawChain(ids: readonly string[]): void {
     const height = ids.length - CONFIRMATIONS;
-    // A block's ID depends on all earlier blocks, so stop at the first block that is already known.
+    // Walk back only to the first height that is already recorded. A block's ID depends on all
+    // earlier blocks, so one comparison there also covers all lower heights.
     for (let h = height; h >= 1; h--) {
       const known = this.settledIds.get(h);
       this.isRewritten ||= known !== undefined && known !== ids[h - 1];
@@ -96,9 +98,13 @@ export class BlockstackObserver {
       const isSameHash = a.levelAt(height).consensus === b.levelAt(height).consensus;
       const areSame = namesOn(a, height) === namesOn(b, height);
       const difference = (): string =>
-        `after block ${height}, ${first} has ${namesOn(a, height)}, ` +
-        `and ${second} has ${namesOn(b, height)}`;
-      this.t.expect('a consensus hash determines the names', areSame || !isSameHash, difference);
+        `after block ${height}, the name records of ${first} are ${namesOn(a, height)}, but ` +
+        `those of ${second} are ${namesOn(b, height)}`;
+      this.t.expect(
+        'equal consensus hashes imply equal name records',
+        areSame || !isSameHash,
+        difference,
+      );
       if (isRewriteExcused && this.isRewritten) continue;
       this.t.expect('name nodes agree', areSame, difference);
     }
@@ -117,7 +123,7 @@ export class BlockstackObserver {
     this.expectAgreement(true);
     if (this.isRewritten) return;
     t.expectInTime(
-      'name nodes catch up',
+      'name nodes catch up with each other',
       !isBehind(),
       () => `a name node has not reached block ${height}`,
     );
@@ -125,10 +131,13 @@ export class BlockstackObserver {
       for (const [name, expected] of this.expected) {
         const actual = describe(name, node.namesAt(node.height()).get(name));
         t.expect(
-          "only its owner's current operations change a name",
+          "only the owner's unexpired operations change a name",
           actual === describe(name, expected),
           () => {
-            return `${id} has ${actual} instead of ${describe(name, expected)}`;
+            return (
+              `on the name node ${id}, the record is "${actual}", but the owner's operations ` +
+              `should have produced "${describe(name, expected)}"`
+            );
           },
         );
       }
@@ -140,5 +149,5 @@ function describe(name: string, record: NameRecord | undefined): string {
   if (record === undefined) return `no record of ${name}`;
   const { owner, zoneHash, isRevoked } = record;
   const zone = zoneHash && ` with zone ${zoneHash}`;
-  return `${name} of ${owner}${zone}${isRevoked ? ', revoked' : ''}`;
+  return `${name} owned by ${owner}${zone}${isRevoked ? ', revoked' : ''}`;
 }

@@ -4,7 +4,10 @@ import { FollowingNode } from './name-node.ts';
 import { type BlockstackRules, blockstackRules } from './rules.ts';
 import { makeSkipListClient } from './thin-client.ts';
 
-/** The replaceable parts of Blockstack. Only the reference implementation is given `rules`. */
+/**
+ * The parts of Blockstack that a known bug or a user's implementation can replace. `rules` exists
+ * to inject known bugs into the reference implementation.
+ */
 export interface BlockstackLayers {
   readonly makeNameNode: (env: Env, config: NameNodeConfig, rules: BlockstackRules) => NameNode;
   readonly makeThinClient: (config: ThinClientConfig, rules: BlockstackRules) => ThinClient;

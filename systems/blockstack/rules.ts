@@ -1,16 +1,20 @@
 import { CONFIRMATIONS, CONSENSUS_BLOCKS, type NameRecord, PREORDER_BLOCKS } from './contract.ts';
 
 /**
- * The protocol rules of name nodes and thin clients. Tests override one of them to inject a bug.
+ * The decisions that name nodes and thin clients make. Each is a separate method so that a known
+ * bug can override it.
  */
 export interface BlockstackRules {
   /** Returns true if a block with this many blocks after it may be processed. */
   isSettled(blocksAfter: number): boolean;
   /** Returns the data that is hashed to form a preorder's commitment. */
   committedTo(name: string, salt: string, owner: string): readonly string[];
-  /** Returns true if a preorder of this age, in blocks, allows a registration. */
+  /**
+   * Returns true if a registration has a valid preorder. `age` is the number of blocks since the
+   * matching preorder, or undefined if there is none.
+   */
   isPreordered(age: number | undefined): boolean;
-  /** Returns true if a name with this record may be registered. */
+  /** Returns true if a name may be registered. `record` is undefined if it has no owner yet. */
   isFree(record: NameRecord | undefined): boolean;
   /** Returns true if `user` may update, transfer or revoke the name with this record. */
   mayChange(record: NameRecord, user: string): boolean;
@@ -22,11 +26,14 @@ export interface BlockstackRules {
   /** Returns the data that is hashed to form a consensus hash. */
   consensusOver(operationsHash: string, previous: readonly string[]): unknown;
   /**
-   * Returns the exponent i of a thin client's next jump, which goes 2^i levels back. `distance` is
-   * the number of levels to its target.
+   * Chooses a thin client's next jump in the skip list, when the block to verify is `distance`
+   * blocks back. A result of `i` means a jump of 2^i blocks.
    */
   jump(distance: number): number;
-  /** Returns true if the hash of the fetched operations is the one that the level commits to. */
+  /**
+   * Returns true if `actualHash`, which a thin client computed from the operations that it fetched,
+   * equals the block's verified `operationsHash`.
+   */
   matchesOperations(actualHash: string, operationsHash: string): boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The scenarios that Blockstack has in addition to the standard ones. */
+/** Blockstack's scenarios, in addition to the standard ones that `defineSystem` generates. */
 import type { ClientPlan, Intent, SystemScenario } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { CONSENSUS_BLOCKS } from './contract.ts';
@@ -18,8 +18,8 @@ const user = (id: string, ...intents: Intent[]): ClientPlan => ({ id, settings: 
 const finish: BlockstackScenario['run'] = (_, cluster) => cluster.healAndFinish();
 
 /**
- * Finishes a run, after waiting until the name nodes have also processed the operations that users
- * submitted without waiting for the result.
+ * Ends a scenario in which users submit invalid operations and do not wait for the result. It first
+ * waits until the name nodes have had time to process those operations.
  */
 const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
   const height = (): number => cluster.observer.nodes.get('n0')!.height();
@@ -33,7 +33,10 @@ const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
   await cluster.healAndFinish(t.world.now());
 };
 
-/** Cuts m0 off from the other miners. Users and name nodes still reach their own miners. */
+/**
+ * Returns a fault that partitions m0 from the other miners. Users and name nodes still reach every
+ * miner.
+ */
 const splitMiners = (atMs: number, untilMs?: number): FaultAction => {
   return {
     id: `partition ${atMs}`,
@@ -57,22 +60,35 @@ const deepFork: BlockstackScenario = {
   }),
   async run(t, { observer }) {
     const limitMs = 600 * t.params.blockMs;
-    await t.expectDone('both sides register the name', limitMs, t.clientsDone(), () => {
-      return `a registration is still pending after ${limitMs} ms`;
-    });
+    await t.expectDone(
+      'registrations complete on both sides of a partition',
+      limitMs,
+      t.clientsDone(),
+      () => {
+        return `a registration is still pending after ${limitMs} ms`;
+      },
+    );
     t.world.heal();
     const untilMs = t.world.now() + limitMs;
     while (observer.stopped.size === 0 && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
-    t.expectInTime('a deep rewrite is reported', observer.stopped.size > 0, () => {
-      return 'one side of the partition has lost its blocks, but no name node has reported that';
-    });
+    t.expectInTime(
+      'a name node reports when a confirmed block is replaced',
+      observer.stopped.size > 0,
+      () => {
+        return (
+          'the miners on one side of the partition have abandoned confirmed blocks, but no name ' +
+          'node has reported that its blocks were replaced'
+        );
+      },
+    );
     observer.expectAgreement(true);
   },
 };
 
 export const scenarios: readonly BlockstackScenario[] = [
   { name: 'blockstack/chaos', atLeast: { 'under faults': 1 } },
-  // An operation takes many blocks, so these faults need more users to hit enough operations.
+  // Each operation takes many blocks, so a user performs only a few. The next two scenarios use
+  // more users, so that enough operations are in progress when the faults occur.
   { name: 'blockstack/near-timeouts', defaults: { clients: 12, operations: 4 } },
   { name: 'blockstack/delay-then-cut', defaults: { clients: 12, operations: 4 } },
   {
@@ -86,7 +102,7 @@ export const scenarios: readonly BlockstackScenario[] = [
   },
   {
     name: 'blockstack/front-runner',
-    description: 'the relay sees a registration, and submits its own copy first',
+    description: "a dishonest relay copies a user's registration, and submits the copy first",
     plan: () => ({
       profile: 'steady',
       clients: [user('c0', { op: 'copy' }, { op: 'register', via: 'x0' })],
@@ -95,7 +111,7 @@ export const scenarios: readonly BlockstackScenario[] = [
   },
   {
     name: 'blockstack/held-update',
-    description: 'the relay holds an update back, and submits it after a newer one',
+    description: "a dishonest relay delays a user's update, and submits it after a newer update",
     plan: () => ({
       clients: [user('c0', { op: 'register' }, { op: 'held-update' }, { op: 'update' })],
     }),
@@ -103,7 +119,9 @@ export const scenarios: readonly BlockstackScenario[] = [
   },
   {
     name: 'blockstack/invalid-operations',
-    description: 'the chain gets a forged transfer, and operations on a taken and a revoked name',
+    description:
+      'users submit a forged transfer, a registration of a taken name, and an update of a ' +
+      'revoked name, none of which may take effect',
     plan: () => ({
       profile: 'steady',
       clients: [
@@ -116,7 +134,7 @@ export const scenarios: readonly BlockstackScenario[] = [
   },
   {
     name: 'blockstack/lying-node',
-    description: 'a thin client fetches an old block from a node that lies about it',
+    description: 'a thin client verifies an old block through a node that returns forged data',
     atLeast: { 'detected lies': 3 },
     plan: () => ({
       clients: [
@@ -128,7 +146,8 @@ export const scenarios: readonly BlockstackScenario[] = [
   {
     name: 'blockstack/shallow-forks',
     description:
-      'the miners are repeatedly partitioned for a few blocks, which must change no name',
+      'the miners are repeatedly partitioned for a few blocks, and the short forks must not ' +
+      'affect the name records',
     atLeast: { 'abandoned blocks': 1 },
     plan: () => ({ faults: [0, 1, 2].map((i) => splitMiners(1000 * i, 1000 * i + 600)) }),
     run: (_, cluster) => cluster.healAndFinish(3000),

@@ -39,12 +39,16 @@ export const blockstack: Pack = defineSystem({
       nodes: () => NAME_NODES,
       start(env, { params: { blockMs }, layers, observer, index, t }) {
         const onRewrite = (height: number): void => {
-          t.expect('a name node stops only after a deep rewrite', observer.isRewritten, () => {
-            return (
-              `${env.id} reported that block ${height} was ` +
-              'replaced, but no settled block has been'
-            );
-          });
+          t.expect(
+            'a name node stops only if a confirmed block is replaced',
+            observer.isRewritten,
+            () => {
+              return (
+                `${env.id} reported that a fork replaced block ${height}, but no block with ten ` +
+                'confirmations has been replaced'
+              );
+            },
+          );
           observer.stopped.add(env.id);
           env.show({ rewrittenAt: height });
         };
@@ -65,7 +69,7 @@ export const blockstack: Pack = defineSystem({
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
     observer.expectAgreement(true);
-    return observer.isRewritten ? 'a settled block was replaced' : undefined;
+    return observer.isRewritten ? 'a fork replaced a block that had ten confirmations' : undefined;
   },
   afterHealing: (_, { observer }) => observer.expectRecords(),
   count(t, { observer: { network } }) {
@@ -77,42 +81,51 @@ export const blockstack: Pack = defineSystem({
   hints: [
     {
       checks: [
-        'the first to preorder gets the name',
-        "only its owner's current operations change a name",
+        'the first user to preorder a name gets it',
+        "only the owner's unexpired operations change a name",
       ],
-      guarantee: 'an operation takes effect only if it is valid in the state that precedes it',
+      guarantee: 'an operation takes effect only if it is valid after all earlier operations',
       source: 'Blockstack §3.1',
       tests: [],
       questions: [
-        'Who must have signed the operation, and who must have made the preorder?',
-        'How old may its consensus hash be?',
+        "Does the node check that the name's owner signed an operation, and that the user who " +
+          'registers a name also made its preorder?',
+        'Does the node ignore an operation whose consensus hash is more than 30 blocks old?',
       ],
     },
     {
       checks: [
         'name nodes agree',
-        'name nodes catch up',
-        'a consensus hash determines the names',
-        'a name node stops only after a deep rewrite',
-        'a deep rewrite is reported',
-        'both sides register the name',
+        'name nodes catch up with each other',
+        'equal consensus hashes imply equal name records',
+        'a name node stops only if a confirmed block is replaced',
+        'a name node reports when a confirmed block is replaced',
+        'registrations complete on both sides of a partition',
       ],
       guarantee:
-        'name nodes agree unless a block with ten confirmations is replaced, and then one stops',
+        'name nodes agree, unless a fork replaces a block with ten confirmations, in which ' +
+        'case the affected name node stops',
       source: 'Blockstack §4.1',
       tests: [],
       questions: [
-        'Which blocks does a node process, and how does it notice that one has been replaced?',
-        'What if its miner has restarted, and has a shorter chain for a while?',
+        'Does the node wait for ten confirmations? How does it notice that a fork has replaced ' +
+          'a block that it has processed?',
+        'What does the name node do if its miner restarts and briefly has a shorter chain?',
       ],
     },
     {
-      checks: ['a thin client accepts exactly the true operations', 'verification is logarithmic'],
-      guarantee: 'one trusted consensus hash authenticates all earlier operations in a few jumps',
+      checks: [
+        'a thin client accepts genuine operations and rejects forged ones',
+        'a thin client needs a logarithmic number of requests',
+      ],
+      guarantee:
+        'from one trusted consensus hash, a thin client can verify any earlier operation in a ' +
+        'logarithmic number of requests',
       source: 'Blockstack §4.1',
       tests: [],
       questions: [
-        'Which hashes can the client trust after each level? What ties the operations to them?',
+        'Does the thin client check each fetched block against a hash that it already trusts? ' +
+          'Does it also recompute the hash of the operations?',
       ],
     },
   ],

@@ -1,4 +1,7 @@
-/** Simplified name verification (§4.1). The consensus hashes form a skip list. */
+/**
+ * A thin client that uses simplified name verification (§4.1). Each block's consensus hash covers
+ * the hashes of the blocks 1, 2, 4, ... before it, so the client can jump back as in a skip list.
+ */
 import type { ThinClient, ThinClientConfig } from './contract.ts';
 import type { BlockstackRules } from './rules.ts';
 
@@ -12,15 +15,18 @@ export function makeSkipListClient(
       for (;;) {
         const { operations, operationsHash, previous } = await fetchLevel(height);
         if (hash(rules.consensusOver(operationsHash, previous)) !== consensus) {
-          log(`rejected level ${height}: its hashes do not lead to the trusted consensus hash`);
+          log(
+            `rejected the data for block ${height}: it does not match the trusted consensus hash`,
+          );
           return undefined;
         }
         if (height === target) {
           if (rules.matchesOperations(hash(operations), operationsHash)) return operations;
-          log(`rejected level ${height}: its operations do not match their hash`);
+          log(`rejected the data for block ${height}: the operations do not match their hash`);
           return undefined;
         }
-        // The trusted hash covers `previous`, so those hashes can now be trusted too.
+        // The earlier consensus hashes in `previous` have just been verified against a trusted
+        // hash, so the client can trust any of them for the next jump.
         const jump = rules.jump(height - target);
         consensus = previous[jump]!;
         height -= 1 << jump;

@@ -1,4 +1,4 @@
-/** A user who owns one name. */
+/** Blockstack's client: a user who registers a name, changes it, and verifies past operations. */
 import type { Tester } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import {
@@ -49,7 +49,7 @@ export class User {
     const commitment = observer.cryptography.commitmentOf(name, salt, env.id);
     await this.perform({ op: 'preorder', commitment }, name, route);
     const owner = await this.perform({ op: 'register', name, salt }, name, route);
-    this.t.expect('the first to preorder gets the name', owner !== 'x0', () => {
+    this.t.expect('the first user to preorder a name gets it', owner !== 'x0', () => {
       return (
         `${env.id} preordered ${name}, but the relay x0 ` +
         'copied the registration and got the name'
@@ -68,7 +68,8 @@ export class User {
   }
 
   /**
-   * Performs an action on the user's own name. It does nothing if the user does not own the name.
+   * Performs an action on a name, and records `effect` as the expected change to the name's record.
+   * Does nothing if this user does not own the name or has revoked it.
    */
   async change(
     action: Action & { name: string },
@@ -93,7 +94,10 @@ export class User {
     else await this.call(route.via, 'submit', transaction);
   }
 
-  /** Submits a transfer of the user's name that the relay has signed in the user's place. */
+  /**
+   * Submits a forged operation that would make the attacker x0 the owner of this user's name. The
+   * operation claims to be from this user, but x0 has signed it.
+   */
   async forgeTransfer(name: string, route: Route): Promise<void> {
     const { consensus } = await this.progress(route);
     const action: Action = { op: 'transfer', name, to: 'x0' };
@@ -105,14 +109,16 @@ export class User {
   async registerTaken(name: string, route: Route): Promise<void> {
     const salt = this.env.random.token();
     const commitment = this.observer.cryptography.commitmentOf(name, salt, this.env.id);
-    // Without a name, `perform` waits for the preorder although another user is the owner.
+    // Pass an empty name. With the real name, `perform` would see that another user owns it and
+    // return before the preorder is confirmed.
     await this.perform({ op: 'preorder', commitment }, '', route);
     await this.attempt({ op: 'register', name, salt }, route, false);
   }
 
   /**
-   * Has the thin client fetch the block of the user's last operation through the relay, which tells
-   * the given lie. Asserts that the client accepts only the true operations.
+   * Uses the thin client to verify the block of this user's last operation. The client fetches its
+   * data through the relay, which forges it as `lie` specifies. Asserts that the client accepts
+   * genuine operations and never accepts forged ones.
    */
   async verify(lie: LevelLie, route: Route): Promise<void> {
     const { lastHeight: target, observer } = this;
@@ -131,17 +137,20 @@ export class User {
       operations === undefined
         ? lie !== 'none'
         : JSON.stringify(operations) === JSON.stringify(truth.operations);
-    this.t.expect('a thin client accepts exactly the true operations', isRight, () => {
-      return (
-        `${this.env.id} ${operations === undefined ? 'rejected the true' : 'accepted false'} ` +
-        `operations of block ${target}`
-      );
-    });
+    this.t.expect(
+      'a thin client accepts genuine operations and rejects forged ones',
+      isRight,
+      () => {
+        return operations === undefined
+          ? `${this.env.id} rejected the genuine operations of block ${target}`
+          : `${this.env.id} accepted forged operations for block ${target}`;
+      },
+    );
   }
 
   /**
-   * Repeats an action until it has taken effect, or another user owns the name. An attempt whose
-   * consensus hash has become too old can never take effect, so it is safe to repeat.
+   * Submits an action until it has taken effect or another user owns the name. It resubmits only
+   * after the previous attempt has expired, so the action cannot take effect twice.
    * @returns the name's owner
    */
   private async perform(action: Action, name: string, route: Route): Promise<string | undefined> {

@@ -41,11 +41,11 @@ const cluster: ClusterView = clusterView<ShownNode>({
   },
   narrate({ id, fields: { owners, ignored, rewrittenAt } }, before) {
     if (rewrittenAt !== before.rewrittenAt)
-      return `${id} stops, because its block ${rewrittenAt} has been replaced.`;
+      return `${id} stops, because a fork has replaced its confirmed block ${rewrittenAt}.`;
     if (ignored !== before.ignored) return `${id} ignores an operation: ${ignored}.`;
     return ownersText(owners) === ownersText(before.owners)
       ? undefined
-      : `${id} now lists these owners: ${ownersText(owners)}.`;
+      : `According to ${id}, the names and their owners are now: ${ownersText(owners)}.`;
   },
   requests: [
     { label: 'Register bob.id', intent: { op: 'register', name: 'bob.id', via: 'x0' } },
@@ -69,7 +69,7 @@ const cluster: ClusterView = clusterView<ShownNode>({
     {
       kind: 'tree',
       title: 'Blocks with operations',
-      caption: 'a block is indented below the previous one of its branch',
+      caption: 'Each block is indented below the previous listed block of the same branch.',
       read(state) {
         const blocks = new Map(
           state

@@ -1,8 +1,10 @@
 /**
- * The virtual chain: a state machine of names on top of a blockchain that knows nothing about them.
- * Ali, Shea, Nelson and Freedman, "Blockstack: A New Internet for Decentralized Applications",
- * 2017, §3.1 and §4.1. Miners include any operation, so each node decides for itself which ones are
- * valid.
+ * The virtual chain: a state machine that computes name records from the operations stored in a
+ * blockchain. Miners do not validate these operations, so each name node decides for itself which
+ * are valid.
+ *
+ * See Ali, Shea, Nelson and Freedman, "Blockstack: A New Internet for Decentralized Applications",
+ * 2017, §3.1 and §4.1.
  */
 import {
   FIRST_LEVEL,
@@ -21,9 +23,9 @@ export class VirtualChain {
   readonly levels: Level[] = [FIRST_LEVEL];
   /** The name records after each processed block, by height. */
   readonly names: Names[] = [new Map()];
-  /** The height of each consensus hash. */
+  /** Maps each consensus hash to the height of its block. */
   private readonly heights = new Map([[FIRST_LEVEL.consensus, 0]]);
-  /** The height of the latest preorder of each commitment, in the blocks before the current one. */
+  /** Maps each preordered commitment to the height of the last processed block that contains it. */
   private readonly preorders = new Map<string, number>();
   /** The signatures of the operations that have taken effect. */
   private readonly applied = new Set<number>();
@@ -35,7 +37,7 @@ export class VirtualChain {
     this.rules = rules;
   }
 
-  /** Processes the next block. Returns the reasons for which operations were ignored. */
+  /** Processes the operations of the next block. Returns one reason per ignored operation. */
   append(all: readonly Operation[]): string[] {
     const { levels, config, rules } = this;
     const height = levels.length;
@@ -46,8 +48,9 @@ export class VirtualChain {
       return problem;
     });
     const operations = all.filter((_, i) => problems[i] === undefined);
-    // Preorders count from the next block on. Otherwise anyone could block a registration by
-    // repeating its commitment just before it.
+    // Record this block's preorders only after applying all of its operations. A registration needs
+    // a preorder from an earlier block. If preorders took effect at once, an attacker could block a
+    // registration by repeating its preorder just before it in the same block.
     for (const { content } of operations) {
       if (content.op === 'preorder') this.preorders.set(content.commitment, height);
     }
@@ -71,14 +74,17 @@ export class VirtualChain {
     const { config, rules, preorders } = this;
     const ageOf = (then: number | undefined): number | undefined =>
       then === undefined ? then : height - then;
-    if (!config.verify(operation)) return `${by} did not sign the ${action.op}`;
+    if (!config.verify(operation))
+      return `the ${action.op} operation has no valid signature from ${by}`;
     // Requiring a recent consensus hash ties an operation to one branch. It also makes the
     // operation expire, so that its signer knows when it can no longer take effect.
     if (!rules.isRecent(ageOf(this.heights.get(action.consensus)))) {
-      return `the ${action.op} of ${by} has an old or unknown consensus hash`;
+      return `the ${action.op} operation from ${by} has an expired or unknown consensus hash`;
     }
-    // Anyone can copy a signed operation into a new transaction, to undo a later update.
-    if (this.applied.has(operation.signature)) return `the ${action.op} of ${by} is a replay`;
+    // Reject replays. Otherwise an attacker could copy an old signed update into a new transaction,
+    // and so undo a later update.
+    if (this.applied.has(operation.signature))
+      return `the ${action.op} operation from ${by} has already been applied`;
     if (action.op === 'preorder') return undefined;
     const { name } = action;
     const record = names.get(name);

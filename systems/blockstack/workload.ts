@@ -1,4 +1,4 @@
-/** Users who register and change names, and who also try operations that must fail. */
+/** The workload: users register and change names, and also submit invalid operations. */
 import { z } from 'zod';
 import {
   type ClientLoad,
@@ -13,11 +13,12 @@ import type { User } from './user.ts';
 export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
 
 /**
- * The operations that a user's plan may contain. The following ones are attacks:
- * - `steal`: tries to transfer the name of c0 to the user.
- * - `held-update`: gives the relay an update, which it submits only after it has expired.
- * - `forged-transfer`: submits a transfer of the name that its owner has not signed.
- * - `register-taken`, `update-revoked`: tries that operation, which must have no effect.
+ * The operations that a user's plan may contain. The following attacks must have no effect:
+ * - `steal`: tries to transfer the name that c0 owns to this user.
+ * - `held-update`: gives the relay an update, which the relay submits only after it has expired.
+ * - `forged-transfer`: submits a transfer that the name's owner has not signed.
+ * - `register-taken`: tries to register a name that already has an owner.
+ * - `update-revoked`: tries to update a revoked name.
  * - `copy`: tells the relay to submit its own copy of every registration first.
  */
 const OPS = [
@@ -105,8 +106,9 @@ export const nameWorkload: Workload<ClientLoad, User> = {
       }
     });
   },
-  // No final read is needed, because Blockstack's own checks inspect the name nodes.
+  // Skip the usual final read of all data, because `BlockstackObserver` checks the name nodes.
   audit: () => Promise.resolve(),
-  // Require little activity, because a deep fork stops the name nodes, and the users then stop too.
+  // Require only half of the planned operations. A fork of more than ten blocks stops a name node,
+  // and its users then cannot finish.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };
