@@ -1,7 +1,10 @@
 /**
- * Browsers and monitors: Laurie, Langley and Kasper, RFC 6962, §5, and Cox, "Transparent Logs for
- * Skeptical Clients", 2019. An auditor keeps one head, and accepts another only with a proof that
- * the two describe the same log. Gossip extends that to the heads that other auditors have seen.
+ * The auditors of the log: browsers and monitors. An auditor stores one signed tree head, and
+ * accepts a new head only with a proof that one tree is a prefix of the other. Auditors also gossip
+ * their heads, so they notice if the log shows them different trees.
+ *
+ * See Laurie, Langley and Kasper, RFC 6962, §5, and Cox, "Transparent Logs for Skeptical Clients",
+ * 2019.
  */
 import type { Env } from '../../sim/index.ts';
 import {
@@ -18,8 +21,9 @@ import { isWellFormed, MerkleTree, rootFromInclusion, rootsFromConsistency } fro
 import type { CtRules } from './rules.ts';
 
 /**
- * Tree heads and SCTs that the log has signed. An auditor gossips either its own tree head, or the
- * heads and SCTs that are its evidence that the log has lied.
+ * A gossip message, which contains tree heads and signed certificate timestamps (SCTs) from the
+ * log. An auditor normally sends its latest tree head. Once it has caught the log lying, it sends
+ * the heads and SCTs that prove the lie.
  */
 export interface Statements {
   readonly heads: readonly TreeHead[];
@@ -29,9 +33,11 @@ export interface Statements {
 interface AuditorState {
   /** The newest tree head that is known to be consistent with all earlier ones. */
   head?: TreeHead;
-  /** The SCTs whose inclusion has not been proved yet. */
+  /** The signed certificate timestamps (SCTs) for which the log has not yet proved inclusion. */
   unproved: Sct[];
-  /** The signed tree heads and SCTs for which this auditor has accused the log, if it has. */
+  /**
+   * The signed statements that prove that the log lied. Undefined until this auditor finds a lie.
+   */
   evidence?: Statements;
 }
 
@@ -52,7 +58,10 @@ export class Auditor implements Browser {
     this.state = env.disk.load<AuditorState>(FILE, { unproved: [] });
     env.receive({
       gossip: ({ heads, scts }: Statements, peer) => {
-        this.gossiped.set(peer, this.onlySigned(heads, config.verifyHead, `a head from ${peer}`));
+        this.gossiped.set(
+          peer,
+          this.onlySigned(heads, config.verifyHead, `a tree head from ${peer}`),
+        );
         for (const sct of this.onlySigned(scts, config.verifySct, `an SCT from ${peer}`))
           this.remember(sct);
       },
@@ -61,12 +70,14 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Returns true if the log has signed the SCT and the SCT is for this certificate. The log's
-   * promise to include the certificate is checked once the merge delay has passed.
+   * Returns true if `sct` is the log's signed promise to include this certificate. The auditor
+   * saves the promise, and checks after the merge delay that the log has kept it.
    */
   accept(certificate: Certificate, sct: Sct): boolean {
-    if (!this.config.verifySct(sct)) return this.reject('the log did not sign its SCT');
-    if (sct.content.leaf !== leafOf(certificate)) return this.reject('its SCT is for another one');
+    if (!this.config.verifySct(sct))
+      return this.reject("the log did not sign the certificate's SCT");
+    if (sct.content.leaf !== leafOf(certificate))
+      return this.reject('the SCT was issued for a different certificate');
     this.remember(sct);
     return true;
   }
@@ -78,16 +89,16 @@ export class Auditor implements Browser {
 
   /**
    * Returns the tree heads or SCTs that have a valid signature from the log. Writes a line to the
-   * trace for each of the others.
+   * trace for each one that does not.
    */
   private onlySigned<T>(
     statements: readonly T[],
     verify: (statement: T) => boolean,
-    label: string,
+    description: string,
   ): T[] {
     return statements.filter((statement) => {
       const isSigned = verify(statement);
-      if (!isSigned) this.env.log(`rejected ${label}: the log did not sign it`);
+      if (!isSigned) this.env.log(`rejected ${description}: the log did not sign it`);
       return isSigned;
     });
   }
@@ -103,14 +114,15 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Checks the log's latest tree head, the gossiped heads and the unproved SCTs. A failed RPC is no
-   * evidence of a lie, so the check is left to a later audit.
+   * Checks the log's latest tree head, the heads that peers have gossiped, and the certificates
+   * whose inclusion is unproved. If an RPC fails, the check is left to a later audit, because the
+   * failure does not prove that the log lied.
    */
   protected async audit(): Promise<void> {
     const latest = await this.call('getHead', {});
     if (latest !== undefined) {
       if (this.config.verifyHead(latest)) await this.onHeadFromLog(latest);
-      else this.env.log('rejected a head: the log did not sign it');
+      else this.env.log('rejected a tree head: it has no valid signature from the log');
     }
     for (const [peer, heads] of [...this.gossiped]) {
       this.gossiped.delete(peer);
@@ -127,7 +139,10 @@ export class Auditor implements Browser {
     return this.checkConsistency(head);
   }
 
-  /** Requires the log to prove that the earlier of two heads is a prefix of the later one. */
+  /**
+   * Checks that `other` is consistent with this auditor's tree head, which means that the older
+   * tree is a prefix of the newer one. Adopts the newer head if so, and accuses the log if not.
+   */
   private async checkConsistency(other: TreeHead): Promise<void> {
     const { head: own = other } = this.state;
     const [older, newer] = [own, other].toSorted(byTimeAndSize) as [TreeHead, TreeHead];
@@ -148,7 +163,7 @@ export class Auditor implements Browser {
         : undefined;
       if (!provesConsistency(roots, [oldRoot, root])) {
         return this.accuse(
-          `the tree of ${size} entries does not extend that of ${oldSize}`,
+          `the tree of ${size} entries does not extend the earlier tree of ${oldSize} entries`,
           evidence,
         );
       }
@@ -168,7 +183,10 @@ export class Auditor implements Browser {
     this.env.show({ size: head.content.size, root: head.content.root.slice(0, 4) });
   }
 
-  /** Requires an inclusion proof once this auditor's tree head is later than the SCT's deadline. */
+  /**
+   * Checks that the log has included the certificate that `sct` promises. Does nothing until this
+   * auditor has a tree head that was signed after the certificate's merge delay ended.
+   */
   private async checkInclusion(sct: Sct): Promise<void> {
     const { state, rules, config } = this;
     const { head } = state;
@@ -181,10 +199,13 @@ export class Auditor implements Browser {
       ? rootFromInclusion(leaf, { index: reply.index, size }, reply.proof, rules.split)
       : undefined;
     if (!rules.provesInclusion(computed, root)) {
-      return this.accuse('the log cannot prove that it kept a promise', {
-        heads: [head],
-        scts: [sct],
-      });
+      return this.accuse(
+        'the log cannot prove that it included a certificate that it promised to include',
+        {
+          heads: [head],
+          scts: [sct],
+        },
+      );
     }
     state.unproved = state.unproved.filter((other) => other !== sct);
     this.save();
@@ -198,8 +219,8 @@ export class Auditor implements Browser {
   }
 
   /**
-   * Accuses the log, and saves the evidence so that it is gossiped from now on. Peers do not trust
-   * the accusation, but check the evidence against the log themselves.
+   * Reports that the log has lied, and saves the evidence so that it is gossiped from now on. Peers
+   * that receive the evidence verify it themselves.
    */
   protected accuse(reason: string, evidence: Statements): void {
     if (this.state.evidence !== undefined) return;
@@ -225,7 +246,10 @@ function byTimeAndSize({ content: a }: TreeHead, { content: b }: TreeHead): numb
   return a.timeMs - b.timeMs || a.size - b.size;
 }
 
-/** An auditor that also fetches every entry, and shows it to the owner of its name (§5.3). */
+/**
+ * An auditor that also downloads every certificate in the log, and reports each one to the owner of
+ * the certificate's domain name (§5.3).
+ */
 export class Monitor extends Auditor {
   private readonly notifyOwner: MonitorConfig['notifyOwner'];
   private readonly tree: MerkleTree;
@@ -248,7 +272,10 @@ export class Monitor extends Auditor {
     if (entries === undefined) return;
     tree.leaves.push(...entries.map(leafOf));
     if (!rules.matchesEntries(tree.root(), head.content.root)) {
-      return this.accuse('the entries do not match the signed root', { heads: [head], scts: [] });
+      return this.accuse('the entries that the log returned do not hash to its signed root', {
+        heads: [head],
+        scts: [],
+      });
     }
     for (const certificate of entries) this.notifyOwner(certificate);
   }

@@ -42,11 +42,12 @@ const gossipOfEqualSizes: Partial<CtLayers> = {
 export const bugs: readonly Bug<CtLayers>[] = [
   {
     id: 'CT1',
-    title: 'A browser accepts a newer head without a consistency proof',
+    title: 'A browser accepts a newer tree head without a consistency proof',
     guarantee: 'a certificate that was in the log stays in the log',
     lesson:
-      'The log can include a certificate just long enough for the victim to check it. Only the ' +
-      "victim's old head proves that the certificate was ever there.",
+      'A dishonest log can include a forged certificate just long enough for a browser to ' +
+      'check it, and then remove it. The browser notices only if it demands proof that each ' +
+      'new tree extends its previous tree.',
     scenarios: ['ct/replace'],
     seam: 'contract',
     layers: { makeCtBrowser: (...args) => new TrustingBrowser(...args) },
@@ -63,11 +64,12 @@ export const bugs: readonly Bug<CtLayers>[] = [
   },
   {
     id: 'CT3',
-    title: 'Gossip compares only heads of equal size',
+    title: 'Auditors compare a gossiped tree head with their own only if the sizes are equal',
     guarantee: 'all auditors see the same log',
     lesson:
-      'A log with two trees can keep their sizes different. Heads of different sizes need a ' +
-      'consistency proof.',
+      'A log that shows different trees to different auditors can make sure that their sizes ' +
+      'always differ. Auditors must therefore ask for a consistency proof between tree heads ' +
+      'of different sizes.',
     scenarios: ['ct/split'],
     seam: 'contract',
     layers: gossipOfEqualSizes,
@@ -75,28 +77,31 @@ export const bugs: readonly Bug<CtLayers>[] = [
   {
     id: 'CT4',
     title: 'An inclusion proof is not compared with the signed root',
-    guarantee: 'the log keeps its promises',
+    guarantee: 'the log includes every certificate that it has promised to include',
     lesson:
-      'Any path of the right length hashes to some root. It proves that a certificate is in the ' +
-      'log only if that root is the one that the log signed.',
+      'Any list of hashes of the right length leads to some root hash. An inclusion proof is ' +
+      'valid only if that root hash equals the one that the log signed.',
     scenarios: ['ct/forge-proof'],
     layers: { rules: { provesInclusion: (computed) => computed !== undefined } },
   },
   {
     id: 'CT5',
-    title: 'The monitor does not compute the root of the entries',
+    title: 'The monitor does not check the downloaded entries against the signed root',
     guarantee: 'the monitor sees every certificate in the tree',
-    lesson: 'Entries are not signed. Only their root ties them to the head that the browsers have.',
+    lesson:
+      'The log signs only the root hash, not individual entries. Unless the monitor recomputes ' +
+      'the root from the entries, the log can return a harmless certificate in place of a ' +
+      'forged one.',
     scenarios: ['ct/disguise'],
     layers: { rules: { matchesEntries: () => true } },
   },
   {
     id: 'CT6',
-    title: 'The log signs a head before its entries are on disk',
+    title: "The log signs a tree head before the tree's entries are on disk",
     guarantee: 'an honest log is never accused',
     lesson:
-      'If a crash loses entries, the log later signs a tree that contradicts its earlier head. ' +
-      'Auditors cannot distinguish that from a deliberate lie.',
+      'If a crash loses entries that a signed tree head covers, the log later signs a tree ' +
+      'that contradicts that head. Auditors cannot distinguish this from a deliberate lie.',
     scenarios: ['ct/slow-disk'],
     layers: { rules: { signableSize: (_, received) => received } },
   },
@@ -105,22 +110,26 @@ export const bugs: readonly Bug<CtLayers>[] = [
     title: 'The log is a hash chain instead of a balanced tree',
     guarantee: 'the length of a proof is logarithmic in the size of the log',
     class: 'performance',
-    lesson: 'A chain is just as safe, but a proof for an old entry contains all later entries.',
+    lesson:
+      'A hash chain is as secure as a balanced Merkle tree, but its proof for an old entry ' +
+      'needs one hash for every later entry.',
     scenarios: ['ct/short-proofs'],
     layers: { rules: { split: (size) => size - 1 } },
   },
   {
     id: 'CT8',
-    title: 'Two heads of the same size are not compared',
+    title: 'An auditor does not compare the roots of two tree heads of the same size',
     guarantee: 'all auditors see the same log',
-    lesson: 'Heads of the same size need no consistency proof, but their roots must be equal.',
+    lesson:
+      'Two tree heads of the same size need no consistency proof, but an auditor must still ' +
+      'check that their root hashes are equal.',
     scenarios: ['ct/twin'],
     layers: { rules: { isSameTree: () => true } },
   },
   {
     id: 'CT9',
-    title: 'A browser accepts a certificate before it has saved the SCT',
-    guarantee: 'the log keeps its promises',
+    title: 'A browser accepts a certificate without saving its signed timestamp (SCT) to disk',
+    guarantee: 'the log includes every certificate that it has promised to include',
     lesson:
       'The signed certificate timestamp (SCT) is the only evidence that the log promised to ' +
       'include the certificate. A crash erases an SCT that has not been saved.',
@@ -130,10 +139,11 @@ export const bugs: readonly Bug<CtLayers>[] = [
   },
   {
     id: 'CT10',
-    title: 'A browser accepts a newer head if the request for its proof fails',
+    title: 'A browser accepts a newer tree head if the request for a consistency proof fails',
     guarantee: 'a certificate that was in the log stays in the log',
     lesson:
-      'The log decides which requests fail, so it could avoid every proof that it cannot give.',
+      'A dishonest log can simply not reply when it has no valid proof. A browser must keep ' +
+      'its old tree head until it has received and verified the proof.',
     scenarios: ['ct/stall'],
     seam: 'contract',
     layers: { makeCtBrowser: (...args) => new ImpatientBrowser(...args) },

@@ -23,7 +23,7 @@ test('an auditor rejects badly signed gossip, and the trace gives the reason', a
   const records = JSON.stringify(trace.records);
 
   expect(result.verdict).toBe('pass');
-  expect(records).toContain('rejected a head from b0: the log did not sign it');
+  expect(records).toContain('rejected a tree head from b0: the log did not sign it');
   expect(records).toContain('rejected an SCT from b0: the log did not sign it');
 });
 
@@ -47,7 +47,7 @@ test('a resubmitted certificate gets the same SCT, even after a restart', async 
   expect(scts).toEqual([scts[0], scts[0], scts[0]]);
 });
 
-test('a browser that does not wait for the merge delay is caught', async () => {
+test('a browser that does not wait for the merge delay fails the scenario', async () => {
   const makeCtBrowser: CtLayers['makeCtBrowser'] = (env, config, rules) =>
     ctLayers.makeCtBrowser(env, { ...config, mergeMs: config.mergeMs / 2 }, rules);
   const { result } = await runScenario(quiet, 1, { layers: { makeCtBrowser } });
@@ -55,7 +55,7 @@ test('a browser that does not wait for the merge delay is caught', async () => {
   expect(result.reason).toContain('accused the log, which has not lied');
 });
 
-test('a head breaks no promise if the disk is slower than the merge delay', async () => {
+test('a slow disk does not make the log sign a head that lacks an overdue entry', async () => {
   const mergeMs = 10;
   let sct: Sct | undefined;
   let head: TreeHead | undefined;
@@ -77,6 +77,7 @@ test('a head breaks no promise if the disk is slower than the merge delay', asyn
   };
   await runScenario({ ...quiet, run }, 1, { params: { mergeMs } });
 
-  // The head has only the scenario's own two certificates, so it must not be past the deadline.
+  // The tree head covers only the two certificates that `ct/quiet` added, because the third is not
+  // on disk yet. Its timestamp must therefore stop at the third certificate's merge deadline.
   expect(head!.content).toMatchObject({ size: 2, timeMs: sct!.content.timeMs + mergeMs });
 });

@@ -9,7 +9,7 @@ import { hashLeaf } from './hashes.ts';
 
 export { EMPTY_ROOT, hashChildren } from './hashes.ts';
 
-/** A certificate binds a name to a key. */
+/** A simplified TLS certificate, which binds a domain name to a public key. */
 export interface Certificate {
   readonly name: string;
   readonly key: string;
@@ -21,10 +21,13 @@ export function leafOf({ name, key, serial }: Certificate): string {
   return hashLeaf(JSON.stringify([name, key, serial]));
 }
 
-/** The log's promise to include a leaf within the merge delay: a signed certificate timestamp. */
+/**
+ * A signed certificate timestamp (SCT): the log's promise to add the certificate with hash `leaf`
+ * to its tree within the merge delay after `timeMs`.
+ */
 export type Sct = Signed<{ readonly leaf: string; readonly timeMs: number }>;
 
-/** A signed tree head. All times are read from the log's own clock. */
+/** A signed tree head: the size and root hash of the log's tree at `timeMs` on the log's clock. */
 export type TreeHead = Signed<{
   readonly size: number;
   readonly root: string;
@@ -48,26 +51,29 @@ export interface CtLog {
 /** The settings of a browser or a monitor. */
 export interface AuditorConfig {
   readonly log: string;
-  /** The other browsers and monitors. They are honest. */
+  /** The IDs of the other browsers and monitors, with which this node gossips. All are honest. */
   readonly peers: readonly string[];
   /**
-   * The maximum merge delay, in ms. A tree head whose time is more than this much later than an
-   * SCT's time must include the SCT's leaf.
+   * The maximum merge delay, in ms. If the log promised a certificate at time `t`, every tree head
+   * with a time later than `t + mergeMs` must include that certificate.
    */
   readonly mergeMs: number;
   /** The mean interval at which to contact the log and a peer, in ms. */
   readonly gossipMs: number;
-  /** Returns true if the log has really signed the SCT. */
+  /** Returns true if the signed certificate timestamp has a valid signature from the log. */
   readonly verifySct: (sct: Sct) => boolean;
-  /** Returns true if the log has really signed the tree head. */
+  /** Returns true if the tree head has a valid signature from the log. */
   readonly verifyHead: (head: TreeHead) => boolean;
-  /** Accuses the log. Call it only with proof: a log that does not reply may just be cut off. */
+  /**
+   * Reports that the log has lied. Call it only with proof. A missing reply is not proof, because
+   * the network may have lost it.
+   */
   readonly accuse: (reason: string) => void;
 }
 
 /** The settings of a monitor. */
 export interface MonitorConfig extends AuditorConfig {
-  /** Shows a logged certificate to the owner of its name. Repeated calls are harmless. */
+  /** Reports a logged certificate to the owner of its domain name. Repeated calls are harmless. */
   readonly notifyOwner: (certificate: Certificate) => void;
 }
 
@@ -76,7 +82,7 @@ export interface Browser {
   accept(certificate: Certificate, sct: Sct): boolean;
 }
 
-/** Starts a browser from the state on its disk. */
+/** Creates a browser, which restores its state from its disk. Called at every start and restart. */
 export type MakeCtBrowser = (env: Env, config: AuditorConfig) => Browser;
-/** Starts a monitor from the state on its disk. */
+/** Creates a monitor, which restores its state from its disk. Called at every start and restart. */
 export type MakeCtMonitor = (env: Env, config: MonitorConfig) => unknown;

@@ -7,7 +7,10 @@ import type { CtScenario } from './scenarios.ts';
 
 type ProofKind = 'inclusion' | 'consistency';
 
-/** Builds every proof of one kind for a tree, and returns the length of the longest. */
+/**
+ * Builds a Merkle tree of `size` leaves, and returns the number of hashes in its longest proof of
+ * the given kind.
+ */
 function longestProof(t: Tester<unknown, CtLayers>, kind: ProofKind, size: number): number {
   const leaves = Array.from({ length: size }, (_, i) => hashLeaf(String(i)));
   const tree = new MerkleTree(leaves, t.declaredLayers().rules.split);
@@ -22,7 +25,10 @@ export const proofs: Scenario = defineScenario({
   once: true,
   params: z.object({
     entries: z.int().min(2).max(4096).default(100).describe('number of entries in the log'),
-    kind: z.enum(['inclusion', 'consistency']).default('inclusion').describe('the kind of proof'),
+    kind: z
+      .enum(['inclusion', 'consistency'])
+      .default('inclusion')
+      .describe('the kind of Merkle proof to measure'),
   }),
   layers: ctLayers,
   setup: (t) => t.count('hashes', longestProof(t, t.params.kind, t.params.entries)),
@@ -36,7 +42,9 @@ const SIZES = [7, 13, 100, 1000, 4096];
 export const proofLengths: Figure = {
   name: 'proofs',
   title: 'Number of hashes in the longest proof',
-  source: 'ceil(lg n) for inclusion and ceil(lg n) + 1 for consistency, from RFC 6962, §2.1',
+  source:
+    'ceil(log2 n) hashes for an inclusion proof and one more for a consistency proof, in a ' +
+    'tree of n entries (RFC 6962, §2.1)',
   kind: 'formula',
   brokenBy: 'CT7',
   scenario: proofs.name,
@@ -68,7 +76,10 @@ export const shortProofs: CtScenario = {
       longestProof(t, 'consistency', 100),
     );
     t.expectWithin('proofs are logarithmic', longest <= heightOf(100) + 1, () => {
-      return `a proof for 100 entries has ${longest} hashes`;
+      return (
+        `a proof for a log of 100 entries has ${longest} hashes, but the limit is ` +
+        `${heightOf(100) + 1}`
+      );
     });
     await t.clientsDone();
   },

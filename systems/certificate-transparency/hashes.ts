@@ -5,7 +5,10 @@ import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from '@noble/hashes/
 /** The root of a tree without leaves. */
 export const EMPTY_ROOT: string = bytesToHex(sha256(new Uint8Array()));
 
-/** Hashes a leaf. The prefix 0 keeps an inner node from being passed off as a leaf. */
+/**
+ * Hashes a leaf. Leaves and inner nodes are hashed with different prefix bytes, so that an attacker
+ * cannot present an inner node as a leaf.
+ */
 export function hashLeaf(data: string | Uint8Array): string {
   const bytes = typeof data === 'string' ? utf8ToBytes(data) : data;
   return bytesToHex(sha256(concatBytes(Uint8Array.of(0), bytes)));

@@ -2,16 +2,22 @@ import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts
 import { Signatures } from '../parts/signatures.ts';
 import type { CtParams } from './workload.ts';
 
-/** The events that Faultlab records when an implementation calls the functions in its `config`. */
+/**
+ * The events that the checks of Certificate Transparency use. Faultlab records them, so an
+ * implementation does not report them itself.
+ */
 export type CtEvent =
   | { readonly type: 'lied' }
   | { readonly type: 'accused'; readonly reason: string }
-  /** A browser accepted a forged certificate, or the monitor showed one to the name's owner. */
+  /**
+   * `accepted`: a browser accepted a forged certificate. `discovered`: the monitor reported a
+   * forged certificate to the owner of the domain name.
+   */
   | { readonly type: 'accepted' | 'discovered'; readonly serial: string };
 
 /**
- * Holds the signatures of one run, and tracks the accusations and the forged certificates that
- * browsers have accepted or the monitor has discovered.
+ * Holds the simulated signatures of one run. Also tracks which nodes have accused the log, and
+ * which forged certificates browsers have accepted and the monitor has discovered.
  */
 export class CtObserver {
   readonly signatures: Signatures = new Signatures();
@@ -41,11 +47,15 @@ export const noFalseAccusation: EventInvariant<CtEvent, CtObserver> = {
 };
 
 /**
- * Gossip is random, so evidence gets this many gossip intervals per auditor to reach the monitor.
+ * The number of gossip intervals, per auditor, within which evidence of a lie must reach the
+ * monitor. The limit is generous because auditors choose their gossip partners at random.
  */
 const ROUNDS_PER_NODE = 40;
 
-/** Asserts that the monitor finds every forged certificate in use, or gets proof of a lie. */
+/**
+ * Asserts that the monitor either finds every forged certificate that a browser has accepted, or
+ * accuses the log of lying.
+ */
 export async function expectForgeriesExposed(
   t: Tester<CtParams, unknown>,
   { accepted, discovered, accusers }: CtObserver,
@@ -55,14 +65,16 @@ export async function expectForgeriesExposed(
     accusers.has('monitor') ? undefined : [...accepted].find(([serial]) => !discovered.has(serial));
   const limitMs = mergeMs + ROUNDS_PER_NODE * (browsers + 1) * gossipMs;
   const untilMs = t.world.now() + limitMs;
-  // Always wait for the merge delay, so that the browsers check their last SCTs.
+  // Wait at least for the merge delay, so that browsers can check the inclusion of the last
+  // certificates that they accepted.
   await t.sleep(mergeMs + 2 * gossipMs);
   while (hidden() !== undefined && t.world.now() < untilMs) await t.sleep(gossipMs);
   const [serial, browser] = hidden() ?? [];
   t.expect('a forged certificate is exposed', serial === undefined, () => {
-    const monitor = `after ${limitMs} ms the monitor has neither found it nor accused the log`;
     return {
-      message: `${browser} accepted the forged certificate ${serial}, but ${monitor}`,
+      message:
+        `${browser} accepted the forged certificate ${serial}, but after ${limitMs} ms the ` +
+        'monitor has neither found the certificate nor accused the log',
       kind: 'hidden',
     };
   });

@@ -9,19 +9,21 @@ const forge = (atMs: number): Move => ({
 });
 
 const challenge: Challenge = {
-  title: 'Hide a forged certificate from its owner',
+  title: "Hide a forged certificate from the domain's owner",
   text:
-    'You are the log. This monitor does not compute the root of the entries that it fetches. Get ' +
-    'b0 to accept a forged certificate without the monitor ever finding out.',
+    'You are the log. The monitor has a bug: it does not check the entries that it downloads ' +
+    'against the signed root. Get the browser b0 to accept a forged certificate without the ' +
+    'monitor ever finding out.',
   run,
   bug: 'CT5',
   goal: { check: 'a forged certificate is exposed' },
   maxMoves: 3,
   startMs: 300,
   hints: [
-    'Your lies are in the "Send request" menu. b0 checks ' +
-      'inclusion, so the certificate must be in the tree.',
-    'Gossip compares heads, so everyone must get the same tree. Only the entries can differ.',
+    'Your lies are in the "Send request" menu. The browser b0 asks for an inclusion proof, so ' +
+      'the forged certificate must really be in the tree.',
+    'Auditors gossip their tree heads, so you must sign the same tree for all of them. You can ' +
+      'still lie about the entries when the monitor downloads them.',
   ],
   diff: {
     file: 'systems/certificate-transparency/rules.ts',
@@ -30,9 +32,9 @@ const challenge: Challenge = {
   },
   solution: [{ do: 'request', intent: { op: 'disguise' }, atMs: 300 }, forge(350)],
   debrief:
-    'Every head and proof was valid, but the monitor was ' +
-    'shown a harmless entry. A correct monitor ' +
-    'hashes the entries, and finds that they do not lead to the signed root.',
+    'Every tree head and proof was valid, but you sent the monitor a harmless entry in place ' +
+    'of the forged one. A correct monitor hashes the entries, and notices that the result ' +
+    'differs from the signed root.',
 };
 
 /**
@@ -51,8 +53,9 @@ export const splitView: Lesson = {
   title: 'Catching a log that lies to one victim',
   source: 'RFC 6962, §5',
   text:
-    'A browser accepts only certificates that a log has promised to publish. That cannot stop a ' +
-    'forgery, but it lets the owner of the name find out, even if the log helps the attacker.',
+    'A browser accepts only certificates that a log has promised to publish. This does not ' +
+    'prevent forged certificates, but it lets the owner of a domain discover them, even if the ' +
+    'log helps the attacker.',
   run,
   steps: [
     {
@@ -60,21 +63,23 @@ export const splitView: Lesson = {
       change: { moves: [forge(300)] },
       ask: {
         question:
-          'An attacker logs a certificate for a name that it does not own. Does b0 accept it?',
-        options: ['Yes', 'No, the log rejects it'],
+          'An attacker submits a certificate to the log for a domain that it does not own. ' +
+          'Does the browser b0 accept the certificate?',
+        options: ['Yes', 'No, because the log rejects the certificate'],
         answer: 'Yes',
       },
       windowMs: [299, 950],
       say:
-        'The log accepts anything, and b0 checks only that it has done so. After the merge ' +
-        'delay, the monitor finds the certificate in the log, and tells the owner.',
+        'The log accepts any certificate, and the browser b0 checks only that the log has ' +
+        'promised to publish it. After the merge delay, the monitor finds the certificate in ' +
+        'the log and notifies the owner of the domain.',
       highlight: [
         { message: 'add' },
         { message: 'visit.reply' },
         { message: 'getEntries.reply', note: 'new entry' },
         { node: 'monitor' },
         {
-          panel: 'The leaves of the tree',
+          panel: 'Certificates in the tree',
           ids: ['monitor'],
           indexes: [3],
           note: 'the monitor sees the forgery',
@@ -82,21 +87,23 @@ export const splitView: Lesson = {
       ],
     },
     {
-      act: 'Give the victim its own tree',
+      act: 'Show the browser b0 a separate tree',
       change: { moves: split },
       ask: {
-        question: "Only b0's tree has the forged certificate. Do b0's proofs fail?",
-        options: ['Yes, the inclusion proof', 'Yes, the consistency proof', 'No'],
+        question:
+          'The log puts the forged certificate only in the tree that it shows to b0. Does any ' +
+          'proof that b0 requests fail?',
+        options: ['Yes, the inclusion proof fails', 'Yes, the consistency proof fails', 'No'],
         answer: 'No',
       },
       windowMs: [299, 1300],
       say:
-        'Each tree only grows, so every proof is valid. The two sides have different roots, but ' +
-        'they cannot compare them.',
+        'Each of the two trees is append-only, so every proof is valid. b0 and the monitor ' +
+        'hold different root hashes, but the partition prevents them from comparing the two.',
       highlight: [
         { message: 'getInclusion.reply', to: 'b0', note: 'valid proof' },
         {
-          panel: 'The leaves of the tree',
+          panel: 'Certificates in the tree',
           ids: ['b0'],
           indexes: [3],
           note: 'only in the tree of b0',
@@ -105,18 +112,23 @@ export const splitView: Lesson = {
       ],
     },
     {
-      act: 'Let the victim gossip',
+      act: 'Let b0 gossip with the other auditors',
       change: { moves: [...split, { do: 'heal', atMs: 1300 }] },
       ask: {
-        question: 'b0 and the others now exchange their heads. What can the log do?',
-        options: ['Prove that one tree extends the other', 'Nothing: it has signed both'],
-        answer: 'Nothing: it has signed both',
+        question:
+          'The partition heals, and b0 exchanges tree heads with the other auditors. What can ' +
+          'the log do to hide its lie?',
+        options: [
+          'Prove that one tree extends the other',
+          'Nothing, because the log has signed two conflicting tree heads',
+        ],
+        answer: 'Nothing, because the log has signed two conflicting tree heads',
       },
       windowMs: [1299, 2200],
       say:
-        'The log signed a head with 4 entries for b0, and later a head with only 3 for the ' +
-        'others. Together, the two heads say that the tree shrank, which an append-only log ' +
-        'cannot do. Any auditor can check both signatures.',
+        'The log signed a tree head with 4 entries for b0, and later a head with only 3 ' +
+        'entries for the other auditors. An append-only tree cannot shrink, so the two heads ' +
+        'prove that the log lied. Any auditor can verify both signatures.',
       highlight: [
         { node: 'b0' },
         { node: 'monitor' },

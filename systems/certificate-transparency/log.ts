@@ -22,7 +22,7 @@ export class Entries {
   }
 }
 
-/** The names that the log passes to `env.point`. */
+/** The names that the log passes to `env.point`, so that scenarios can crash it there. */
 export const logCrashPoints: readonly string[] = [
   'log:promised',
   'log:before-head',
@@ -41,7 +41,9 @@ export class Log {
   protected entries: Entries;
   /** The number of entries that are on disk. */
   private durable: number;
-  /** The SCT of each certificate, by leaf hash. */
+  /**
+   * The signed certificate timestamp (SCT) that the log issued for each certificate, by leaf hash.
+   */
   private readonly promises = new Map<string, Sct>();
   private readonly file: WriteAheadLog<{ readonly certificate: Certificate; readonly sct: Sct }>;
   private readonly config: LogConfig;
@@ -53,7 +55,7 @@ export class Log {
     this.file = new WriteAheadLog(env);
     this.entries = new Entries([], rules);
     for (const { certificate, sct } of this.file.found) {
-      // A certificate that was submitted twice is in the file twice.
+      // Skip duplicates. The file has one record per submission, so a certificate can appear twice.
       if (this.promises.has(sct.content.leaf)) continue;
       this.promises.set(sct.content.leaf, sct);
       this.entries.push(certificate);
@@ -69,7 +71,10 @@ export class Log {
     });
   }
 
-  /** Appends a certificate, and returns its SCT once both are on disk. */
+  /**
+   * Appends a certificate, and replies with its signed certificate timestamp (SCT) once both are on
+   * disk.
+   */
   protected add(certificate: Certificate): LaterReply | Sct {
     const reply = new LaterReply();
     if (!this.entries.tree.leaves.includes(leafOf(certificate))) this.entries.push(certificate);
@@ -83,7 +88,10 @@ export class Log {
     return reply;
   }
 
-  /** Returns a certificate's SCT. A certificate that is submitted again gets the same one. */
+  /**
+   * Returns the signed certificate timestamp (SCT) for a certificate. Submitting a certificate
+   * again returns the original SCT.
+   */
   protected promise(certificate: Certificate): Sct {
     const leaf = leafOf(certificate);
     const sct =
@@ -99,18 +107,22 @@ export class Log {
     return head;
   }
 
-  /** Returns the read-only RPCs. An honest log gives every reader the same entries. */
+  /**
+   * Returns the handlers of the read-only RPCs for one reader. An honest log ignores the reader and
+   * shows the same entries to all.
+   */
   protected interfaceFor(_reader: string): CtLog {
     const { entries, rules, durable } = this;
     const { leaves } = entries.tree;
     const deadlineOf = (leaf: string | undefined): number =>
       leaf === undefined ? Infinity : this.promises.get(leaf)!.content.timeMs + this.config.mergeMs;
-    // Sign only entries that are on disk. If a crash lost a signed entry, later tree heads would
-    // contradict this one. If the disk is slower than the merge delay, the head's time stops at the
-    // deadline of the first unsaved entry, so that the head breaks no promise.
+    // A tree head covers only entries that are on disk, because a crash could otherwise lose a
+    // signed entry. But a head must also cover every entry whose merge deadline is before the
+    // head's time. To satisfy both, cap the head's time at the deadline of the first entry that is
+    // not on disk.
     const timeMs = Math.min(this.env.monotonic(), deadlineOf(leaves[durable]));
-    // Include an entry in the tree head only once its merge delay has passed. This exposes an
-    // auditor that expects an entry too early.
+    // Include an entry in the tree head as late as allowed, when its merge delay has passed. A
+    // buggy auditor that expects the entry earlier then accuses this honest log, and fails the run.
     const due = leaves.findLastIndex((leaf) => deadlineOf(leaf) < timeMs) + 1;
     return this.interfaceOver(entries, rules.signableSize(due, leaves.length), timeMs);
   }

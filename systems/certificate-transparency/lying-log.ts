@@ -1,5 +1,6 @@
 /**
- * A log that is honest until a scenario or the playground's user tells it to hide a certificate.
+ * A log that behaves honestly until a scenario, or a user in the playground, tells it to hide a
+ * forged certificate.
  */
 import type { Env, LaterReply } from '../../sim/index.ts';
 import { type Certificate, type CtLog, leafOf, type Sct } from './contract.ts';
@@ -7,15 +8,16 @@ import { Entries, Log, type LogConfig } from './log.ts';
 import type { CtRules } from './rules.ts';
 
 /**
- * The ways to hide a forged certificate from the monitor.
- * - `split`: only the victim's tree contains it. Everyone else sees another tree.
- * - `twin`: like `split`, but the other tree gets a harmless certificate, so the sizes stay equal.
- * - `omit`: the log promises to include it, but never does.
- * - `forge-proof`: like `omit`, but the log returns an inclusion proof from another tree.
- * - `disguise`: it is in the tree, but `getEntries` returns a harmless certificate in its place.
- * - `replace`: every forged certificate that is already in the tree is overwritten.
- * - `stall`: like `replace`, but requests for consistency proofs fail for a while.
- * - `truncate`: the tree is cut off before its first forged certificate.
+ * The ways in which the log can hide a forged certificate from the monitor.
+ * - `split`: adds the certificate only to a separate tree that it shows to the victim browser.
+ * - `twin`: like `split`, but adds a harmless certificate to the public tree, so that both trees
+ *   have the same size.
+ * - `omit`: promises to include the certificate, but never does.
+ * - `forge-proof`: like `omit`, but returns the inclusion proof of a different certificate.
+ * - `disguise`: includes the certificate, but `getEntries` returns a harmless one in its place.
+ * - `replace`: overwrites every forged certificate that is already in the tree.
+ * - `stall`: like `replace`, but ignores requests for consistency proofs for a while.
+ * - `truncate`: removes the first forged certificate and all later entries from the tree.
  */
 export const LIES = [
   'split',
@@ -29,10 +31,10 @@ export const LIES = [
 ] as const;
 export type Lie = (typeof LIES)[number];
 
-/** The key of a certificate that the name's owner has not ordered. */
+/** The public key in every forged certificate. The checks recognize forgeries by this key. */
 export const FORGED_KEY = 'attacker';
 
-/** How long `stall` withholds consistency proofs, in ms. */
+/** How long the log ignores requests for consistency proofs in the `stall` lie, in ms. */
 const STALL_MS = 500;
 
 const isForged = ({ key }: Certificate): boolean => key === FORGED_KEY;
@@ -42,7 +44,7 @@ const disguised = (one: Certificate): Certificate =>
 export class LyingLog extends Log {
   private lie: Lie | undefined;
   private victim = '';
-  /** The separate log entries that only the victim sees after a `split` or `twin` lie. */
+  /** The separate tree that the log shows only to the victim browser in a `split` or `twin` lie. */
   private secret: Entries | undefined;
   private stallsUntilMs = 0;
 
@@ -58,7 +60,7 @@ export class LyingLog extends Log {
     });
   }
 
-  /** The certificates that a reader is shown, for the playground. */
+  /** Returns the certificates and the tree that the log currently shows to the node `reader`. */
   entriesOf(reader: string): Entries {
     return (reader === this.victim ? this.secret : undefined) ?? this.entries;
   }
@@ -70,8 +72,8 @@ export class LyingLog extends Log {
     if (lie === 'stall') this.stallsUntilMs = this.env.monotonic() + STALL_MS;
     if (lie === 'split' || lie === 'twin') this.secret = new Entries(certificates, this.rules);
     if (lie === 'replace' || lie === 'stall') {
-      // Add one more entry, so that the new tree head does not have the same size as an old one,
-      // which would expose the lie at once.
+      // Append a harmless entry. Two tree heads with the same size and different roots would expose
+      // the lie immediately, without any consistency proof.
       const padding = { name: 'example.org', key: 'owner', serial: 'padding' };
       this.entries = new Entries([...certificates.map(disguised), padding], this.rules);
     }
@@ -99,7 +101,7 @@ export class LyingLog extends Log {
     const entries = this.entriesOf(reader);
     const served = this.interfaceOver(entries, entries.certificates.length, this.env.monotonic());
     if (this.env.monotonic() < this.stallsUntilMs) {
-      // To the caller, an undefined reply looks like a lost one.
+      // Reply with undefined, which the caller cannot distinguish from a lost reply.
       return { ...served, getConsistency: () => undefined as never };
     }
     if (this.lie === 'disguise') {

@@ -26,14 +26,14 @@ const ROOTS = [
   '5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328',
 ];
 
-describe('the published test vectors', () => {
+describe('the implementation matches the published test vectors', () => {
   const tree = new MerkleTree(INPUTS.map((input) => hashLeaf(hexToBytes(input))));
 
-  test('give the same roots', () => {
+  test('for root hashes', () => {
     expect(ROOTS.map((_, size) => tree.root(size))).toEqual(ROOTS);
   });
 
-  test('give the same inclusion proof', () => {
+  test('for an inclusion proof', () => {
     expect(tree.inclusionProof(5, 8)).toEqual([
       'bc1a0643b12e4d2d7c77918f44e0f4f79a838b6cf9ec5b5c283e1f4d88599e6b',
       'ca854ea128ed050b41b35ffc1b87b8eb2bde461e9e3b5596ece6b9d5975a0ae0',
@@ -41,7 +41,7 @@ describe('the published test vectors', () => {
     ]);
   });
 
-  test('give the same consistency proof', () => {
+  test('for a consistency proof', () => {
     expect(tree.consistencyProof(6, 8)).toEqual([
       '0ebc5d3437fbe2db158b9f126a1d118e308181031d0a949f8dededebc558ef6a',
       'ca854ea128ed050b41b35ffc1b87b8eb2bde461e9e3b5596ece6b9d5975a0ae0',

@@ -10,7 +10,7 @@ export type Split = (size: number) => number;
  */
 export const balancedSplit: Split = (size) => 1 << (31 - Math.clz32(size - 1));
 
-/** An append-only list of leaf hashes. Every prefix of it is a tree. */
+/** An append-only Merkle tree. It can compute the root and proofs for any earlier size too. */
 export class MerkleTree {
   readonly leaves: string[];
   private readonly split: Split;
@@ -27,7 +27,8 @@ export class MerkleTree {
   }
 
   /**
-   * Returns the siblings on the path from a leaf to the root of the first `size` leaves (§2.1.1).
+   * Returns the inclusion proof for the leaf at `index` in the tree of the first `size` leaves. The
+   * proof consists of the sibling hashes on the path from the leaf to the root (§2.1.1).
    */
   inclusionProof(index: number, size: number, from: number = 0): string[] {
     if (size - from === 1) return [];
@@ -37,9 +38,13 @@ export class MerkleTree {
       : [...this.inclusionProof(index, size, middle), this.hash(from, middle)];
   }
 
-  /** Returns the hashes from which the roots of both sizes can be computed (§2.1.2). */
+  /**
+   * Returns the proof that the tree of `oldSize` leaves is a prefix of the tree of `size` leaves. A
+   * verifier can compute the roots of both trees from it (§2.1.2).
+   */
   consistencyProof(oldSize: number, size: number, from: number = 0): string[] {
-    // The verifier already has the hash of the whole old tree.
+    // If this subtree is the whole old tree (`from` is 0), omit its hash, because the verifier
+    // already has the old root.
     if (oldSize === size) return from === 0 ? [] : [this.hash(from, size)];
     const middle = from + this.split(size - from);
     return oldSize <= middle
@@ -61,12 +66,15 @@ export class MerkleTree {
   }
 }
 
-/** Returns true if every element of a proof is a hash. The log may send anything. */
+/** Returns true if `proof` is an array of SHA-256 hashes. A dishonest log may send any value. */
 export function isWellFormed(proof: unknown): proof is readonly string[] {
   return Array.isArray(proof) && proof.every((hash) => /^[0-9a-f]{64}$/.test(String(hash)));
 }
 
-/** Returns the root that an inclusion proof leads to, or undefined if its length is wrong. */
+/**
+ * Computes the root hash from a leaf and its inclusion proof. Returns undefined if the index is out
+ * of range or the proof has the wrong length.
+ */
 export function rootFromInclusion(
   leaf: string,
   { index, size }: { readonly index: number; readonly size: number },
@@ -83,12 +91,14 @@ export function rootFromInclusion(
   return child && (index < left ? hashChildren(child, sibling) : hashChildren(sibling, child));
 }
 
-/** The roots that a consistency proof leads to. */
+/** The root hashes of the two trees that a consistency proof connects. */
 export type RootPair = readonly [oldRoot: string, newRoot: string];
 
 /**
- * Returns the roots that a consistency proof leads to, or undefined if its length is wrong.
- * @param oldRoot the old tree's root, which a proof omits. Undefined within a right subtree
+ * Computes the old and the new root hash from a consistency proof. Returns undefined if the proof
+ * has the wrong length.
+ * @param oldRoot the old tree's root, which the proof omits if it is a node of the new tree.
+ *   Recursive calls for a right subtree pass undefined.
  */
 export function rootsFromConsistency(
   { oldSize, size }: { readonly oldSize: number; readonly size: number },

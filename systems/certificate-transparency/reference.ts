@@ -4,8 +4,8 @@ import type { AuditorConfig, Browser, MonitorConfig } from './contract.ts';
 import { type CtRules, ctRules } from './rules.ts';
 
 /**
- * The replaceable parts of Certificate Transparency. Only the reference implementation and the log
- * use `rules`.
+ * The parts of Certificate Transparency that a known bug or a user's implementation can replace.
+ * `rules` exists to inject known bugs into the log and the reference auditors.
  */
 export interface CtLayers {
   readonly makeCtBrowser: (env: Env, config: AuditorConfig, rules: CtRules) => Browser;

@@ -1,16 +1,21 @@
 import { balancedSplit, type RootPair, type Split } from './merkle.ts';
 
-/** The protocol rules of the log and its auditors. Tests override one of them to inject a bug. */
+/**
+ * The decisions that the log and its auditors make. Each is a separate method so that a known bug
+ * can override it.
+ */
 export interface CtRules {
   /** Decides how many leaves go into the left subtree, and thus the shape of the Merkle tree. */
   readonly split: Split;
-  /** Returns true if two heads of the same size describe the same tree. */
+  /** Returns true if the root hashes of two tree heads of the same size match. */
   isSameTree(oldRoot: string, newRoot: string): boolean;
-  /** Returns true if the roots that a consistency proof leads to are those of the two heads. */
+  /** Returns true if the roots computed from a consistency proof equal the two signed roots. */
   provesConsistency(computed: RootPair | undefined, signed: RootPair): boolean;
-  /** Returns true if the root that an inclusion proof leads to is that of the head. */
+  /** Returns true if the root computed from an inclusion proof equals the signed root. */
   provesInclusion(computed: string | undefined, signed: string): boolean;
-  /** Returns true if the root of the entries that a monitor has fetched is that of the head. */
+  /**
+   * Returns true if the root computed from a monitor's downloaded entries equals the signed root.
+   */
   matchesEntries(computed: string, signed: string): boolean;
   /**
    * Returns how many entries a signed tree head may cover. The log has `received` entries, of which

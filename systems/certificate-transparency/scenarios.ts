@@ -1,4 +1,4 @@
-/** The scenarios with a lying log. In the standard scenarios, the log is honest. */
+/** The scenarios that are specific to Certificate Transparency. In most of them, the log lies. */
 import { drawClients, type Intent, type SystemScenario } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type CtEvent, type CtObserver, expectForgeriesExposed } from './invariants.ts';
@@ -11,9 +11,10 @@ export type CtScenario<P = CtParams> = SystemScenario<P, CtLayers, CtObserver, C
 const STEP_MS = 200;
 
 /**
- * Defines a scenario in which the log first gets three honest certificates, and then follows a
- * script. The victim is b0.
- * @param script operations and lies, 200 ms apart. `wait` lets the merge delay pass
+ * Defines a scenario in which a client first logs three genuine certificates, and then runs a
+ * script. The log's lies are aimed at the browser b0.
+ * @param script the names of the client's operations and the log's lies, which run 200 ms apart.
+ *   The entry `wait` pauses until the merge delay has passed.
  */
 function scripted(
   name: string,
@@ -43,7 +44,7 @@ function scripted(
   };
 }
 
-/** Keeps the monitor and b1 from seeing the tree while it contains the forged certificate. */
+/** Cuts the monitor and b1 off from the log and b0, so that only b0 sees the forged certificate. */
 const OTHERS_AWAY: FaultAction = {
   id: 'away',
   kind: 'cut',
@@ -54,7 +55,7 @@ const OTHERS_AWAY: FaultAction = {
   ],
 };
 
-const split = scripted('split', 'the log shows the victim a different tree than everyone else', [
+const split = scripted('split', 'the log shows one browser a tree that no other auditor sees', [
   'split',
   'forge',
   'issue',
@@ -63,7 +64,8 @@ const split = scripted('split', 'the log shows the victim a different tree than 
 
 const restart: CtScenario = {
   name: 'ct/restart',
-  description: 'the victim restarts just after it has accepted a certificate that the log omits',
+  description:
+    'a browser restarts just after accepting a certificate that the log never adds to its tree',
   defaults: { browsers: 2 },
   atLeast: { 'detected lies': 1 },
   plan: () => ({
@@ -92,7 +94,8 @@ export const scenarios: readonly CtScenario[] = [
   },
   {
     name: 'ct/lies',
-    description: 'the log tells one random lie, while messages are lost and browsers restart',
+    description:
+      'the log uses one randomly chosen attack, while messages are lost and a browser restarts',
     isChaos: true,
     atLeast: { 'forgeries accepted': 1 },
     plan(stream, { clients, operations, browsers, thinkMs }) {
@@ -127,22 +130,28 @@ export const scenarios: readonly CtScenario[] = [
     run: (_, cluster) => cluster.healAndFinish(),
   },
   split,
-  scripted('twin', 'the log shows the victim a different tree of the same size', ['twin', 'forge']),
+  scripted('twin', 'the log shows one browser a different tree of the same size', [
+    'twin',
+    'forge',
+  ]),
   restart,
   scripted('omit', 'the log breaks its promise to include a certificate', ['omit', 'forge']),
-  scripted('forge-proof', "the log proves inclusion with another leaf's path", [
+  scripted(
     'forge-proof',
-    'forge',
-  ]),
-  scripted('disguise', 'the log gives the monitor other entries than it signed', [
+    'the log omits a certificate, and returns the inclusion proof of another one',
+    ['forge-proof', 'forge'],
+  ),
+  scripted(
     'disguise',
-    'forge',
-  ]),
+    'the log sends the monitor entries that differ from those in its signed tree',
+    ['disguise', 'forge'],
+  ),
   scripted(
     'replace',
-    'the log overwrites a certificate after the victim has checked its inclusion',
-    // Make the old tree six entries long. If its size were a power of two, the proof would omit its
-    // root.
+    'the log overwrites a certificate after a browser has verified its inclusion',
+    // Three forged certificates bring the tree to six entries. The size must not be a power of two,
+    // because the consistency proof would then not contain the old root, and bug CT2 would go
+    // unnoticed.
     ['forge', 'forge', 'forge', 'wait', 'replace'],
     [OTHERS_AWAY],
   ),
@@ -154,13 +163,14 @@ export const scenarios: readonly CtScenario[] = [
   ),
   scripted(
     'truncate',
-    'the log cuts a certificate off its tree after the victim has checked its inclusion',
+    'the log truncates its tree to remove a certificate after a browser has verified its inclusion',
     ['forge', 'wait', 'truncate'],
     [OTHERS_AWAY],
   ),
   {
     name: 'ct/slow-disk',
-    description: 'the log crashes while certificates are on their way to its disk',
+    description:
+      "the log's disk is slow, and the log crashes before recent certificates are flushed",
     atLeast: { crashes: 2 },
     plan: (stream) => ({
       disk: 'lossy',
@@ -177,7 +187,8 @@ export const scenarios: readonly CtScenario[] = [
   {
     ...split,
     name: 'ct/no-gossip',
-    description: 'the victim of a split gossips with nobody, so the lie is never found',
+    description:
+      'the log shows a separate tree to a browser that cannot gossip, so the lie goes undetected',
     expect: 'violation',
     atLeast: {},
     async run(t, cluster) {

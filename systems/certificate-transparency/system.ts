@@ -76,8 +76,16 @@ export const certificateTransparency: Pack = defineSystem({
   title: 'Certificate Transparency',
   params: {
     browsers: z.int().min(2).max(10).default(3).describe('number of browsers'),
-    mergeMs: settableMs(1, 400, 'time within which the log must include a certificate'),
-    gossipMs: settableMs(10, 100, 'mean interval at which an auditor contacts the log and a peer'),
+    mergeMs: settableMs(
+      1,
+      400,
+      'maximum merge delay: the time within which the log must add a certificate to its tree',
+    ),
+    gossipMs: settableMs(
+      10,
+      100,
+      'mean interval at which each browser and the monitor contact the log and a peer',
+    ),
   },
   defaults: { clients: 2, operations: 10, thinkMs: 200 },
   layers: ctLayers,
@@ -120,19 +128,23 @@ export const certificateTransparency: Pack = defineSystem({
       source: 'RFC 6962, §5',
       tests: [],
       questions: [
-        'Is every new head, from the log or from a peer, proved consistent with the one before?',
-        'Against which root is each proof checked? Do unproved SCTs survive a restart?',
-        'How does the evidence that one browser has found reach the monitor?',
+        'Does the auditor verify that each new tree head, from the log or from a peer, is ' +
+          'consistent with its previous head?',
+        'Is each proof checked against a root that the log signed? After a restart, does a ' +
+          'browser still know which certificates need an inclusion proof?',
+        'When a browser finds evidence that the log lied, how does the evidence reach the monitor?',
       ],
     },
     {
       checks: [noFalseAccusation.name],
-      guarantee: 'an honest log is never accused, whatever crashes or gets lost',
+      guarantee: 'an honest log is never accused, even if nodes crash or messages are lost',
       source: 'the handout',
       tests: [],
       questions: [
-        'What does a failed call prove? What about a head that is older than your own?',
-        'Whose clock decides that a promise is overdue?',
+        'Does the auditor accuse the log when an RPC fails, or when a peer gossips an older ' +
+          'tree head? Neither proves a lie.',
+        'Does the auditor use the time in the tree head, rather than its own clock, to decide ' +
+          'that a certificate is overdue?',
       ],
     },
   ],

@@ -19,8 +19,8 @@ interface ShownFields {
 }
 
 /**
- * The keys of the certificates in the tree that the log shows to each reader (browser b0 and the
- * monitor), indexed by reader.
+ * The public keys of the certificates that the log shows to each reader, by node ID. Only the
+ * browser b0 and the monitor are tracked.
  */
 type ShownTrees = Readonly<Record<string, readonly string[]>>;
 
@@ -53,21 +53,21 @@ const cluster: ClusterView = clusterView<ShownFields>({
   narrate({ id, fields: { accusation, lie, found } }, before) {
     if (accusation !== before.accusation) return `${id} accuses the log: ${accusation}.`;
     if (found !== before.found)
-      return `The monitor tells the owner about the forged certificate ${found}.`;
-    return lie === before.lie ? undefined : `The log starts a lie: ${lie}.`;
+      return `The monitor notifies the domain's owner of the forged certificate ${found}.`;
+    return lie === before.lie ? undefined : `The log starts to lie, using the "${lie}" attack.`;
   },
   requests: [
     { label: 'Show b1 an honest certificate', intent: { op: 'issue', browser: 'b1' } },
     { label: 'Show b0 a forged certificate', intent: { op: 'forge', browser: 'b0' } },
     { label: 'Lie: give b0 its own tree', intent: { op: 'split' } },
-    { label: 'Lie: leave forgeries out', intent: { op: 'omit' } },
+    { label: 'Lie: omit forged certificates', intent: { op: 'omit' } },
     { label: 'Lie: disguise forgeries', intent: { op: 'disguise' } },
   ],
   panels: [
     {
       kind: 'log',
-      title: 'The leaves of the tree',
-      caption: 'the tree whose head the log signs for each reader',
+      title: 'Certificates in the tree',
+      caption: 'Each row lists the certificates in the tree that the log shows to that node.',
       read(state) {
         const trees = state.node('log').revealed<ShownTrees | undefined>('trees').findLast(Boolean);
         return {

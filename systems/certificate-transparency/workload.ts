@@ -1,5 +1,6 @@
 /**
- * Websites that get certificates and present them to browsers. They may also tell the log to lie.
+ * The workload: websites log certificates and present them to browsers. A client's plan may also
+ * contain instructions that make the log lie.
  */
 import { z } from 'zod';
 import {
@@ -35,9 +36,12 @@ export function makeCaller(env: Env): Call {
 }
 
 /**
- * The ways in which a website presents a certificate to a browser. `issue` and `forge` log a
- * genuine or a forged certificate and present it. `unlogged` presents a certificate with the SCT of
- * another one, and `unsigned` presents one with an SCT that the log did not sign.
+ * The ways in which a website presents a certificate to a browser.
+ * - `issue`: logs a genuine certificate, and presents it with its signed certificate timestamp
+ *   (SCT).
+ * - `forge`: does the same with a forged certificate.
+ * - `unlogged`: presents a certificate with the SCT of a different certificate.
+ * - `unsigned`: presents a certificate with an SCT that the log did not sign.
  */
 const VISITS = ['issue', 'forge', 'unlogged', 'unsigned'] as const;
 type Visit = (typeof VISITS)[number];
@@ -62,7 +66,9 @@ async function visit(call: Call, op: Visit, browser: string, serial: string): Pr
 
 const acceptsValidScts: Check = {
   name: 'a browser accepts exactly the logged certificates',
-  description: 'a browser accepts a certificate if and only if it comes with its own valid SCT',
+  description:
+    'a browser accepts a certificate if and only if it comes with a valid signed certificate ' +
+    'timestamp (SCT) for that certificate',
   judge({ history }) {
     for (const { input, output } of history) {
       const { op, browser } = input as { readonly op: Visit; readonly browser: string };
@@ -84,7 +90,10 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
       guarantee: 'a browser trusts a certificate only if the log has promised to publish it',
       source: 'RFC 6962, §5.2',
       tests: [],
-      questions: ['Did the log sign the SCT, and is the SCT about this certificate?'],
+      questions: [
+        'Does the browser check that the log signed the SCT, and that the SCT is for the ' +
+          'presented certificate?',
+      ],
     },
   ],
   drawClients: (stream, params: CtParams, needs) =>
@@ -99,8 +108,12 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
     const browsers = fleet('b', (t.params as CtParams).browsers);
-    const stranger = intents.find(({ browser }) => !browsers.includes(browser));
-    if (stranger !== undefined) t.refuse(`${client.id}: there is no browser ${stranger.browser}`);
+    const unknownTarget = intents.find(({ browser }) => !browsers.includes(browser));
+    if (unknownTarget !== undefined)
+      t.refuse(
+        `client ${client.id} names the unknown browser "${unknownTarget.browser}"; use one of ` +
+          `${browsers.join(', ')}`,
+      );
     t.addClient(client.id, async (env) => {
       const call = connect(env);
       for (const [i, { op, browser, thinkMs }] of intents.entries()) {
@@ -112,7 +125,7 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
       }
     });
   },
-  // No final read is needed, because the monitor already reads the whole log.
+  // Skip the usual final read of all data, because the monitor already reads the whole log.
   audit: () => Promise.resolve(),
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };
