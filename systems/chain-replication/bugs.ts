@@ -19,34 +19,40 @@ class EagerHeadServer extends ChainServer {
 export const bugs: readonly Bug<ChainLayers>[] = [
   {
     id: 'CR1',
-    title: 'The head replies to updates',
-    guarantee: 'every later query sees an acknowledged update',
-    lesson: 'The tail receives an update last, so only its reply proves that all servers have it.',
+    title: 'The head, instead of the tail, replies to updates',
+    guarantee: 'once an update is acknowledged, every later query sees it',
+    lesson:
+      'The tail is the last server to receive an update, so only a reply from the tail proves ' +
+      'that all servers have the update.',
     scenarios: ['chain/chaos'],
     layers: { rules: { answersUpdates: ({ isHead }) => isHead } },
   },
   {
     id: 'CR2',
-    title: 'A server applies any update that is newer than its last one',
-    guarantee: "a server's history is a prefix of its predecessor's",
-    lesson: 'Links lose and reorder messages. A server that skips a gap loses the updates in it.',
+    title: 'A server applies an update even if earlier updates are missing',
+    guarantee:
+      'the updates that a server has applied are a prefix of those that its predecessor has',
+    lesson:
+      'The network can lose and reorder messages. A server that applies update 5 right after ' +
+      'update 3 will never apply update 4.',
     scenarios: ['chain/chaos'],
     seam: 'contract',
     layers: { makeChainServer: (...args) => new GapSkippingServer(...args) },
   },
   {
     id: 'CR3',
-    title: 'The tail replies without a lease',
-    guarantee: 'a server that has been replaced replies to no client',
+    title: 'The tail replies to clients without checking its lease',
+    guarantee: 'a server that has been removed from the chain no longer replies to clients',
     lesson:
-      'A tail that is cut off is still running, and no message can tell it that it has been ' +
-      'replaced. Only the expiry of its lease stops it in time.',
+      'A partitioned tail keeps running, and the master cannot tell it that it has been ' +
+      'replaced. To avoid serving stale data, the tail must stop replying when its lease ' +
+      'expires.',
     scenarios: ['chain/cut-off', 'chain/isolate-role'],
     layers: { rules: { mayAnswer: ({ isReady }) => isReady } },
   },
   {
     id: 'CR4',
-    title: 'A new tail replies before the handover',
+    title: 'A new tail replies before it has caught up with the old tail',
     guarantee: 'a new tail has every update that the old tail replied to',
     lesson:
       'The old tail keeps replying to updates after it has sent a copy of its state. The new ' +
@@ -56,31 +62,34 @@ export const bugs: readonly Bug<ChainLayers>[] = [
   },
   {
     id: 'CR5',
-    title: 'A query of a dirty object returns its newest version',
+    title: 'A CRAQ server answers a query with a version that the tail may not have',
     guarantee: 'after a query has returned a value, no later query returns an older one',
     lesson:
-      'An object is dirty while its newest version has not reached the tail. If a server near ' +
-      'the head returns that version, a later query near the tail can return an older one.',
+      'In CRAQ, any server answers queries. If a server near the head returns a version that ' +
+      'has not reached the tail, a later query at a server near the tail can return an older ' +
+      'version.',
     scenarios: ['craq/chaos'],
     layers: { rules: { asksTail: () => false } },
   },
   {
     id: 'CR6',
-    title: 'The head replies to a repeated update',
+    title: 'The head replies directly to a retransmitted update',
     guarantee: 'an acknowledged update survives the failure of the head',
     lesson:
-      'The head may be the only server that has the update. The reply must come from the tail.',
+      'When a client retransmits an update, the head may still be the only server that has it. ' +
+      'The reply must therefore come from the tail, as it does for the original request.',
     scenarios: ['chain/chaos'],
     seam: 'contract',
     layers: { makeChainServer: (...args) => new EagerHeadServer(...args) },
   },
   {
     id: 'CR7',
-    title: 'The head replies to queries',
+    title: 'The head, instead of the tail, replies to queries',
     guarantee: 'a query returns only updates that survive the failure of a server',
     lesson:
-      'The head has updates that no other server has yet. If it fails, a value that a client has ' +
-      'read disappears. The head also does all the work, so throughput drops.',
+      'The head has updates that no other server has yet. If the head fails, a value that a ' +
+      'client has already read can disappear. Throughput also drops, because the head must ' +
+      'process both the updates and the queries.',
     scenarios: ['chain/chaos'],
     layers: { rules: { answersQueries: ({ isHead }) => isHead }, queried: firstMember },
   },

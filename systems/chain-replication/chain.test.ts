@@ -19,7 +19,7 @@ test.each([
   expect(Math.abs(result.activity['requests/s']! / expected - 1)).toBeLessThan(0.07);
 });
 
-test('chaos rarely destroys every copy, so its liveness checks apply', async () => {
+test('random faults rarely lose the state on all servers, so liveness is checked', async () => {
   const { activity } = await overSeeds(chaos, { seeds: 10 });
 
   expect(activity.map(({ name }) => name)).not.toContain('every copy was lost');
@@ -33,7 +33,7 @@ test('the invariants ignore the state of a crashed incarnation', async () => {
   const point = { node: 's1', point: 'middle:before-forward', nth: 1, downMs: 150 };
   const faults = [
     { id: 'crash', kind: 'crash-point', atMs: 0, ...point },
-    // The pause keeps the next incarnation from running.
+    // Pause s1 to delay its restart, so that the invariants run while s1 is still down.
     { id: 'pause', kind: 'pause', atMs: 100, untilMs: 600, node: 's1' },
   ] as const;
 

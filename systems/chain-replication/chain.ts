@@ -1,7 +1,7 @@
 /**
  * Chain replication: van Renesse and Schneider, OSDI 2004. Updates enter at the head and travel
- * down the chain. The tail replies to updates and queries, so every server already has whatever a
- * client has seen.
+ * down the chain. Only the tail replies to updates and queries, so any update that a client has
+ * seen is already on every server.
  *
  * The paper assumes reliable links and fail-stop servers. Comments mark the additions that a real
  * network needs with "not in the paper".
@@ -15,31 +15,32 @@ import type { ChainServerConfig } from './contract.ts';
 
 /** The result of an update, as computed by the head. The other servers only store it. */
 export interface Update extends InEpoch {
-  /** The update's position in the history. */
+  /** The update's sequence number. The head numbers updates from 1. */
   readonly sn: number;
   readonly client: string;
   readonly reply: Reply;
   /**
-   * The updated key. Undefined for a repeated request, which changes nothing (not in the paper).
+   * The updated key. Undefined if the client retransmitted an update that the head had already
+   * applied. Such an update changes nothing, and only makes the tail reply (not in the paper).
    */
   readonly key: string | undefined;
   readonly value: string;
 }
 
-/** A message that refers to the history up to and including update `sn`. */
+/** A message that identifies a prefix of the update sequence, up to and including update `sn`. */
 export interface HistoryPrefix extends InEpoch {
   readonly sn: number;
 }
 
-/** A server's whole state, for a successor that has none. */
+/** A copy of a server's whole state, which it sends to a successor that is joining the chain. */
 interface StateCopy extends HistoryPrefix {
   readonly objects: readonly (readonly [key: string, value: string])[];
   readonly replies: readonly (readonly [client: string, reply: Reply])[];
 }
 
 /**
- * The protocol rules of a server. They are overridden to inject bugs, and to build the paper's weak
- * variant.
+ * The decisions that a server makes about replying to clients. Known bugs override them, and so
+ * does the paper's weakly consistent variant.
  */
 export interface ChainRules {
   /** Returns true if the server replies to queries (§3). */
@@ -47,11 +48,15 @@ export interface ChainRules {
   /** Returns true if the server replies to updates (§3). */
   answersUpdates(server: ChainServer): boolean;
   /**
-   * Returns true if the server may reply now. Its lease guarantees that it has not been replaced
-   * (not in the paper), and a new tail needs all updates that the old tail replied to (§3.1).
+   * Returns true if the server may reply to clients now. It must hold a lease, which guarantees
+   * that it has not been replaced (not in the paper). A new tail must also have all updates that
+   * the old tail replied to (§3.1).
    */
   mayAnswer(server: ChainServer): boolean;
-  /** Returns true if a CRAQ server must ask the tail which version is committed (CRAQ §2.3). */
+  /**
+   * Returns true if a CRAQ server must ask the tail which version of an object is committed (CRAQ
+   * §2.3). `isDirty` is true if the object's newest version may not have reached the tail.
+   */
   asksTail(isDirty: boolean): boolean;
 }
 
@@ -62,7 +67,7 @@ export const chainRules: ChainRules = {
   asksTail: (isDirty) => isDirty,
 };
 
-/** A joining server repeats its request after this many ms. */
+/** The interval at which a joining server repeats its request for the chain's state, in ms. */
 const JOIN_RETRY_MS = 25;
 
 /** One server, from the moment it joins the chain until it crashes or is removed. */
@@ -74,15 +79,15 @@ export class ChainServer implements Participant {
   protected readonly rules: ChainRules;
   /** The paper's `Sent`: the updates that were forwarded, but may not have reached the tail. */
   protected readonly sent: Stream<Update>;
-  /** The updates from the predecessor, in order. */
+  /** Receives updates from the predecessor, and applies them in sequence order. */
   protected readonly received: StreamReceiver<Update>;
   private readonly report: ChainServerConfig['report'];
   private readonly objects = new Map<string, string>();
-  /** The last reply to each client, which makes repeated updates harmless (not in the paper). */
+  /** The last reply to each client, used to detect retransmitted updates (not in the paper). */
   private readonly replies = new Map<string, Reply>();
   /**
-   * The number of the update that this server needs before it may reply. From that update on, its
-   * history includes everything that any tail has replied to.
+   * The sequence number that this server must reach before it may reply to clients. Once there, it
+   * has every update that any earlier tail replied to. Infinity until the number is known.
    */
   private readyAt = Infinity;
 
@@ -106,7 +111,7 @@ export class ChainServer implements Participant {
     });
   }
 
-  /** The number of the last update in the server's history. */
+  /** The sequence number of the last update that this server has applied. */
   get sn(): number {
     return this.received.delivered;
   }
@@ -135,8 +140,8 @@ export class ChainServer implements Participant {
   }
 
   /**
-   * Handles a retransmitted update. The original may not have reached the tail yet, so this reply
-   * must also come from the tail.
+   * Handles an update that a client has retransmitted. The original may not have reached the tail
+   * yet, so the head sends a no-op down the chain instead of replying itself.
    */
   protected onRepeatedUpdate(client: string, reply: Reply): void {
     this.append({ client, reply, key: undefined, value: '' });
@@ -196,8 +201,9 @@ export class ChainServer implements Participant {
   }
 
   /**
-   * The number of the last update that the tail is known to have. By the Inprocess Requests
-   * Invariant, the tail has every update of this server's history that is not in `Sent`.
+   * The sequence number of the last update that the tail is known to have. Every update that this
+   * server has applied is either still in `sent` or has reached the tail (the paper's Inprocess
+   * Requests Invariant).
    */
   private get knownAtTail(): number {
     return this.sn - this.sent.unacknowledged.length;
@@ -206,21 +212,22 @@ export class ChainServer implements Participant {
   // --- §3.1: failures and new servers -----------------------------------------------------------
 
   /**
-   * Adopts this server's position in a new chain. `sent` retransmits to a new successor
-   * automatically.
+   * Takes this server's position in a new configuration of the chain. If the successor has changed,
+   * the `sent` stream retransmits the unacknowledged updates to it automatically.
    */
   adopt({ epoch, members }: View, before: View): void {
     const { name, place } = this.member;
     this.isHead = place === 0;
     this.isTail = name === members.at(-1);
     if (this.isTail) {
-      // The old tail may have failed before it replied to these updates.
+      // Reply to all unacknowledged updates, because the old tail may have failed before it did.
       for (const { client, reply } of this.sent.unacknowledged) this.reply(client, reply);
       this.sent.acknowledge(this.sn);
       this.sendAck();
     }
     this.received.discardEarly();
-    // In epoch 1 all servers have the same empty state, and no server has more than the head.
+    // The head has the longest history, and in epoch 1 all servers start empty. In both cases this
+    // server has nothing to catch up on, and is ready at once.
     if (this.isHead || epoch === 1) this.readyAt = 0;
     else if (!before.members.includes(name)) this.readyAt = Infinity;
     this.requestState(epoch);
@@ -228,7 +235,7 @@ export class ChainServer implements Participant {
     this.env.show({ epoch, role: place < 0 ? 'new' : role });
   }
 
-  /** Asks the predecessor for the missing state, until the server is ready or the epoch ends. */
+  /** Repeatedly asks the predecessor for missing updates, until caught up or the epoch ends. */
   private requestState(epoch: number): void {
     const { member, env, sn } = this;
     if (this.isReady || epoch !== member.view.epoch) return;
@@ -237,11 +244,12 @@ export class ChainServer implements Participant {
   }
 
   /**
-   * Brings a new successor up to date. This happens twice: while this server is still the tail and
-   * keeps replying, and again once the successor has replaced it.
+   * Sends a joining successor the state that it lacks. The successor asks twice: first while this
+   * server is still the tail, and again after taking over as the tail, to get the updates that
+   * arrived in between.
    */
   private onJoin({ epoch, sn }: HistoryPrefix): void {
-    // A server that is not ready does not know how far the history reaches.
+    // Ignore the request while this server is still catching up itself and may lack updates.
     if (!this.isReady) return;
     const { member, objects, replies } = this;
     const history: HistoryPrefix = { epoch, sn: this.sn };
@@ -268,8 +276,8 @@ export class ChainServer implements Participant {
   }
 
   /**
-   * Handles the predecessor's notice that no tail has replied to any update after `sn`. This server
-   * is ready once it has that update.
+   * Handles the predecessor's notice that no earlier tail has replied to an update after `sn`. This
+   * server may reply to clients once it has applied update `sn`.
    */
   private onHandOver({ sn }: HistoryPrefix): void {
     this.readyAt = Math.min(this.readyAt, sn);

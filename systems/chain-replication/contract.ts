@@ -6,26 +6,33 @@
 import type { Member, Participant } from '../parts/member.ts';
 
 /**
- * The events that a server may report: all three, or none. Updates are numbered from 1, in the
- * head's order.
+ * The events that a server may report for the invariant checks. An implementation must report
+ * either all three kinds or none. `sn` is an update's sequence number, which the head assigns
+ * starting from 1.
  */
 export type ChainEvent =
   /** The server added the next update to its history. `value` is the key's new value. */
   | {
       readonly type: 'applied';
       readonly sn: number;
-      /** Undefined for an update that changes nothing, such as a repeated request. */
+      /** The updated key. Undefined for a no-op update, such as a retransmitted request. */
       readonly key: string | undefined;
       readonly value: string;
     }
   /** The server replaced its state with a copy that includes the updates up to `sn`. */
   | { readonly type: 'copied'; readonly sn: number }
-  /** The server removed the updates up to `sn` from `Sent`, because the tail has them. */
+  /**
+   * The server removed the updates up to `sn` from its list of forwarded updates (`Sent` in the
+   * paper), because the tail has them.
+   */
   | { readonly type: 'released'; readonly sn: number };
 
 /** The settings of a server. */
 export interface ChainServerConfig {
-  /** Reports an event to the invariants. Report it before you send a message that reveals it. */
+  /**
+   * Reports an event to the invariant checks. Call it before sending any message that depends on
+   * the event, so that the checks see events in causal order.
+   */
   readonly report: (event: ChainEvent) => void;
 }
 

@@ -2,8 +2,8 @@
  * Chain replication with apportioned queries (CRAQ): Terrace and Freedman, USENIX ATC 2009, §2.3.
  * Every server replies to queries, so read throughput grows with the length of the chain.
  *
- * A version of an object is dirty until the tail has it. `Sent` contains exactly the updates that
- * the tail may not have, so it already stores the dirty versions.
+ * A version of an object is dirty until the tail has it. Dirty versions need no separate storage,
+ * because each server already keeps the updates that the tail has not acknowledged.
  */
 import type { Request } from '../parts/group-client.ts';
 import type { Member } from '../parts/member.ts';
@@ -15,7 +15,8 @@ import type { ChainServerConfig } from './contract.ts';
 export class CraqServer extends ChainServer {
   constructor(member: Member, config: ChainServerConfig, rules: ChainRules) {
     super(member, config, rules);
-    // The length of the tail's history identifies the committed version of every object.
+    // Instead of a version per object, the tail returns the sequence number of its last update. The
+    // committed version of any object is the last one written up to that number.
     this.env.serve({ version: () => (this.isTail && this.mayAnswer ? this.sn : undefined) });
   }
 
@@ -36,14 +37,14 @@ export class CraqServer extends ChainServer {
   }
 
   /**
-   * Returns a key's value as of update `sn`, or a newer value if that value has been committed at
-   * the tail in the meantime.
+   * Returns a key's value as of update `sn`, which the tail has reported as its last update. If the
+   * tail has acknowledged a later write to the key since then, returns that newer value.
    */
   private readAt(key: string, sn: number): string {
     const dirty = this.dirtyVersions(key);
     const version = dirty.findLast((update) => update.sn <= sn)?.value;
-    // An update's reply holds the key's previous value, so the first dirty update has the last
-    // committed value.
+    // If all dirty updates are later than `sn`, return the value from before the first of them.
+    // That update's reply contains it, because an append replies with the previous value.
     return version ?? dirty[0]?.reply.value ?? this.read(key);
   }
 }

@@ -13,17 +13,19 @@ import { firstMember, GroupClient, type Request } from '../parts/group-client.ts
 import { GroupWatch } from '../parts/roles.ts';
 import { chainLayers, weakLayers } from './reference.ts';
 
-/** The setup of §5.1. Each client has one request in progress, and each server has one CPU. */
+/** The number of clients, as in §5.1. Each client has one request in progress at a time. */
 const CLIENTS = 25;
+/** The CPU time per message type in ms, as in §5.1. Each server has one CPU. */
 const COST_MS = { query: 5, update: 50, forward: 20 };
 /** The number of initial requests that are not measured, because the queues are still filling. */
 const WARM_UP = 300;
 
 /**
- * Primary/backup (§4). The primary replies to queries, and to updates once all backups have them.
+ * Runs a server of the primary/backup protocol (§4). The primary replies to a query at once, and to
+ * an update when all backups have acknowledged it.
  */
 function primaryBackup(env: Env, [, ...backups]: readonly string[]): void {
-  /** The number of backups that do not have the update yet, by client. */
+  /** For each client, the number of backups that have not yet acknowledged its current update. */
   const missing = new Map<string, number>();
   const reply = ({ number }: Request, client: string): void =>
     env.send(client, 'reply', { number, value: '' });
@@ -41,26 +43,35 @@ function primaryBackup(env: Env, [, ...backups]: readonly string[]): void {
   });
 }
 
-/** Throughput of the three protocols that the paper compares. */
+/** Measures the throughput of chain replication, primary/backup, or the weakly consistent chain. */
 export const throughput: Scenario = defineScenario({
   name: 'chain/throughput',
-  description: 'measures the requests per second of 25 clients without pauses, as in Figure 4',
+  description:
+    'measures the throughput of 25 clients that send requests back to back, as in Figure 4',
   once: true,
   layers: chainLayers,
   params: z.object({
     protocol: z
       .enum(['chain', 'pb', 'weak'])
       .default('chain')
-      .describe("the protocol's name in the paper"),
+      .describe(
+        'chain (chain replication), pb (primary/backup) or weak (any server answers queries)',
+      ),
     servers: z.int().min(2).max(20).default(3).describe('number of servers (t in the paper)'),
-    updates: z.int().min(0).max(100).default(10).describe('percentage of updates'),
+    updates: z
+      .int()
+      .min(0)
+      .max(100)
+      .default(10)
+      .describe('percentage of requests that are updates'),
     requests: z.int().min(100).default(3000).describe('number of requests to measure'),
   }),
   plan: () => ({ profile: 'steady', network: { latencyUs: [1000, 1000] } }),
   setup(t) {
     const { protocol, updates } = t.params;
     const servers = fleet('s', t.params.servers);
-    // Nothing fails, so leases and retransmissions are not needed.
+    // Nothing fails in this scenario, so make leases and retransmission timers effectively
+    // infinite.
     const group = { masters: ['m'], leaseMs: 1_000_000, repeatMs: 1_000_000 };
     const layers = { ...t.declaredLayers(), ...(protocol === 'weak' && weakLayers) };
     const { makeChainServer, rules, queried } = layers;
@@ -74,7 +85,8 @@ export const throughput: Scenario = defineScenario({
     const asked = protocol === 'pb' ? firstMember : queried;
     return addClosedLoop(t, CLIENTS, (env) => {
       const client = new GroupClient(env, group);
-      // Spread the updates evenly instead of randomly, so that fewer requests give a stable mean.
+      // Each client spaces its updates evenly among its queries. Random choices would need more
+      // requests to give a stable mean.
       let turn = env.random.below(100);
       return (answered) => {
         turn = (turn + updates) % 100;

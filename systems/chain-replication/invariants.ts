@@ -1,4 +1,4 @@
-/** The two invariants of §3, checked on the events that servers report. */
+/** Checks the paper's Update Propagation and Inprocess Requests invariants (§3). */
 import type { EventInvariant, EventSource } from '../../harness/index.ts';
 import type { Member, Participant } from '../parts/member.ts';
 import { GroupWatch } from '../parts/roles.ts';
@@ -6,17 +6,17 @@ import type { ChainEvent } from './contract.ts';
 
 /** One server's update history, reconstructed from the events that the server has reported. */
 interface ReportedHistory {
-  /** The number of the server's last update. */
+  /** The sequence number of the last update that the server has applied or received in a copy. */
   sn: number;
-  /** The number of the last update that the server removed from `Sent`. */
+  /** The sequence number of the last update that the server knows to have reached the tail. */
   released: number;
-  /** The effect of each update that the server applied itself, by update number. */
+  /** A description of each applied update, such as `k0 = "a"`, by sequence number. */
   readonly effects: Map<number, string>;
 }
 
 /**
- * Observes the chain for the invariants and scenarios. It uses only what the contract defines, so
- * it works with any implementation.
+ * Tracks each server's update history for the invariant checks and the scenarios. It relies only on
+ * the interface in `contract.ts`, so it works with any implementation.
  */
 export class ChainObserver extends GroupWatch<Participant> {
   private readonly histories = new Map<Member, ReportedHistory>();
@@ -59,17 +59,24 @@ const updatePropagation: EventInvariant<ChainEvent, ChainObserver> = {
       const server = chain.participantOn(node);
       const { sn } = event;
       const { effects } = chain.historyOf(server);
-      // Check for gaps only in epoch 1, because a server that joins later may have received a state
-      // copy without reporting it.
+      // Check for skipped updates only in epoch 1. A server that joins in a later epoch may have
+      // received the earlier updates in a state copy, without reporting that copy.
       if (effects.size > 1 && !effects.has(sn - 1) && server.member.view.epoch === 1) {
         return `${node} applied update ${sn} without update ${sn - 1}`;
       }
       const members = chain.besides(node);
       const predecessor = members[members.indexOf(server) - 1];
-      const theirs = predecessor && chain.historyOf(predecessor).effects.get(sn);
-      if (theirs === undefined || theirs === COPIED || theirs === effects.get(sn)) return undefined;
-      const other = predecessor!.member.env.id;
-      const message = `update ${sn} is ${effects.get(sn)} on ${node}, but ${theirs} on ${other}`;
+      const predecessorEffect = predecessor && chain.historyOf(predecessor).effects.get(sn);
+      if (
+        predecessorEffect === undefined ||
+        predecessorEffect === COPIED ||
+        predecessorEffect === effects.get(sn)
+      )
+        return undefined;
+      const predecessorId = predecessor!.member.env.id;
+      const message =
+        `${node} applied update ${sn} as ${effects.get(sn)}, but its predecessor ` +
+        `${predecessorId} applied it as ${predecessorEffect}`;
       return { message, kind: 'two servers disagree about an update' };
     },
 };

@@ -1,8 +1,8 @@
 import type { Challenge, Lesson, Move, RunSpec } from '../../harness/index.ts';
 
 /**
- * The lesson's run has a chain of three servers. Client c0 performs one initial operation, from
- * which it learns which server is the tail.
+ * The run that the steps start from: a chain of three servers, and a client c0. The client performs
+ * one operation at the start, so that it already knows which server is the tail.
  */
 const run: RunSpec = {
   scenario: 'chain/quiet',
@@ -17,17 +17,17 @@ const append = (atMs: number): Move => ({
 });
 
 const challenge: Challenge = {
-  title: 'Read a value that misses an acknowledged append',
+  title: 'Make a query miss an acknowledged append',
   text:
-    'In this chain, the head replies to updates. Make a client read a value that lacks an append ' +
-    'which another client has already completed.',
+    'This chain has a bug: the head replies to updates. Let one client complete an append, and ' +
+    'then make another client read a value that lacks that append.',
   run,
   bug: 'CR1',
   goal: { check: 'linearizable' },
   maxMoves: 4,
   startMs: 100,
   hints: [
-    'The head now replies before the tail has the update. Keep the update from reaching the tail.',
+    'The head replies before the tail has the update, so keep the update from reaching the tail.',
     'Pause the middle server, send an append, and then send a query.',
   ],
   diff: {
@@ -41,8 +41,9 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'get', key: 'k0', thinkMs: 0 }, atMs: 150 },
   ],
   debrief:
-    'The head acknowledged the append while the tail, which serves queries, did not have it. In ' +
-    'the correct protocol the same server replies to both, so a query sees every completed update.',
+    'The head acknowledged the append before the tail had it, and the tail then answered the ' +
+    'query. In the correct protocol the tail replies to both updates and queries, so a query ' +
+    'sees every completed update.',
 };
 
 const cutOffS2: Move = { do: 'partition', sides: [['s2'], ['m0', 's0', 's1']], atMs: 200 };
@@ -52,9 +53,9 @@ export const cutOffTail: Lesson = {
   title: 'Replacing a tail that is still running',
   source: 'Chain replication §2, §3',
   text:
-    'Updates enter at the head of the chain, and the tail ' +
-    'replies. The paper assumes that a failed ' +
-    'server has stopped. This lesson shows what is needed if the tail is only cut off.',
+    'Updates enter at the head of the chain, and the tail replies. The paper assumes that a ' +
+    'failed server has stopped. This lesson shows why the chain needs leases if the tail can ' +
+    'be partitioned but keep running.',
   run,
   steps: [
     {
@@ -67,9 +68,8 @@ export const cutOffTail: Lesson = {
       },
       windowMs: [99, 125],
       say:
-        'The update passes s0 and s1 before it reaches s2. ' +
-        'When the tail replies, every server has ' +
-        'the update, so no vote is needed.',
+        'The update passes through s0 and s1 before it reaches the tail s2. When the tail ' +
+        'replies, every server has the update, so no quorum is needed.',
       highlight: [
         { message: 'update' },
         { message: 'forward', from: 's0' },
@@ -82,15 +82,16 @@ export const cutOffTail: Lesson = {
       act: 'Cut the tail off from the other servers',
       change: { moves: [append(100), cutOffS2, append(400)] },
       ask: {
-        question: 'The master no longer hears from s2. When does it make s1 the tail?',
-        options: ['As soon as s2 is late', 'After the lease of s2 has expired'],
+        question:
+          'The master no longer hears from the tail s2. When does the master make s1 the new tail?',
+        options: ['As soon as s2 misses a heartbeat', 'After the lease of s2 has expired'],
         answer: 'After the lease of s2 has expired',
       },
       windowMs: [201, 640],
       say:
-        's2 may still be replying to queries, so the master waits until its 300 ms lease has ' +
-        'expired. Meanwhile c2 sends update 2, which cannot reach s2. Then s1 becomes the ' +
-        'tail and replies to c2.',
+        's2 may still be replying to queries, so the master waits until the 300 ms lease of s2 ' +
+        'has expired. Meanwhile the client c2 sends update 2, which cannot reach s2. When s1 ' +
+        'becomes the tail, it replies to c2.',
       highlight: [
         { node: 's1', note: 'new tail' },
         { node: 's2', note: 'lease expired' },
@@ -107,15 +108,17 @@ export const cutOffTail: Lesson = {
         specimen: 'CR3',
       },
       ask: {
-        question: 'c0 is cut off with s2, which now replies without a lease. What does c0 read?',
+        question:
+          'The client c0 is partitioned together with the old tail s2, which no longer checks ' +
+          'its lease. What does c0 read?',
         options: ['Nothing, because s2 learns that it was replaced', 'A stale value'],
         answer: 'A stale value',
       },
       windowMs: [560, 700],
       say:
-        'The new tail acknowledges the append of c1, while ' +
-        's2 keeps returning the old value to c0. ' +
-        'No message can tell s2 that it was replaced. A lease stops it without a message.',
+        'The new tail acknowledges an append by c1, while the old tail s2 keeps returning the ' +
+        'previous value to c0. No message can tell s2 that it was replaced. Only an expiring ' +
+        'lease would have stopped it.',
       highlight: [
         { node: 's2', note: 'still replies' },
         { message: 'reply', from: 's1', note: 'append done' },

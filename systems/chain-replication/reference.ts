@@ -4,10 +4,11 @@ import { type ChainRules, chainRules, ChainServer } from './chain.ts';
 import type { ChainServerConfig } from './contract.ts';
 import { CraqServer } from './craq.ts';
 
-/** The replaceable parts of chain replication. */
+/** The parts of chain replication that a known bug or a user's implementation can replace. */
 export interface ChainLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Creates a server. A user's implementation exports this function, and can ignore `rules`, which
+   * exists to vary the behavior of the reference implementation.
    */
   readonly makeChainServer: (
     member: Member,

@@ -1,4 +1,6 @@
-/** The scenarios that chain replication has in addition to the standard ones. */
+/**
+ * Chain replication's scenarios, in addition to the standard ones that `defineSystem` generates.
+ */
 import {
   chaosProbes,
   type ClientLoad,
@@ -32,7 +34,8 @@ export const scenarios: readonly ChainScenario[] = [
   {
     name: 'craq/chaos',
     basedOn: 'chain/chaos',
-    description: 'random faults, with CRAQ: every server replies to queries',
+    description:
+      'injects random faults into CRAQ, the variant in which every server replies to queries',
     layers: craqLayers,
   },
   {
@@ -52,13 +55,14 @@ export const scenarios: readonly ChainScenario[] = [
     },
     async run(t, cluster) {
       await cluster.audit();
-      // One lease must expire, and the master needs about as long again to notify the survivor.
+      // Allow one lease period for the crashed servers' leases to expire, about one more for the
+      // surviving server to learn the new configuration, and a margin of one second.
       expectPrompt(t, 'updates go on with one server', 2 * t.params.leaseMs + 1000);
     },
   },
   {
     name: 'chain/new-tail',
-    description: 'the tail restarts, and joins over a slow link while clients append',
+    description: 'the tail restarts, and rejoins the chain over a slow link while clients append',
     defaults: { keys: 1 },
     atLeast: { operations: 150, crashes: 1 },
     plan(_, { servers }) {
@@ -73,7 +77,9 @@ export const scenarios: readonly ChainScenario[] = [
   },
   {
     name: 'chain/cut-off',
-    description: 'the tail is cut off with a client, and must stop replying before it is replaced',
+    description:
+      'a partition isolates the tail with one client, and the tail must stop replying before ' +
+      'it is replaced',
     defaults: { keys: 1 },
     plan(stream, params) {
       const [reader, ...writers] = fleet('c', params.clients);
@@ -91,7 +97,9 @@ export const scenarios: readonly ChainScenario[] = [
   },
   {
     name: 'chain/weak',
-    description: 'any server replies to queries from its own state, so reads return older values',
+    description:
+      'any server replies to queries from its own state, so a read can return an older value ' +
+      'than an earlier read',
     expect: 'violation',
     defaults: { keys: 1 },
     layers: weakLayers,
@@ -103,7 +111,7 @@ export const scenarios: readonly ChainScenario[] = [
     name: 'chain/fail-stop',
     basedOn: 'chain/cut-off',
     description:
-      "the paper's protocol without leases fails, because a cut-off tail has not stopped",
+      'shows that without leases, a partitioned tail keeps running and serves stale data',
     expect: 'violation',
     layers: { rules: { ...chainRules, mayAnswer: ({ isReady }) => isReady } },
   },

@@ -28,8 +28,13 @@ export const chainReplication: Pack = defineSystem({
   file: 'systems/chain-replication/system.ts',
   title: 'Chain replication and CRAQ',
   params: {
-    servers: z.int().min(1).max(20).default(3).describe('length of the chain'),
-    masters: z.int().min(1).max(7).default(1).describe('number of masters; several run Raft'),
+    servers: z.int().min(1).max(20).default(3).describe('number of servers in the chain'),
+    masters: z
+      .int()
+      .min(1)
+      .max(7)
+      .default(1)
+      .describe('number of master nodes; if there are several, they replicate with Raft'),
     leaseMs: settableMs(4, 300, 'how long a server may reply without hearing from the master'),
   },
   sizes: ['servers', 'masters'],
@@ -64,8 +69,8 @@ export const chainReplication: Pack = defineSystem({
     middle: (_, { observer }) => observer.expendable(1),
     tail: (_, { observer }) => observer.expendable(-1),
   },
-  // Chaos may crash several servers, because the fault selectors never pick the last one that has
-  // the state.
+  // Random faults may crash several servers. That is survivable, because the `head`, `middle` and
+  // `tail` selectors never pick the last server that still has the data.
   chaos: (stream, params) => ({
     disks: ['perfect'],
     servers: fleet('s', params.servers),
@@ -92,11 +97,12 @@ export const chainReplication: Pack = defineSystem({
   measurements: [throughput],
   bugs,
   checkTitles: {
+    'all servers are members again': 'all servers rejoin the chain after the faults end',
     'updates go on with one server': 'updates continue while only one server is left',
     'Update Propagation Invariant':
       "a server's updates are a prefix of its predecessor's (Update Propagation)",
     'Inprocess Requests Invariant':
-      'a server keeps every update that its successor lacks (Inprocess Requests)',
+      'a server keeps each forwarded update until the tail has it (Inprocess Requests)',
   },
   hints: [
     {
@@ -105,18 +111,20 @@ export const chainReplication: Pack = defineSystem({
       source: 'Chain replication §3.1',
       tests: [],
       questions: [
-        'When does isReady become true on a newcomer?',
-        'What happens if the copy of the state, or the request for it, is lost?',
+        'When does `isReady` become true on a server that is joining the chain?',
+        'Does a joining server retry if its request for the state, or the reply, is lost?',
       ],
     },
     {
       checks: invariants.map(({ name }) => name),
-      guarantee: "a server's history is its successor's history plus the updates in Sent",
+      guarantee:
+        "a server has all of its successor's updates, and keeps any further ones in its list " +
+        'of forwarded updates (Sent in the paper)',
       source: 'Chain replication §3',
       tests: [],
       questions: [
         'What does a server do with an update that arrives early, twice or from an old epoch?',
-        'Which server must have an update before the others may forget it?',
+        'Does a server keep each forwarded update until it knows that the tail has the update?',
       ],
     },
   ],

@@ -42,7 +42,8 @@ const chain: ClusterView = clusterView<ShownServer>({
   },
   narrate({ id, fields: { role, epoch } }, before) {
     if (epoch === before.epoch) return undefined;
-    if (role === 'new') return `${id} joins in epoch ${epoch}, and asks the tail for a copy.`;
+    if (role === 'new')
+      return `${id} joins in epoch ${epoch}, and asks the tail for a copy of its state.`;
     const position = role === 'middle' ? 'in the middle' : `the ${role}`;
     return `${id} learns that it is ${position} in epoch ${epoch}.`;
   },
@@ -59,7 +60,7 @@ const chain: ClusterView = clusterView<ShownServer>({
     {
       kind: 'log',
       title: 'Histories',
-      caption: 'one box per update; dashed = not yet at the tail',
+      caption: 'Each box is an update. A dashed box has not reached the tail yet.',
       read({ servers }) {
         const chained = servers.filter(({ id }) => id.startsWith('s'));
         const tails = chained.filter(({ fields }) => fields.role === 'tail');
