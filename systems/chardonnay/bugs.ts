@@ -34,31 +34,36 @@ class PermanentLeaderServer extends RangeServer {
 export const bugs: readonly Bug<ChardonnayLayers>[] = [
   {
     id: 'CD1',
-    title: 'A transaction reads its epoch before it holds its locks',
+    title: 'A transaction reads the current epoch before it holds its locks',
     guarantee: 'the snapshot of a past epoch never changes',
     lesson:
-      'A transaction may wait a long time for a lock. By then its epoch has ended, and other ' +
-      'clients have read snapshots of that epoch without its writes.',
+      'A transaction may wait a long time for a lock. If it read the epoch before waiting, ' +
+      'that epoch may be over when it commits, and other clients may already have read the ' +
+      "epoch's snapshot without its writes.",
     scenarios: ['chardonnay/contention'],
     layers: { rules: { readsEpochFirst: () => true } },
   },
   {
     id: 'CD2',
-    title: 'A snapshot does not wait for write locks',
+    title: 'A snapshot read does not wait for transactions that hold write locks',
     guarantee: "a snapshot contains all of a transaction's writes or none",
     lesson:
-      'A transaction that holds a lock may already have read its epoch, and can still write into ' +
-      'that epoch. Only a transaction that locks later is certain to have a later epoch.',
+      "A transaction that holds a write lock may already have been assigned to the snapshot's " +
+      'epoch, so the read must wait for it. Only transactions that lock the key after the read ' +
+      'has arrived are certain to belong to a later epoch.',
     scenarios: ['chardonnay/snapshot', 'chardonnay/contention'],
     layers: { rules: { waitsFor: () => false } },
   },
   {
     id: 'CD3',
     title: 'A linearizable read does not wait for the next epoch',
-    guarantee: 'a read sees a prefix of the serial order that includes all finished transactions',
+    guarantee:
+      'a read sees all finished transactions, and never sees a transaction without the ones ' +
+      'that precede it',
     lesson:
-      'Transactions join the current epoch until it ends. A read during that epoch can see a ' +
-      'transaction at one range, and miss it or an earlier one at another.',
+      'New transactions can still be assigned to the current epoch, so its snapshot is not ' +
+      'final. A read of that snapshot can see a transaction at one range, and miss the same or ' +
+      'an earlier transaction at another range.',
     scenarios: ['chardonnay/contention'],
     layers: { rules: { settledBy: (epoch) => epoch } },
   },
@@ -68,59 +73,64 @@ export const bugs: readonly Bug<ChardonnayLayers>[] = [
     guarantee: 'transactions do not deadlock',
     class: 'liveness',
     lesson:
-      'Two transfers in opposite directions each hold the lock that the other needs. A global ' +
-      'order prevents such cycles, so no deadlock detection is needed.',
+      'Two transfers in opposite directions can each hold the lock that the other needs. If ' +
+      'all transactions lock keys in the same order, such cycles cannot form, and no deadlock ' +
+      'detection is needed.',
     scenarios: ['chardonnay/contention'],
     layers: { rules: { order: (keys) => [...keys] } },
   },
   {
     id: 'CD5',
-    title: 'A range prepares a transaction without checking its locks',
+    title: 'A range prepares a transaction without checking that it still holds its locks',
     guarantee: 'no update is lost',
     lesson:
-      "Locks exist only in the leader's memory, and are lost in a failover or after a timeout. " +
-      'Other transactions may then have changed the values that the client read.',
+      "Locks exist only in the leader's memory, so a failover or a timeout can release them. " +
+      'Other transactions may then change the values that the client has read, so the range ' +
+      'must refuse to prepare.',
     scenarios: ['chardonnay/stalled'],
     layers: { rules: { mayPrepare: () => true } },
   },
   {
     id: 'CD6',
-    title: 'A new leader starts before the old lease has expired',
+    title: "A new leader takes over before the old leader's lease has expired",
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'The old leader may be running but cut off. It serves snapshots up to the last epoch of ' +
-      "its lease, and knows nothing of the new leader's writes.",
+      'A partitioned leader keeps serving snapshots until its lease ends. If a new leader ' +
+      "commits writes before then, the old leader's snapshots miss those writes.",
     scenarios: ['chardonnay/cut-off'],
     layers: { rules: { acceptsLease: () => true } },
   },
   {
     id: 'CD7',
-    title: 'The log accepts the records of a former lease holder',
+    title: 'A range applies log records from a replica that has lost the lease',
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'A replica can become the Raft leader again before it learns that another replica has the ' +
-      'lease. Its records follow the new lease in the log, so only the log can reject them.',
+      'A former lease holder can become the Raft leader again before it learns that another ' +
+      'replica has the lease. It cannot know that it should stop, so the state machine must ' +
+      'ignore any record that it appends after the new lease.',
     scenarios: ['chardonnay/old-holder'],
     layers: { rules: { acceptsRecord: () => true } },
   },
   {
     id: 'CD8',
-    title: 'A former lease holder treats a record that the log has rejected as stored',
+    title: 'A former lease holder votes to commit although its prepare record was ignored',
     guarantee: 'a transaction takes effect at all of its ranges or at none',
     lesson:
-      "Raft commits a former holder's record like any other, and the state machine then ignores " +
-      'it. A vote must depend on the result of applying the record, not on its replication.',
+      'Raft commits a prepare record even if its author has lost the lease, but the state ' +
+      'machine then ignores the record. A replica may vote to commit only if the record was ' +
+      'applied, not merely replicated.',
     scenarios: ['chardonnay/old-vote'],
     seam: 'contract',
     layers: { makeRangeServer: (...args) => new OverconfidentServer(...args) },
   },
   {
     id: 'CD9',
-    title: "A former lease holder never steps down, and logs under the current holder's name",
+    title: "A former lease holder never steps down, and writes records in its successor's name",
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      'A former holder can lead Raft again while its successor still has the lease. The ' +
-      'successor serves reads without consensus, so no other replica may commit until then.',
+      'A former lease holder can become the Raft leader again while its successor still has ' +
+      'the lease. The successor serves reads without consensus, so no other replica may commit ' +
+      'writes until that lease expires.',
     scenarios: ['chardonnay/former-holder'],
     seam: 'contract',
     layers: { makeRangeServer: (...args) => new PermanentLeaderServer(...args) },

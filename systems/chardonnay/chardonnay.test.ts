@@ -13,12 +13,12 @@ testSystem(chardonnay, {
   slow: ['CD4', 'chardonnay/replace-servers', 'chardonnay/isolate-role'],
 });
 
-test('a queue for a key drains even if waiting in it takes longer than locks last', async () => {
+test('transactions finish even if their locks expire while they wait for another', async () => {
   // With this seed, all clients wait for k3 while their locks on other keys time out.
   expect(await overSeeds(chaos, { seeds: [1299] })).toMatchObject({ verdict: 'pass' });
 });
 
-test.each(runTwice.curves)('the throughput on a hot key matches, $name', async (curve) => {
+test.each(runTwice.curves)('hot-key throughput matches the formula $name', async (curve) => {
   const [diskMs, expected] = curve.points[2]!;
   const params = { ...curve.set, diskMs, transactions: 20 };
   const { result } = await runScenario(hotKey, 1, { params });
@@ -26,7 +26,7 @@ test.each(runTwice.curves)('the throughput on a hot key matches, $name', async (
   expect(result.activity[runTwice.measure]).toBeCloseTo(expected);
 });
 
-test('the check of snapshots is skipped with a note if no versions are reported', async () => {
+test('the snapshot check is skipped with a note if no versions are reported', async () => {
   const layers: Partial<ChardonnayLayers> = {
     makeRangeServer: (env, config, rules) =>
       chardonnayLayers.makeRangeServer(env, { ...config, report: () => {} }, rules),

@@ -16,7 +16,10 @@ const layout: Layout = {
   giveUpMs: 1000,
 };
 
-/** Returns the client's first proposal when these lease holders grant its two locks. */
+/**
+ * Runs a transaction that locks two keys of one range, where `holders[i]` grants lock `i`. Returns
+ * the decision that the client proposes to the transaction store.
+ */
 async function proposalAfter(holders: string[]): Promise<Decision | undefined> {
   const world = new World(1, { host: nodeHost(), plan: { profile: 'steady' } });
   const proposals: Decision[] = [];

@@ -18,13 +18,13 @@ export interface Attempt {
   readonly aborts: number;
   /** The value that each key had when its lock was granted. */
   readonly found: Map<string, number>;
-  /** The lease holder that granted the locks, by range. */
+  /** For each range, the lease holder that granted this attempt's locks. */
   readonly holders: Map<string, string>;
   /** True once the client has proposed to commit or abort this attempt. */
   isOver: boolean;
 }
 
-/** The time between two reads of the epoch while a client waits for the next epoch. */
+/** The interval at which a client polls the epoch service while waiting for a new epoch, in ms. */
 const EPOCH_POLL_MS = 3;
 
 export class ChardonnayClient implements DatabaseClient {
@@ -42,8 +42,9 @@ export class ChardonnayClient implements DatabaseClient {
   }
 
   /**
-   * Executes the steps atomically. A dry run on a snapshot first brings the keys into the ranges'
-   * caches, so that no lock is held during a disk read.
+   * Executes the steps atomically. A read-write transaction first does a dry run: it reads its keys
+   * from a snapshot, which loads them into the ranges' caches. The real run then holds no lock
+   * while waiting for a disk read.
    * @throws RangeError if the steps are invalid. Nothing is sent in that case
    */
   transact(steps: readonly Step[], done: Done): void {
@@ -58,7 +59,10 @@ export class ChardonnayClient implements DatabaseClient {
     this.readEpoch((now) => this.readAt(now - 1, keys, (values) => done(values, now - 1)));
   }
 
-  /** Waits for the current epoch to end, and reads its snapshot, which has all finished writes. */
+  /**
+   * Executes a read-only transaction linearizably. It waits for the current epoch to end and reads
+   * that epoch's snapshot, which includes every write that finished before the call.
+   */
   private readLinearizably(steps: readonly Step[], done: Done): void {
     const keys = keysOf(steps);
     const onValues = (values: number[]): void =>
@@ -91,7 +95,7 @@ export class ChardonnayClient implements DatabaseClient {
 
   // --- Read-write transactions ------------------------------------------------------------------
 
-  /** Executes a read-write transaction without a dry run. */
+  /** Executes a read-write transaction directly, without first loading its keys into the caches. */
   execute(steps: readonly Step[], done: Done, aborts: number = 0): void {
     const { id, incarnation } = this.env;
     const tx = `${id}.${incarnation}.${this.nextAttempt++}`;
@@ -102,8 +106,8 @@ export class ChardonnayClient implements DatabaseClient {
   }
 
   /**
-   * Acquires the locks and then reads the epoch. This order ensures that a transaction which gets
-   * one of the locks later cannot have an earlier epoch.
+   * Acquires the locks and only then reads the current epoch. Any transaction that gets one of
+   * these locks later therefore reads the same epoch or a later one.
    */
   protected lockAndReadEpoch(
     attempt: Attempt,
@@ -129,8 +133,9 @@ export class ChardonnayClient implements DatabaseClient {
     const request = { tx, key, mode: modeOf(steps, key) };
     const onReply = (reply: LockReply): void => {
       if (reply === 'LOST') return this.decide(attempt, 'ABORTED');
-      // The values from an earlier lease holder may be stale. The range cannot detect that, because
-      // a retransmitted request may have acquired the same lock again from the new holder.
+      // Abort if the range's leader changed between two lock grants, because the values read from
+      // the old leader may be stale. The new leader cannot detect this at prepare time, because a
+      // retransmitted request may have acquired the same lock again.
       if ((holders.get(range) ?? reply.holder) !== reply.holder) {
         return this.decide(attempt, 'ABORTED');
       }
@@ -186,10 +191,10 @@ export class ChardonnayClient implements DatabaseClient {
   }
 
   /**
-   * Returns the pause before the next attempt. Without a growing pause, a long queue for one key
-   * can livelock: each transaction waits so long that its other locks time out, and then queues
-   * again. The growth is quadratic, because with doubling a dozen unlucky aborts would cost a
-   * minute.
+   * Returns a random delay in ms before retrying an aborted transaction. The delay grows with the
+   * number of aborts to prevent livelock: in a long queue for one key, each transaction waits until
+   * its other locks time out, aborts, and joins the queue again. It grows quadratically, because
+   * with exponential growth a dozen aborts would already cost a minute.
    */
   private backoffMs(aborts: number): number {
     return this.env.random.between(1, 10 * (aborts + 1) ** 2);

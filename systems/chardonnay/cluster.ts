@@ -1,4 +1,4 @@
-/** Names and starts the services, the ranges and the clients. */
+/** Defines the node names of a Chardonnay cluster, and starts its nodes and clients. */
 import {
   accounts,
   FIRST_BALANCE,
@@ -63,7 +63,7 @@ export function startReplica(env: Env, { layers, observer, report }: Context): v
   observer.replicas.set(env.id, layers.makeRangeServer(env, config, layers.rules));
 }
 
-/** The pause between two snapshot reads by the node `observer`, in ms. */
+/** The pause between two reads of the background snapshot reader, in ms. */
 const SNAPSHOT_PAUSE_MS = 3;
 
 /**

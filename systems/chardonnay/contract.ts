@@ -9,7 +9,10 @@ import type { Step } from '../parts/transaction.ts';
 
 /** The layout and the timeouts of the database, which all nodes know. */
 export interface Layout {
-  /** The nodes of the epoch service. Their RPC `ask` replies to `{ op: 'read' }` with the epoch. */
+  /**
+   * The nodes of the epoch service. To get the current epoch, call their RPC `ask` with
+   * `{ op: 'read' }`.
+   */
   readonly epochs: readonly string[];
   /** The nodes of the transaction store. Their RPC `ask` takes a {@link DecideRequest}. */
   readonly stores: readonly string[];
@@ -23,7 +26,10 @@ export interface Layout {
   readonly diskMs: number;
   /** The time after which a request without a reply should be sent again, in ms. */
   readonly repeatMs: number;
-  /** The time after which a range should stop waiting for a client, in ms. */
+  /**
+   * The time in ms after which a range assumes that a transaction's client has failed, and releases
+   * the locks or tries to abort the transaction.
+   */
   readonly giveUpMs: number;
 }
 
@@ -39,7 +45,10 @@ export interface DecideRequest {
   readonly decision: Decision;
 }
 
-/** A replica has stored a new version of a key. Several replicas may report the same version. */
+/**
+ * The event that a replica reports when it stores a new version of a key. Several replicas may
+ * report the same version.
+ */
 export interface ChardonnayEvent {
   readonly type: 'written';
   readonly tx: string;
@@ -54,11 +63,17 @@ export interface RangeServerConfig extends Layout {
   readonly replicas: readonly string[];
   /** The value of a key that has never been written. */
   readonly initialValue: number;
-  /** Reports an event to the checks. Report it before you send a message that reveals it. */
+  /**
+   * Reports a new version of a key to Faultlab's checks. Call it before sending any message that
+   * reveals the version.
+   */
   readonly report: (event: ChardonnayEvent) => void;
 }
 
-/** The state of a range's replica that scenarios can inspect. The methods must not call `env`. */
+/**
+ * The methods with which scenarios inspect a replica of a range. They are called from outside the
+ * simulated node, so they must not use `env`.
+ */
 export interface RangeReplica {
   /** Returns the newest lease that this replica has applied. `until` is the lease's last epoch. */
   loggedLease(): LoggedLease;
@@ -68,7 +83,7 @@ export interface RangeReplica {
   lockedKeys(): readonly string[];
 }
 
-/** A client, which coordinates its own transactions. It runs one at a time. */
+/** A client, which coordinates the commit of its own transactions and runs one at a time. */
 export interface DatabaseClient {
   /**
    * Executes the steps atomically, and retries until they commit.
@@ -94,7 +109,7 @@ export type MakeChardonnayClient = (env: Env, layout: Layout) => DatabaseClient;
 /** The names that a replica may pass to `env.point`, so that scenarios can crash it there. */
 export const rangeCrashPoints: readonly string[] = ['range:prepared'];
 
-/** The names that a client may pass to `env.point`. */
+/** The names that a client may pass to `env.point`, so that scenarios can crash it there. */
 export const clientCrashPoints: readonly string[] = [
   'client:locked',
   'client:epoch-read',

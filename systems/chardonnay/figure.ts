@@ -21,21 +21,28 @@ const CLIENTS = 5;
  */
 const WARM_UP = 20;
 
-/** Each transaction updates the same key, and reads a key that is not cached. */
+/**
+ * Measures throughput under contention. Every transaction updates the same hot key, and also reads
+ * another key from disk.
+ */
 export const hotKey: Scenario = defineScenario({
   name: 'chardonnay/hot-key',
-  description: 'measures the throughput of transactions that share one key and each read from disk',
+  description:
+    'measures the throughput of transactions that all update one key and read another from disk',
   once: true,
   layers: chardonnayLayers,
   params: z.object({
     diskMs: settableMs(0, 10, 'time to read a key that is not cached'),
-    isRunDry: z.boolean().default(true).describe('precede each transaction with a dry run'),
+    isRunDry: z
+      .boolean()
+      .default(true)
+      .describe("load each transaction's keys into the cache with a dry run before locking them"),
     transactions: z.int().min(10).default(200).describe('number of transactions to measure'),
     ranges: z.int().min(2).max(2).default(2).describe('number of ranges; one has the hot key'),
     replicas: z.int().min(1).max(1).default(1).describe('number of replicas per range'),
     epochMs: settableMs(1, 10, 'length of an epoch'),
     leaseEpochs: z.int().min(20).max(1000).default(50).describe('length of a lease, in epochs'),
-    giveUpMs: settableMs(1000, 1000, 'time after which a range stops waiting for a client'),
+    giveUpMs: settableMs(1000, 1000, 'time after which a range assumes that a client has failed'),
   }),
   plan: () => ({
     profile: 'steady',
@@ -54,7 +61,10 @@ export const hotKey: Scenario = defineScenario({
       const { makeChardonnayClient, rules } = t.layers(env);
       const client = makeChardonnayClient(env, layout, rules);
       if (!(client instanceof ChardonnayClient)) {
-        t.refuse('chardonnay/hot-key needs the reference client, which can omit its dry run');
+        t.refuse(
+          'chardonnay/hot-key works only with the reference client, because it must be able to ' +
+            'skip the dry run',
+        );
         return () => {};
       }
       return (done) => {
@@ -71,9 +81,9 @@ export const hotKey: Scenario = defineScenario({
 });
 
 /**
- * The time h for which the hot key is locked without a disk read. It is ten message delays: the
- * grant, a round trip each for the other lock, the epoch, the prepare and the store, and the
- * decision.
+ * The time for which a transaction locks the hot key, excluding disk reads (h in the figure). It is
+ * ten message delays: one for the lock grant, one for the commit decision, and two each to lock the
+ * other key, read the epoch, prepare, and record the decision in the transaction store.
  */
 const LOCKED_MS = 10 * MESSAGE_MS;
 
@@ -84,8 +94,10 @@ function curve(name: string, isRunDry: boolean, lockedMs: (diskMs: number) => nu
 
 export const runTwice: Figure = {
   name: 'run-twice',
-  title: 'Throughput on one hot key, by the time D of a disk read',
-  source: 'derived from the protocol of Eldeeb and others, OSDI 2023; not a figure of the paper',
+  title: 'Throughput on one hot key, by disk read time D',
+  source:
+    'derived from the protocol of Eldeeb et al., OSDI 2023, which has no such figure; h is the ' +
+    'time for which a transaction locks the hot key, excluding disk reads',
   kind: 'formula',
   brokenBy: 'CD1',
   scenario: hotKey.name,

@@ -1,7 +1,7 @@
 import type { Hint } from '../../harness/index.ts';
-import { snapshotsAreWhole } from './observer.ts';
+import { LOCKS_RELEASED_CHECK, NO_DEADLOCK_CHECK, snapshotsAreWhole } from './observer.ts';
 
-/** The hints that `grade` prints for the checks of Chardonnay. */
+/** The hints that `faultlab grade` prints when one of Chardonnay's checks fails. */
 export const hints: readonly Hint[] = [
   {
     checks: [snapshotsAreWhole.name],
@@ -10,17 +10,19 @@ export const hints: readonly Hint[] = [
     tests: [],
     questions: [
       'Does a transaction hold all of its locks when it reads its epoch?',
-      'Which lock holders can still write into the epoch of a snapshot?',
-      "Can a replica serve a snapshot of an epoch that is after its lease's last epoch?",
+      'Does a snapshot read wait for every lock holder that may still write into the ' +
+        "snapshot's epoch?",
+      'Does a leader refuse to serve a snapshot of an epoch that its lease does not cover?',
     ],
   },
   {
-    checks: ['nobody waits in a circle', 'locks are free again'],
+    checks: [NO_DEADLOCK_CHECK, LOCKS_RELEASED_CHECK],
     guarantee: 'transactions do not deadlock, and a crashed client does not block its keys',
     source: "the lab's handout",
     tests: [],
     questions: [
-      'Do all clients lock keys in the same order, and in their final mode?',
+      'Do all clients lock keys in the same order, and avoid upgrading a shared lock to an ' +
+        'exclusive one?',
       'How does a range learn the decision about a transaction whose client has crashed?',
     ],
   },

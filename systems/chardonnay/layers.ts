@@ -2,7 +2,10 @@ import type { Env } from '../../sim/index.ts';
 import type { DatabaseClient, Layout, RangeReplica, RangeServerConfig } from './contract.ts';
 import type { ChardonnayRules } from './rules.ts';
 
-/** The replaceable parts of Chardonnay. Only the reference implementation uses `rules`. */
+/**
+ * The parts of Chardonnay that a known bug or a user's implementation can replace. `rules` exists
+ * to inject known bugs into the reference implementation.
+ */
 export interface ChardonnayLayers {
   readonly makeRangeServer: (
     env: Env,
@@ -15,7 +18,9 @@ export interface ChardonnayLayers {
     rules: ChardonnayLayers['rules'],
   ) => DatabaseClient;
   readonly rules: ChardonnayRules & {
-    /** Returns true to run the client of the known bug CD1. */
+    /**
+     * Returns true to enable the known bug CD1, in which a client reads the epoch before locking.
+     */
     readsEpochFirst(): boolean;
   };
 }

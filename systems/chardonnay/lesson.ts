@@ -25,8 +25,8 @@ const readBoth: Move = {
 const challenge: Challenge = {
   title: 'Lose an update',
   text:
-    'These ranges prepare a transaction without checking that it still holds its locks. Make two ' +
-    'transfers commit although both have read the same balance.',
+    'The ranges have a bug: they prepare a transaction without checking that it still holds ' +
+    'its locks. Make two transfers commit although both have read the same balance.',
   run: { ...run, params: { ...run.params, giveUpMs: 50 } },
   bug: 'CD5',
   goal: { check: 'strictly serializable' },
@@ -48,8 +48,9 @@ const challenge: Challenge = {
     { ...sendTransfer, atMs: 270 },
   ],
   debrief:
-    'The first transfer lost its locks, and the second changed both balances. The first then ' +
-    'overwrote them with values that it had computed earlier. A correct range votes no.',
+    "The first transfer's locks timed out, and the second transfer changed both balances. The " +
+    'first transfer then overwrote the balances with values computed from its stale reads. A ' +
+    'correct range would have voted to abort it.',
 };
 
 export const wholeEpochs: Lesson = {
@@ -57,24 +58,29 @@ export const wholeEpochs: Lesson = {
   title: 'Which transactions can still write into a past epoch?',
   source: 'Chardonnay, OSDI 2023',
   text:
-    'A counter starts a new epoch every 10 ms, and each transaction belongs to one epoch. ' +
-    'Readers take no locks, and read as of the end of an epoch. No synchronised clock is ' +
-    'needed.',
+    'An epoch service starts a new epoch every 10 ms, and each transaction belongs to one ' +
+    'epoch. Readers take no locks, and read a snapshot as of the end of an epoch. No ' +
+    'synchronised clocks are needed.',
   run,
   steps: [
     {
       act: 'Send a transfer',
       change: { moves: [sendTransfer] },
       ask: {
-        question: 'When does the client read the epoch of its transaction?',
-        options: ['Before its first lock', 'While it holds all locks', 'After it has committed'],
-        answer: 'While it holds all locks',
+        question:
+          'At which point does a client read the current epoch, to assign it to its transaction?',
+        options: [
+          'Before the client takes its first lock',
+          'While the client holds all of its locks',
+          'After the transaction has committed',
+        ],
+        answer: 'While the client holds all of its locks',
       },
       windowMs: [199, 209.8],
       say:
-        'c1 first locks both accounts. Then it reads the epoch, 21, and prepares at both ' +
-        'ranges with that number. Any transaction that gets one of these locks later reads ' +
-        'the same epoch or a later one.',
+        'The client c1 first locks both accounts. Then it reads the current epoch, 21, and ' +
+        'prepares the transfer at both ranges with that epoch. Any transaction that gets one ' +
+        'of these locks later reads the same epoch or a later one.',
       highlight: [
         { message: 'lock' },
         { message: 'ask.reply', from: 'epochs', to: 'c1' },
@@ -82,25 +88,29 @@ export const wholeEpochs: Lesson = {
         {
           panel: 'Latest transaction',
           ids: ['r0-0', 'r1-0'],
-          note: 'both ranges have it in epoch 21',
+          note: 'the transfer is in epoch 21 at both ranges',
         },
       ],
       shows: [{ node: 'r1-0', fields: { state: 'COMMITTED' }, byMs: 215 }],
     },
     {
-      act: 'Delay the decision to r1, and read both accounts',
+      act: 'Delay the commit message to range r1, and read both accounts',
       change: { moves: [sendTransfer, delayDecision, readBoth] },
       ask: {
         question:
-          "The transfer's epoch is over, but k1 is still locked. How does r1 serve the read?",
-        options: ['It returns the old balance', 'It waits for the decision'],
-        answer: 'It waits for the decision',
+          "The transfer's epoch is over, but the account k1 is still locked. How does its " +
+          'range r1 serve the snapshot read?',
+        options: [
+          'The range returns the old balance',
+          'The range waits until the transfer commits or aborts',
+        ],
+        answer: 'The range waits until the transfer commits or aborts',
       },
       windowMs: [208, 245],
       say:
-        'The transfer belongs to the snapshot if it commits, so r1 must wait. r1 never waits ' +
-        'for a transaction that locks k1 after the read has arrived, because that one has a ' +
-        'later epoch.',
+        'If the transfer commits, the snapshot must include it, so the range r1 waits for the ' +
+        'decision. r1 need not wait for transactions that lock k1 after the read has arrived, ' +
+        'because they belong to a later epoch.',
       highlight: [
         { node: 'r1-0', note: 'waits' },
         { panel: 'Latest snapshot', ids: ['r1-0'] },
@@ -110,17 +120,20 @@ export const wholeEpochs: Lesson = {
       shows: [{ node: 'r1-0', fields: { readers: 'waiting' }, byMs: 245 }],
     },
     {
-      act: 'Let snapshots ignore locks',
+      act: 'Let snapshot reads ignore locks',
       change: { moves: [sendTransfer, delayDecision, readBoth], specimen: 'CD2' },
       ask: {
-        question: 'r1 now replies at once. What is the total of the two balances that c2 reads?',
+        question:
+          'The range r1 now replies without waiting for the lock. What is the total of the two ' +
+          'balances that the client c2 reads?',
         options: ['The correct total', 'One less', 'One more'],
         answer: 'One less',
       },
       windowMs: [224, 245],
       say:
-        'r0 returns k0 after the transfer, and r1 returns k1 before it. The end of an epoch ' +
-        'means that no transaction can join it, not that all of its writes have arrived.',
+        'The range r0 returns the balance of k0 after the transfer, but r1 returns the balance ' +
+        'of k1 before it. When an epoch ends, no new transaction can join it, but writes of ' +
+        'its transactions may still be in flight.',
       highlight: [
         { message: 'snapshot.reply', from: 'r0-0', to: 'c2', note: 'k0 = 99' },
         { message: 'snapshot.reply', from: 'r1-0', to: 'c2', note: 'k1 = 100' },

@@ -8,8 +8,8 @@ export interface LockRequest {
 }
 
 /**
- * The reply to a lock request: the lease holder that granted the lock, and the key's value. It is
- * `LOST` if the transaction has ended.
+ * The reply to a lock request: the lease holder that granted the lock, and the key's value. The
+ * reply is `LOST` if the range has already released this transaction's locks.
  */
 export type LockReply = { readonly holder: string; readonly value: number } | 'LOST';
 

@@ -8,7 +8,7 @@ import { nodeOfHolder } from '../parts/leader-lease.ts';
 import type { ChardonnayEvent, Layout, RangeReplica } from './contract.ts';
 import { TransactionStore } from './services.ts';
 
-/** The result of a read without locks. */
+/** The result of a snapshot read: the values of `keys` as of the end of `epoch`. */
 interface Snapshot {
   readonly epoch: number;
   readonly keys: readonly string[];
@@ -16,15 +16,15 @@ interface Snapshot {
 }
 
 /**
- * Observes the system for the checks. It uses only reported events, the transaction store and what
- * the contract defines, so it works with any implementation.
+ * Collects the state that the checks need. It relies only on reported events, the transaction store
+ * and the interface in `contract.ts`, so it works with any implementation.
  */
 export class ChardonnayObserver {
   readonly layout: Layout;
   /** The latest incarnation of each replica. */
   readonly replicas: Map<string, RangeReplica> = new Map();
   readonly snapshots: Snapshot[] = [];
-  /** The reported versions of each key, by transaction, in the order of the range's log. */
+  /** The versions that replicas have reported, by key and then by transaction, in log order. */
   readonly versions: Map<string, Map<string, ChardonnayEvent>> = new Map();
   store: TransactionStore = new TransactionStore();
 
@@ -37,7 +37,7 @@ export class ChardonnayObserver {
     if (!versions.has(event.tx)) this.versions.set(event.key, versions.set(event.tx, event));
   }
 
-  /** Returns the node with the newest lease that any replica of a range has applied. */
+  /** Returns the leader of a range: the holder of the newest lease that any replica has applied. */
   leaderOf(range: string): string | undefined {
     const nodes = this.layout.ranges[range] ?? [];
     const leases = nodes.flatMap((node) => this.replicas.get(node)?.loggedLease() ?? []);
@@ -45,7 +45,7 @@ export class ChardonnayObserver {
     return newest === undefined || newest.holder === '' ? undefined : nodeOfHolder(newest.holder);
   }
 
-  /** Returns the decisions so far, and the keys that are locked at the leaders. */
+  /** Returns the outcomes of all decided transactions, and the keys locked at the range leaders. */
   state(): TransactionState {
     const leaders = Object.keys(this.layout.ranges).flatMap((range) => this.leaderOf(range) ?? []);
     const blocked = leaders.flatMap((node) => this.replicas.get(node)?.lockedKeys() ?? []);
@@ -53,11 +53,16 @@ export class ChardonnayObserver {
   }
 }
 
+/** The name of the check that transactions do not deadlock. Saved runs contain this name. */
+export const NO_DEADLOCK_CHECK = 'nobody waits in a circle';
+/** The name of the check that locks are released after a crash. Saved runs contain this name. */
+export const LOCKS_RELEASED_CHECK = 'locks are free again';
+
 const NAME = 'snapshots are whole';
 
 export const snapshotsAreWhole: Check<Cluster<ChardonnayObserver>> = {
   name: NAME,
-  description: 'a snapshot shows exactly the transactions of all epochs up to its own',
+  description: 'a snapshot contains exactly the transactions of its epoch and all earlier epochs',
   unchecked: ({ observer }) =>
     observer.versions.size === 0 ? `${NAME} (no "written" event)` : undefined,
   judge(_run, { observer: { versions, snapshots } }) {
@@ -68,13 +73,14 @@ export const snapshotsAreWhole: Check<Cluster<ChardonnayObserver>> = {
         const version = byKey.get(key)?.findLast((written) => written.epoch <= epoch);
         const expected = version?.value ?? FIRST_BALANCE;
         if (values[i] === expected) continue;
-        const found = `${key} was ${values[i]} in a snapshot of epoch ${epoch}`;
-        const message = `${found}, but the transactions up to that epoch left it at ${expected}`;
+        const message =
+          `a snapshot of epoch ${epoch} returned ${key} = ${values[i]}, but the transactions ` +
+          `up to that epoch left ${key} at ${expected}`;
         return {
           verdict: 'violation',
           class: 'safety',
           message,
-          kind: `${found}, not ${expected}`,
+          kind: `${key} was ${values[i]} in a snapshot of epoch ${epoch}, not ${expected}`,
         };
       }
     }

@@ -1,4 +1,4 @@
-/** Scripts in which a former lease holder becomes the Raft leader again. */
+/** Scripted scenarios in which a former lease holder becomes the Raft leader again. */
 import {
   addTransactionClient,
   type Cluster,
@@ -13,12 +13,14 @@ import type { ChardonnayObserver } from './observer.ts';
 
 type ScriptTester = Tester<ClusterParams, ChardonnayLayers>;
 
-/** The longest time that a script waits for one of its steps. */
+/** The maximum time that a scripted scenario waits for a condition before it continues, in ms. */
 const STEP_TIMEOUT_MS = 5000;
+/** The counter of runs in which the former lease holder was re-elected as the scenario intends. */
+export const REELECTED_COUNTER = 'leads again in time';
 const TRANSFER = transfer('k0', 'k1').steps;
 const READ_BOTH = [{ key: 'k0' }, { key: 'k1' }];
 
-/** The steps that the scripts in this file share. They depend only on the contract. */
+/** Helpers for the scenarios in this file. They work with any implementation of Chardonnay. */
 class Script {
   private readonly t: ScriptTester;
   private readonly observer: ChardonnayObserver;
@@ -50,8 +52,9 @@ class Script {
   }
 
   /**
-   * Lets a successor take the lease from `old`, cuts the successor off from the other replicas, and
-   * makes `old` the Raft leader again. Returns the successor, and the replica that voted for `old`.
+   * Moves the lease from the replica `old` to a successor, partitions the successor from the other
+   * replicas, and makes `old` the Raft leader again. Returns the successor as `next`, and the third
+   * replica, which elected `old`, as `voter`.
    */
   async deposeAndReelect(old: string): Promise<{ next: string; voter: string }> {
     const { observer } = this;
@@ -62,7 +65,8 @@ class Script {
     const next = observer.leaderOf('r0') ?? others[0]!;
     const voter = others.find((node) => node !== next)!;
     world.begin({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
-    // The clock drifts make the old holder's election timer expire first.
+    // Speed up the old holder's clock and slow down the voter's, so that the old holder starts the
+    // next election.
     world.begin({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
     world.begin({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
     world.lift('mute');
@@ -72,10 +76,12 @@ class Script {
 }
 
 /**
- * Deposes a leader that holds a client's locks, and makes it the Raft leader again before it has
- * applied its successor's lease. The client then prepares there, while the successor serves reads.
- * @param prepares `clog` delivers all earlier copies of the prepare at once. `cut` drops them, and
- *   lets a later copy through, for whose reply the client is still waiting
+ * Makes a client prepare a transaction at a replica that has lost its lease without knowing it. The
+ * replica grants the client's locks, loses the lease, and becomes the Raft leader again. The
+ * prepare request then reaches it while the new lease holder serves reads.
+ * @param prepares how the prepare requests are held back until then. `clog` queues them and
+ *   delivers them all at once. `cut` drops them, so that only a later retransmission arrives, and
+ *   the client receives the vote on that retransmission
  */
 export async function prepareAtOldHolder(
   t: ScriptTester,
@@ -90,10 +96,11 @@ export async function prepareAtOldHolder(
   script.addClientAt(old, 'transfer', TRANSFER, 1);
   await script.waitUntil(hasLocks);
   const { next, voter } = await script.deposeAndReelect(old);
-  if (hasLocks()) t.count('leads again in time');
+  if (hasLocks()) t.count(REELECTED_COUNTER);
   world.lift('prepare');
   if (prepares === 'cut') {
-    // Without a majority, the old holder cannot apply the new lease before the prepare arrives.
+    // Hold back the old holder's Raft messages until the client has retransmitted its prepare.
+    // Otherwise the old holder would commit and apply its successor's lease first, and step down.
     world.begin({ id: 'hold', kind: 'clog', from: old, to: voter });
     await t.sleep(3 * REPEAT_MS + 10);
     world.lift('hold');
@@ -105,8 +112,9 @@ export async function prepareAtOldHolder(
 }
 
 /**
- * Makes a deposed leader the Raft leader again, and waits until it has applied its successor's
- * lease. One client then runs transfers there, while another reads at the successor.
+ * Makes a former lease holder the Raft leader again, and waits until it knows that its successor
+ * has the lease. One client then sends transfers to the former holder, while another client reads
+ * from the successor.
  */
 export async function transactAtFormerHolder(
   t: ScriptTester,
@@ -118,7 +126,7 @@ export async function transactAtFormerHolder(
   const replica = () => cluster.observer.replicas.get(old)!;
   const knownHolder = (): string => nodeOfHolder(replica().loggedLease().holder);
   await script.waitUntil(() => knownHolder() !== old);
-  if (replica().isRaftLeader() && knownHolder() === next) t.count('leads again in time');
+  if (replica().isRaftLeader() && knownHolder() === next) t.count(REELECTED_COUNTER);
   script.addClientAt(old, 'transfer', TRANSFER, 3);
   script.addClientAt(next, 'audit', READ_BOTH, 30);
   await cluster.healAndFinish(t.world.now() + 1000);

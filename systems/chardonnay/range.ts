@@ -4,7 +4,7 @@ import type { Decision, RangeServerConfig } from './contract.ts';
 import type { PreparedTransaction } from './messages.ts';
 import type { ChardonnayRules } from './rules.ts';
 
-/** A record of a range's log. `holder` is the name under which its author holds the lease. */
+/** A record in a range's Raft log. `holder` identifies the replica that wrote the record. */
 export type RangeRecord = { readonly holder: string } & (
   | { readonly op: 'lease'; readonly epoch: number; readonly until: number }
   | { readonly op: 'prepare'; readonly prepared: PreparedTransaction }
@@ -17,7 +17,7 @@ export interface Version {
 }
 
 interface RangeState {
-  /** `until` is the last epoch of the lease. */
+  /** The most recently granted leader lease. Its `until` is the last epoch that it covers. */
   readonly lease: LoggedLease;
   /** The versions of each key, in the order in which their transactions held the lock. */
   readonly versions: Readonly<Record<string, readonly Version[]>>;

@@ -1,12 +1,19 @@
 import { type LoggedLease, mayGrantLease } from '../parts/leader-lease.ts';
 
-/** The protocol rules of Chardonnay. Tests override one of them to inject a bug. */
+/**
+ * The decisions that Chardonnay's clients and ranges make. Each is a separate method so that a
+ * known bug can override it.
+ */
 export interface ChardonnayRules {
   /**
-   * Returns true if `holder` may get the lease, after it has read `epoch` from the epoch service.
+   * Returns true if the replica `holder` may acquire or renew the lease. `epoch` is the current
+   * epoch, as that replica has read it from the epoch service.
    */
   acceptsLease(current: LoggedLease, holder: string, epoch: number): boolean;
-  /** Returns true if a log record takes effect. Its author may have lost the lease by now. */
+  /**
+   * Returns true if a log record should be applied, which requires that its author still holds the
+   * lease at that point in the log.
+   */
   acceptsRecord(current: LoggedLease, author: string): boolean;
   /** Returns true if a transaction may prepare, given whether it still holds all of its locks. */
   mayPrepare(hasLocks: boolean): boolean;

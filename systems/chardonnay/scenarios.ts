@@ -1,4 +1,4 @@
-/** The scenarios that Chardonnay has in addition to the standard ones. */
+/** Chardonnay's scenarios, in addition to the standard ones that `defineSystem` generates. */
 import {
   type ClientLoad,
   type ClientPlan,
@@ -13,8 +13,8 @@ import type { FaultAction } from '../../sim/index.ts';
 import { type ClusterParams, layoutOf, replicasOf } from './cluster.ts';
 import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import type { ChardonnayLayers } from './layers.ts';
-import type { ChardonnayObserver } from './observer.ts';
-import { prepareAtOldHolder, transactAtFormerHolder } from './old-holder.ts';
+import { type ChardonnayObserver, LOCKS_RELEASED_CHECK, NO_DEADLOCK_CHECK } from './observer.ts';
+import { prepareAtOldHolder, REELECTED_COUNTER, transactAtFormerHolder } from './old-holder.ts';
 
 type Params = SystemParams<
   ClusterParams & { readonly readsSnapshots: boolean; readonly hasObserver: boolean },
@@ -25,7 +25,7 @@ type Scenario = SystemScenario<Params, ChardonnayLayers, ChardonnayObserver, Cha
 /** A transfer between two accounts in different ranges. */
 const TRANSFER = transfer('k0', 'k1');
 
-/** Returns an operation whose only purpose is the pause that follows it. */
+/** Returns a dummy read that makes a client wait `thinkMs` before its next operation. */
 const waitFor = (thinkMs: number) => ({ op: 'read', steps: [{ key: 'k2' }], thinkMs });
 
 const POINTS = [...rangeCrashPoints, ...clientCrashPoints];
@@ -35,8 +35,8 @@ const CRASH_PERIOD_MS = 2000;
 export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/chaos',
-    // `giveUpMs` is shorter than a lease, so a transaction that waits for one range's failover
-    // loses its locks at the other ranges.
+    // The lock timeout `giveUpMs` is shorter than a lease. A transaction that waits for one range's
+    // failover therefore loses its locks at the other ranges, which exercises aborts.
     defaults: { clients: 6, keys: 4, operations: 10, giveUpMs: 100 },
     atLeast: { commits: 30, aborts: 2, snapshots: 50, crashes: 3 },
     probes: [{ name: 'a message was lost', within: 5, seen: seen.lost }],
@@ -57,7 +57,7 @@ export const scenarios: readonly Scenario[] = [
       clients: drawBankClients(stream, { ...params, clients: 8, thinkMs: 0 }),
     }),
     run: (t) =>
-      t.expectDone('nobody waits in a circle', 5000, t.clientsDone(), () => ({
+      t.expectDone(NO_DEADLOCK_CHECK, 5000, t.clientsDone(), () => ({
         message: 'the clients did not finish in 5000 ms without faults, which suggests deadlocks',
         kind: 'transactions wait for each other until locks are dropped',
       })),
@@ -81,22 +81,25 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'chardonnay/impatient',
     description: "lock requests are so slow that a transaction's earlier locks time out",
-    // Not graded, because the faults select messages by the names that the reference implementation
-    // uses.
+    // This scenario is not graded, because its faults target the reference implementation's message
+    // types, which a user's implementation need not have.
     isGraded: false,
     defaults: { replicas: 1, clients: 8, keys: 4, thinkMs: 5, giveUpMs: 50 },
     atLeast: { operations: 110, aborts: 20, commits: 50 },
     plan: () => ({
       faults: [
         { id: 'late', kind: 'delay', atMs: 0, types: ['lock', 'lock.reply'], extraMs: [0, 30] },
-        // This delay is long enough for another transaction to use both keys in between.
+        // Delay a tenth of the lock requests for so long that another transaction can lock and
+        // update both keys in the meantime.
         { id: 'later', kind: 'delay', atMs: 0, types: ['lock'], extraMs: [60, 120], ppm: 100_000 },
       ],
     }),
   },
   {
     name: 'chardonnay/unheard',
-    description: 'leaders cannot reach their followers, but still have their leases and clients',
+    description:
+      'range leaders cannot reach their followers, but keep their leases and still receive ' +
+      'requests',
     defaults: { clients: 6, keys: 4, operations: 25, thinkMs: 40, giveUpMs: 100 },
     atLeast: { operations: 150, aborts: 5, commits: 80 },
     plan(stream, params) {
@@ -115,9 +118,11 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'chardonnay/cut-off',
-    description: 'a leader is cut off with a client, and must not serve stale snapshots',
-    // Both the lease and its last epoch are long enough that a successor which takes over too early
-    // can commit writes before they end.
+    description:
+      'a partition isolates a range leader with one client, and the leader must not serve ' +
+      'stale snapshots',
+    // Use long epochs and a long lease. A buggy successor that takes over too early then has time
+    // to commit writes in an epoch for which the old leader still serves snapshots.
     defaults: { epochMs: 100, leaseEpochs: 20 },
     atLeast: { operations: 100 },
     plan(stream, params) {
@@ -126,8 +131,8 @@ export const scenarios: readonly Scenario[] = [
       const reader = { ...first!, intents: Array.from({ length: 60 }, () => read) };
       const others = [...layoutOf(params).ranges['r0']!, ...writers.map(({ id }) => id)];
       const between = [{ select: 'leader of r0' }, others] as const;
-      // The cut may come just after a lease renewal, before the followers know that the renewal has
-      // committed.
+      // Vary the start of the partition. In some runs it then falls just after a lease renewal,
+      // before the followers know that the renewal has committed.
       const atMs = stream('cut').between(1000, 1600);
       return {
         profile: 'steady',
@@ -138,30 +143,38 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'chardonnay/old-holder',
-    description: 'a former lease holder leads Raft again before it learns of the new lease',
-    // Not graded, because the script holds back the reference implementation's prepare messages.
+    description:
+      'a former lease holder becomes the Raft leader again before it learns that it has lost ' +
+      'the lease',
+    // This scenario is not graded, because it delays the reference implementation's `prepare`
+    // messages, which a user's implementation need not have.
     isGraded: false,
     defaults: { ranges: 1, leaseEpochs: 200, giveUpMs: 10_000, keys: 2 },
-    atLeast: { 'leads again in time': 1 },
+    atLeast: { [REELECTED_COUNTER]: 1 },
     plan: () => ({ profile: 'steady', clients: [] }),
     run: (t, cluster) => prepareAtOldHolder(t, cluster, 'clog'),
   },
   {
     name: 'chardonnay/old-vote',
     basedOn: 'chardonnay/old-holder',
-    description: 'a former lease holder logs a prepare, and its vote reaches the client',
+    description:
+      'a replica that has lost its lease logs a prepare record, and its vote reaches the client',
     run: (t, cluster) => prepareAtOldHolder(t, cluster, 'cut'),
   },
   {
     name: 'chardonnay/former-holder',
     basedOn: 'chardonnay/old-holder',
-    description: "a former lease holder leads Raft again, and must wait out its successor's lease",
+    description:
+      'a former lease holder becomes the Raft leader again, and must not commit until its ' +
+      "successor's lease expires",
     isGraded: true,
     run: transactAtFormerHolder,
   },
   {
     name: 'chardonnay/crash-points',
-    description: 'a client or a range crashes at each step, and a table shows the outcomes',
+    description:
+      'crashes a client or a range at each step of the commit protocol, and prints a table of ' +
+      'the outcomes',
     defaults: { replicas: 1 },
     plan(_, params) {
       const startMs = (i: number): number => CRASH_PERIOD_MS * i + 300;
@@ -170,7 +183,8 @@ export const scenarios: readonly Scenario[] = [
         return { id: `c${i}`, settings: {}, intents };
       });
       const faults = POINTS.map((point, i): FaultAction => {
-        // A restarted client repeats its operations, so it stays down until the table is complete.
+        // Keep a crashed client down until the scenario ends, because after a restart it would
+        // repeat its transfer and distort the later rows of the table.
         const isClient = clientCrashPoints.includes(point);
         const [node, downMs] = isClient ? [`c${i}`, 10_000] : [replicasOf(params), 300];
         return { id: point, kind: 'crash-point', node, point, atMs: startMs(i), downMs };
@@ -190,7 +204,7 @@ export const scenarios: readonly Scenario[] = [
           'a second later': transactionsText(later, outcomes.length),
         });
         const keys = later.blocked.join(', ');
-        t.expectInTime('locks are free again', keys === '', () => ({
+        t.expectInTime(LOCKS_RELEASED_CHECK, keys === '', () => ({
           message: `these keys are still locked 1700 ms after a crash at ${point}: ${keys}`,
           kind: `${keys} locked`,
         }));

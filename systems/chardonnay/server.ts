@@ -22,11 +22,14 @@ export class RangeServer implements RangeReplica {
   protected isLeader = false;
   private locks = new LockTable();
   /**
-   * The transactions that have requested locks here. Each maps to its epoch, or to undefined until
-   * it has prepared.
+   * The transactions that have requested locks at this replica, by transaction ID. The value is the
+   * transaction's epoch once it has prepared, and undefined before that.
    */
   private readonly epochs = new Map<string, number | undefined>();
-  /** The transactions that have ended here. Their delayed requests must not lock anything. */
+  /**
+   * The transactions whose locks this replica has released. A delayed lock request from one of them
+   * is rejected, so that it cannot acquire a lock again.
+   */
   private readonly ended = new Set<string>();
   private readonly cachedKeys = new Set<string>();
   /** One callback per waiting snapshot read. Each checks again whether its read can proceed. */
@@ -71,7 +74,10 @@ export class RangeServer implements RangeReplica {
 
   // --- The leader lease, which is measured in epochs --------------------------------------------
 
-  /** Makes the Raft leader request the lease, and renew it once half of it has passed. */
+  /**
+   * Periodically requests the lease if this replica is the Raft leader, or renews it if half of the
+   * lease period has passed.
+   */
   private maintainLease(): void {
     const { env, lease, rules, service } = this;
     const { repeatMs, leaseEpochs, epochs } = this.config;
@@ -91,12 +97,12 @@ export class RangeServer implements RangeReplica {
     });
   }
 
-  /** Returns false as soon as this replica has applied the lease of a successor. */
+  /** Returns true if this replica holds the lease, according to the records it has applied. */
   protected holdsLease(): boolean {
     return this.lease.isHeld();
   }
 
-  /** Called when the replicated state has changed, or when this replica has resigned. */
+  /** Updates this replica's role after the replicated state has changed or it gave up its lease. */
   private onChange(): void {
     const holdsLease = this.holdsLease();
     if (holdsLease && !this.isLeader) this.takeOver();
@@ -134,8 +140,9 @@ export class RangeServer implements RangeReplica {
     const [reply, holder] = [new LaterReply<LockReply>(), this.lease.name];
     if (!this.epochs.has(tx)) this.epochs.set(tx, undefined);
     this.locks.claim(tx, key, mode, () => {
-      // Start the timeout when the lock is granted. If it started with the request, waiting
-      // transactions would time out and retry, and a long queue would never get shorter.
+      // Start the lock timeout when the lock is granted, not when it is requested. Otherwise
+      // transactions in a long queue would time out and queue again, and the queue would never
+      // drain.
       this.env.setTimer(this.config.giveUpMs, () => this.releaseUnlessPrepared(tx));
       this.load(key, () => reply.answer({ holder, value: this.range.read(key) }));
     });
@@ -174,8 +181,8 @@ export class RangeServer implements RangeReplica {
     const { tx, epoch, locks } = prepared;
     if (this.range.state.prepared.some((other) => other.tx === tx)) return true;
     const reply = new LaterReply<boolean>();
-    // The prepare record is still being replicated, and an earlier copy of this request will get
-    // the reply.
+    // This is a retransmission, and the prepare record is still being replicated. Do not reply,
+    // because the vote will be sent in reply to the original request.
     if (this.isPrepared(tx)) return reply;
     const hasLocks = locks.every(([key, mode]) => this.locks.holds(tx, key, mode));
     if (!this.rules.mayPrepare(hasLocks && holder === lease.name)) return false;
@@ -214,9 +221,9 @@ export class RangeServer implements RangeReplica {
   // --- Snapshot reads ---------------------------------------------------------------------------
 
   /**
-   * Reads keys as of the end of a past epoch. A transaction reads its epoch only when it holds all
-   * of its locks, so any transaction that locks these keys from now on gets a later epoch. It is
-   * therefore enough to wait for the transactions that hold write locks now.
+   * Reads keys as of the end of a past epoch, after waiting for the transactions that currently
+   * hold write locks on them. Transactions that lock the keys later need not be waited for: they
+   * read the epoch after locking, so they belong to a later epoch.
    */
   private onSnapshot({ epoch, keys }: SnapshotRequest): LaterReply<number[]> {
     const { env, range, rules, epochs } = this;
@@ -228,7 +235,8 @@ export class RangeServer implements RangeReplica {
       };
       for (const key of keys) this.load(key, onLoaded);
     };
-    // After the last epoch of the lease, another leader may have granted locks.
+    // Serve only epochs that this replica's lease covers. In a later epoch, another leader may have
+    // committed writes that this replica does not know about.
     const isCoveredByLease = (): boolean => epoch <= range.state.lease.until;
     this.waitUntil(isCoveredByLease, () => {
       const writers = keys.flatMap((key) => this.locks.writers(key));

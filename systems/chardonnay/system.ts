@@ -24,7 +24,12 @@ import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './con
 import { hotKey, runTwice } from './figure.ts';
 import { hints } from './hints.ts';
 import { wholeEpochs } from './lesson.ts';
-import { ChardonnayObserver, snapshotsAreWhole } from './observer.ts';
+import {
+  ChardonnayObserver,
+  LOCKS_RELEASED_CHECK,
+  NO_DEADLOCK_CHECK,
+  snapshotsAreWhole,
+} from './observer.ts';
 import { chardonnayLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { serveEpochs } from './services.ts';
@@ -35,13 +40,23 @@ export const chardonnay: Pack = defineSystem({
   file: 'systems/chardonnay/system.ts',
   title: 'Chardonnay',
   params: {
-    ranges: z.int().min(1).max(5).default(2).describe('number of ranges that share the accounts'),
+    ranges: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(2)
+      .describe('number of ranges (shards) across which the accounts are partitioned'),
     replicas: z.int().min(1).max(7).default(3).describe('number of replicas per range'),
     epochMs: settableMs(1, 10, 'length of an epoch'),
     diskMs: settableMs(0, 2, 'time to read a key that is not cached'),
     leaseEpochs: z.int().min(20).max(1000).default(50).describe('length of a lease, in epochs'),
-    giveUpMs: settableMs(50, 1000, 'time after which a range stops waiting for a client'),
-    readsSnapshots: z.boolean().default(false).describe('clients read the previous epoch'),
+    giveUpMs: settableMs(50, 1000, 'time after which a range assumes that a client has failed'),
+    readsSnapshots: z
+      .boolean()
+      .default(false)
+      .describe(
+        "serve read-only transactions from the previous epoch's snapshot, which may be stale",
+      ),
     hasObserver: z.boolean().default(true).describe('add a node that keeps reading snapshots'),
   },
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 500 },
@@ -112,8 +127,9 @@ export const chardonnay: Pack = defineSystem({
   measurements: [hotKey],
   bugs,
   checkTitles: {
-    'nobody waits in a circle': 'transactions do not deadlock',
-    'locks are free again': 'all locks are eventually released',
+    [NO_DEADLOCK_CHECK]: 'transactions do not deadlock',
+    [snapshotsAreWhole.name]: 'a snapshot contains exactly the transactions up to its epoch',
+    [LOCKS_RELEASED_CHECK]: 'all locks are eventually released',
   },
   hints,
   figures: [runTwice],

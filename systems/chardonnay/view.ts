@@ -79,9 +79,13 @@ const cluster: ClusterView = clusterView<Shown>({
     return isReplica(id) ? { role, tone: role === 'leader' ? 'strong' : 'quiet' } : {};
   },
   narrate({ id, fields: { role, readers, state, transaction } }, before) {
-    if (role === 'leader' && before.role !== role) return `${id} has the lease of its range.`;
+    if (role === 'leader' && before.role !== role)
+      return `${id} gets the lease and becomes the leader of its range.`;
     if (readers === 'waiting' && before.readers !== readers) {
-      return `${id} delays a snapshot, because a lock holder may still write into its epoch.`;
+      return (
+        `${id} delays a snapshot read, because a transaction that holds a lock may still write ` +
+        "into the snapshot's epoch."
+      );
     }
     const isNew = state !== before.state || transaction !== before.transaction;
     return isNew && state ? `${id} has ${state.toLowerCase()} ${transaction}.` : undefined;
@@ -116,7 +120,7 @@ const timeline: FieldsView = {
   strip: { field: 'state', tones: TONES, beside: { name: 'transaction' } },
   story: [
     { field: 'readers', becomes: 'waiting', words: 'delays a snapshot until a lock is released' },
-    { field: 'role', becomes: 'leader', words: 'has the lease of its range' },
+    { field: 'role', becomes: 'leader', words: 'gets the leader lease of its range' },
     { field: 'state', becomes: 'ABORTED', words: 'aborts', beside: { name: 'transaction' } },
   ],
 };
@@ -140,11 +144,13 @@ const messageLabels: MessagesView = {
     },
     prepare: ({ prepared: { tx, epoch } }: PrepareRequest) => ({
       short: `prepare, epoch ${epoch}`,
-      told: `holds all locks of ${tx}, and prepares it in epoch ${epoch}`,
+      told: `holds all locks for transaction ${tx}, and asks to prepare it in epoch ${epoch}`,
     }),
     'prepare.reply': (isPrepared?: boolean) => {
       if (isPrepared === undefined) return NOT_LEADER;
-      return isPrepared ? 'prepared' : { short: 'no', told: 'votes no, because a lock was lost' };
+      return isPrepared
+        ? 'prepared'
+        : { short: 'no', told: 'votes to abort, because a lock was lost' };
     },
     decision: ({ tx, decision }: DecideRequest) => ({
       short: decision === 'COMMITTED' ? 'commit' : 'abort',
