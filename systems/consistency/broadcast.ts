@@ -3,9 +3,11 @@ import { type Numbered, Stream, StreamReceiver } from '../parts/stream.ts';
 import type { RegisterConfig } from './contract.ts';
 
 /**
- * Connects a replica to all others with ordered, reliable links.
- * @param deliver receives the updates of each other replica, in the order in which they were sent
- * @returns a function that sends an update to all other replicas. Number the updates from 1
+ * Connects a replica to all other replicas with ordered, reliable links.
+ * @param deliver called with each update from another replica, in the order in which that replica
+ *   sent its updates
+ * @returns a function that sends an update to all other replicas. The caller must give its updates
+ *   consecutive sequence numbers, starting from 1
  */
 export function connectReplicas<Update extends Numbered>(
   env: Env,

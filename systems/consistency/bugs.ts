@@ -67,7 +67,10 @@ const makeUnacknowledgedClient: MakeRegisterClient = (env, config) =>
     ? new UnacknowledgedClient(env, config)
     : registerLayers.makeRegisterClient(env, config);
 
-/** Returns the part of a bug that replaces the replicas of one strength. */
+/**
+ * Returns the fields of a known bug that substitutes `Replica` for the reference replica, but only
+ * when the register runs at the consistency level `strength`.
+ */
 function replacing(
   strength: Strength,
   Replica: ReplicaClass,
@@ -82,35 +85,39 @@ function replacing(
 export const bugs: readonly Bug<RegisterLayers>[] = [
   {
     id: 'CN1',
-    title: 'A linearizable read returns as soon as it is in the log',
+    title: 'A linearizable read does not wait for earlier log entries to be applied',
     guarantee: 'a read sees every write that completed before it started',
-    lesson: 'A replica can learn the index of a read before it has applied the earlier entries.',
+    lesson:
+      "A replica can learn a read's position in the log before it has applied the entries that " +
+      'precede that position. It must apply them before replying, or the read may miss a ' +
+      'completed write.',
     scenarios: ['consistency/linearizable'],
     ...replacing('linearizable', ReadAtCommitReplica),
   },
   {
     id: 'CN2',
-    title: "A sequential read ignores the client's token",
+    title: 'A sequentially consistent read ignores what the client has already seen',
     guarantee: 'a client never sees an older state than it has seen before',
     lesson:
       "A client that switches replicas may reach one that does not have the client's own write " +
-      'yet. The token tells the replica how much of the log it must apply first.',
+      'yet. Each request therefore carries the last log index that the client has seen, and ' +
+      'the replica must apply the log up to that index before replying.',
     scenarios: ['consistency/sequential'],
     ...replacing('sequential', TokenIgnoringReplica),
   },
   {
     id: 'CN3',
-    title: 'A causal replica applies writes when they arrive',
+    title: 'A causal replica applies a write without waiting for its dependencies',
     guarantee: 'a write becomes visible only after the writes that it depends on',
     lesson:
-      'Each link delivers writes in order, but a write can arrive over a fast link before a ' +
-      'write that it depends on arrives over a slow one.',
+      'Each link delivers writes in order, but different links have different delays. A write ' +
+      'can therefore reach a replica before an earlier write that it depends on.',
     scenarios: ['consistency/slow-link'],
     ...replacing('causal', ApplyOnArrivalReplica),
   },
   {
     id: 'CN4',
-    title: 'The write that arrives last wins',
+    title: 'A replica resolves concurrent writes by their order of arrival',
     guarantee: 'all replicas choose the same winner among concurrent writes',
     lesson:
       'Concurrent writes reach the replicas in different orders. If the order of arrival decides ' +
@@ -123,8 +130,9 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
     title: 'Received writes do not advance the Lamport clock',
     guarantee: 'a write wins over every write that it depends on',
     lesson:
-      'The clock of a replica that rarely writes falls behind, so its new writes get lower ' +
-      'timestamps than older writes and are discarded.',
+      "If a replica's Lamport clock counts only its own writes, a replica that rarely writes " +
+      'falls behind. Its new writes then get lower timestamps than the writes that they ' +
+      'overwrite, and are discarded.',
     scenarios: ['consistency/chaos'],
     ...replacing('causal', LocalClockReplica),
   },
@@ -138,9 +146,11 @@ export const bugs: readonly Bug<RegisterLayers>[] = [
   },
   {
     id: 'CN7',
-    title: 'An eventual write returns before any replica has acknowledged it',
-    guarantee: 'a completed write is stored on at least W replicas',
-    lesson: 'Anti-entropy can only spread a write that has reached a replica.',
+    title: 'An eventually consistent write returns before any replica has acknowledged it',
+    guarantee: 'a completed write is stored on at least a write quorum of replicas',
+    lesson:
+      'Anti-entropy can spread a write only if at least one replica has it. A client that does ' +
+      'not wait for acknowledgements loses the write if all of its messages are dropped.',
     scenarios: ['consistency/lost-messages'],
     seam: 'contract',
     layers: { makeRegisterClient: makeUnacknowledgedClient },

@@ -1,6 +1,7 @@
 /**
- * The causal+ register. A replica accepts writes without asking any other replica. The other
- * replicas apply a write only after all writes that the accepting replica had applied before it.
+ * A replica of the causal+ register. It accepts a write without contacting other replicas, and
+ * sends the write to them in the background. They apply it only after its dependencies, which are
+ * all the writes that this replica had applied before.
  */
 import type { Env } from '../../sim/index.ts';
 import type { Numbered } from '../parts/stream.ts';
@@ -16,21 +17,26 @@ import {
 } from './session.ts';
 import { Store, type Version } from './store.ts';
 
-/** A write on its way to the other replicas. `sn` counts the writes of the replica `writer`. */
+/**
+ * A write that the replica `writer` has accepted and sends to the other replicas. `sn` numbers that
+ * replica's writes from 1.
+ */
 export interface CausalUpdate extends Numbered, Version {
-  /** The vector of writes that the writer had applied before this one. */
+  /** A vector clock of the writes that the accepting replica had applied before this write. */
   readonly dependencies: Token;
 }
 
 export class CausalReplica {
   protected readonly store: Store;
-  /** The Lamport clock. It is at least the time of every applied write. */
+  /** This replica's Lamport clock. It is never less than the timestamp of any applied write. */
   protected clock: number = 0;
   private readonly env: Env;
   private readonly replicas: readonly string[];
   private readonly waiters = new Waiters();
   private readonly broadcast: (update: CausalUpdate) => void;
-  /** The number of applied writes, by the index of the replica that accepted them. */
+  /**
+   * A vector clock: `applied[i]` is the number of writes from replica `i` that this one applied.
+   */
   private readonly applied: number[];
 
   constructor(env: Env, config: RegisterConfig) {

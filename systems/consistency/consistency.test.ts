@@ -25,15 +25,15 @@ test.each([
   expect(early).toHaveLength(count);
 });
 
-test('the audit keeps reading if all auditors first reach a stale replica', async () => {
+test('the final convergence check retries if all of its reads reach a stale replica', async () => {
   const eventual = consistency.scenarios.find(({ name }) => name === 'consistency/eventual')!;
 
   expect((await runScenario(eventual, 38)).result.verdict).toBe('pass');
 });
 
 test.each([
-  [{ strength: 'eventual', readQuorum: 4 }, 'between 1 and all 3 replicas'],
-  [{ strength: 'eventual', writeQuorum: 0 }, 'between 1 and all 3 replicas'],
+  [{ strength: 'eventual', readQuorum: 4 }, 'between 1 and 3 replicas'],
+  [{ strength: 'eventual', writeQuorum: 0 }, 'between 1 and 3 replicas'],
   [{ readQuorum: 2 }, 'only to the eventual register'],
   [{ gossipMs: 5000 }, 'must converge within 10 s'],
 ])('the settings %j are rejected', async (params, message) => {

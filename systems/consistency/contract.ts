@@ -11,21 +11,21 @@ export type Strength = 'linearizable' | 'sequential' | 'causal' | 'eventual';
 /** The settings of the replicas and the clients. */
 export interface RegisterConfig {
   readonly strength: Strength;
-  /** The node names of the replicas. A site is an index into this list. */
+  /** The node names of the replicas. A client's `site` argument is an index into this list. */
   readonly replicas: readonly string[];
-  /** For `eventual`: the number of replies that a read waits for (R). */
+  /** The number of replies that a read waits for (R). Used only if `strength` is `eventual`. */
   readonly readQuorum: number;
-  /** For `eventual`: the number of acknowledgements that a write waits for (W). */
+  /** The number of replies that a write waits for (W). Used only if `strength` is `eventual`. */
   readonly writeQuorum: number;
-  /** For `eventual`: the time between two rounds of anti-entropy, in ms. */
+  /** The interval between anti-entropy rounds, in ms. Used only if `strength` is `eventual`. */
   readonly gossipMs: number;
   /** The time after which an unanswered message should be sent again, in ms. */
   readonly repeatMs: number;
 }
 
 /**
- * One client session. It has one operation in progress at a time. `site` is the replica that the
- * operation should use, and may differ from one operation to the next.
+ * One client session, which has at most one operation in progress. The `site` argument is the index
+ * of the replica that the operation should use, and may change between operations.
  */
 export interface RegisterClient {
   /** Returns the key's value, or null if the key has not been written. */

@@ -1,12 +1,16 @@
 /**
  * The eventually consistent register, with the partial quorums of Bailis et al., §2.2. A client
- * sends each operation to all replicas and waits for some of them. Anti-entropy repairs the rest.
+ * sends each operation to all replicas, and waits only for a read or write quorum. Replicas that
+ * miss a write get it later through anti-entropy.
  */
 import type { Env } from '../../sim/index.ts';
 import type { RegisterClient, RegisterConfig } from './contract.ts';
 import { isNewer, Store, type Version } from './store.ts';
 
-/** A request or reply. A `store` request and a `fetched` reply carry a version. */
+/**
+ * A message between a client and a replica. `number` matches a reply to its request. `version` is
+ * set in a write request and in the reply to a read.
+ */
 export interface QuorumMessage {
   readonly number: number;
   readonly key?: string;
@@ -51,7 +55,9 @@ export class EventualReplica {
 export class QuorumClient implements RegisterClient {
   protected readonly env: Env;
   protected readonly config: RegisterConfig;
-  /** The Lamport clock. It is at least the time of every version that this client has seen. */
+  /**
+   * This client's Lamport clock. It is never less than the timestamp of any version it has seen.
+   */
   private clock = 0;
   private number = 0;
   private onReply: (reply: QuorumMessage, replica: string) => void = () => {};

@@ -11,11 +11,14 @@ import type { RegisterConfig } from './contract.ts';
 import { registerLayers } from './reference.ts';
 
 const READS = 20_000;
-/** The mean delay of acknowledgements, read requests and read replies (A, R and S), in µs. */
+/**
+ * The mean delay of all messages except write requests, in µs. These are the delays A, R and S of
+ * the WARS model in Bailis et al.
+ */
 const OTHER_MEAN_US = 1000;
 /**
- * A delay that is long enough to disable a timer. The model of §4.1 has no retransmissions and no
- * anti-entropy.
+ * A timer interval so long that the timer never fires. It disables retransmissions and
+ * anti-entropy, which the staleness model of Bailis et al., §4.1, does not have.
  */
 const NEVER_MS = 1e9;
 
@@ -28,7 +31,10 @@ const config: RegisterConfig = {
   repeatMs: NEVER_MS,
 };
 
-/** Returns an `env` that delays each message by an exponential time, as in the WARS model. */
+/**
+ * Wraps `env` so that each message gets an exponentially distributed delay, as in the WARS
+ * staleness model of Bailis et al.
+ */
 function withDelays(env: Env, writeMeanMs: number): Env {
   const send: Env['send'] = (to, type, payload) => {
     const meanUs = type === 'store' ? 1000 * writeMeanMs : OTHER_MEAN_US;
@@ -45,8 +51,20 @@ export const staleness: Scenario = defineScenario({
   maxSimMs: 10_000_000,
   layers: registerLayers,
   params: z.object({
-    writeMeanMs: z.number().min(0.01).max(100).default(1).describe('mean delay of a write, in ms'),
-    afterMs: z.number().min(0).max(100).default(0).describe('time from write to read (t), in ms'),
+    writeMeanMs: z
+      .number()
+      .min(0.01)
+      .max(100)
+      .default(1)
+      .describe('mean network delay of a write request, in ms'),
+    afterMs: z
+      .number()
+      .min(0)
+      .max(100)
+      .default(0)
+      .describe(
+        'time between the end of a write and the start of the read, in ms (t in the paper)',
+      ),
     reads: z.int().min(1).max(READS).default(1000).describe('number of reads to measure'),
   }),
   plan: () => ({ profile: 'steady', network: { latencyUs: [1, 1] } }),
@@ -70,8 +88,9 @@ export const staleness: Scenario = defineScenario({
 });
 
 /**
- * Returns a curve whose points pair the time after a write with the WARS model's percentage of
- * stale reads. The tolerance is the 99.9% binomial interval of the smallest percentage.
+ * Returns a curve of expected values from the WARS staleness model. Each point is [ms after the
+ * write, percentage of stale reads]. The tolerance is the relative 99.9% sampling error of the
+ * smallest percentage.
  */
 function curve(writeMeanMs: number, points: FigureCurve['points']): FigureCurve {
   const share = Math.min(...points.map(([, percent]) => percent)) / 100;

@@ -3,16 +3,17 @@ import type { Challenge, Lesson, RunSpec } from '../../harness/index.ts';
 const run: RunSpec = { scenario: 'consistency/partition', seed: '1' };
 
 const challenge: Challenge = {
-  title: 'Show an answer without its question',
+  title: 'Make a forum show an answer without its question',
   text:
-    'These causal replicas apply each write as soon as it arrives. c0 asks a question at 10 ms, ' +
-    'and c1 answers it at 200 ms. Make c2, which reads at 500 ms, see only the answer.',
+    'The causal replicas have a bug: they apply each write as soon as it arrives. The client ' +
+    'c0 posts a question at 10 ms, and c1 posts an answer at 200 ms. Make c2, which reads at ' +
+    '500 ms, see the answer but not the question.',
   run: { ...run, edits: { withoutFaults: true } },
   bug: 'CN3',
   goal: { check: 'consistency level' },
   maxMoves: 2,
   hints: [
-    'The question and the answer reach s2 over different links.',
+    'The question reaches the replica s2 from s0, but the answer reaches it from s1.',
     'Cut only the link between s0 and s2, before the question arrives.',
   ],
   diff: {
@@ -22,8 +23,9 @@ const challenge: Challenge = {
   },
   solution: [{ do: 'partition', sides: [['s0'], ['s2']], atMs: 0 }],
   debrief:
-    'The answer reached s2 from s1 while the question was stuck at s0. A correct replica sees ' +
-    'in the vector of the answer that it lacks a write of s0, and holds the answer back.',
+    'The answer reached the replica s2 from s1, while the question was stuck at s0. A correct ' +
+    "replica sees from the answer's vector clock that a write from s0 is missing, and delays " +
+    'the answer until that write arrives.',
 };
 
 export const fourLevels: Lesson = {
@@ -31,23 +33,31 @@ export const fourLevels: Lesson = {
   title: 'One partition at four consistency levels',
   source: 'Terry 1994, Bailis 2012',
   text:
-    'c0 in the US posts a question, and c1 in Europe answers it. c2 in Asia reads both and posts ' +
-    'a note, but Asia is cut off from the other replicas. Each step runs these same operations ' +
-    'on a weaker register. What does c2 gain, and what does it give up?',
+    'The client c0 in the US posts a question, and c1 in Europe answers it. c2 in Asia reads ' +
+    'both and posts a note, but the replica in Asia is partitioned from the others. Each step ' +
+    'repeats these operations at a weaker consistency level. What does c2 gain, and what does ' +
+    'it give up?',
   run,
   steps: [
     {
       act: 'Linearizable',
       change: { params: { strength: 'linearizable' } },
       ask: {
-        question: 'Every operation goes through the log at s0. What does the first read of c2 do?',
-        options: ['It returns the answer', 'It returns an empty value', 'It waits'],
-        answer: 'It waits',
+        question:
+          'Every operation must be ordered by the replica s0 in the US. What happens to the ' +
+          'first read of the client c2 in Asia?',
+        options: [
+          'The read returns the posted answer',
+          'The read returns an empty value',
+          'The read blocks',
+        ],
+        answer: 'The read blocks',
       },
       windowMs: [0, 750],
       say:
-        's2 cannot know whether it has missed a write, so c2 completes none of its four ' +
-        'operations. Even c1, which is not cut off, pays a 90 ms round trip for each operation.',
+        'The partitioned replica s2 cannot know whether it has missed a write, so c2 completes ' +
+        'none of its four operations. Even c1, which is not partitioned, waits 90 ms per ' +
+        'operation for a round trip to s0.',
       highlight: [
         { node: 's2', note: 'waits for s0' },
         { message: 'read', from: 'c2' },
@@ -59,14 +69,17 @@ export const fourLevels: Lesson = {
       act: 'Sequential',
       change: { params: { strength: 'sequential' } },
       ask: {
-        question: 'Reads are now local. Which operations of c2 complete?',
-        options: ['None', 'The reads before its write', 'All'],
-        answer: 'The reads before its write',
+        question:
+          'Each replica now serves reads from its local state. Which operations of the ' +
+          'partitioned client c2 complete?',
+        options: ['None', 'Only the reads that precede the write', 'All'],
+        answer: 'Only the reads that precede the write',
       },
       windowMs: [490, 750],
       say:
-        'Two reads take 1 ms each, but miss writes that completed long ago. One order still ' +
-        'explains all results: the reads of c2 come first. The write needs the log, so it waits.',
+        'The first two reads of c2 take 1 ms each, but miss writes that completed long ago. ' +
+        'This is sequentially consistent, because the reads can be ordered before those ' +
+        'writes. The write of c2 must be ordered by s0, so it blocks.',
       highlight: [
         { node: 's2', note: 'stale, but fast' },
         { message: 'read.reply', from: 's2' },
@@ -82,15 +95,18 @@ export const fourLevels: Lesson = {
       act: 'Causal',
       change: { params: { strength: 'causal' } },
       ask: {
-        question: 'Writes are now local too. Does one order of all operations explain the results?',
+        question:
+          'Each replica now also accepts writes locally. Is there still a single order of all ' +
+          'operations that explains the results?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [490, 750],
       say:
-        'Every operation takes 1 ms. But c0 wrote the question and then missed the note, so ' +
-        'the question came first. c2 wrote the note and then missed the question, so the note ' +
-        'came first. No single order has both.',
+        'Every operation takes 1 ms, but the history is not sequentially consistent. c0 wrote ' +
+        'the question and then did not see the note, so the question must precede the note. c2 ' +
+        'wrote the note and then did not see the question, so the note must precede the ' +
+        'question.',
       highlight: [
         { message: 'update', from: 's0', to: 's2', note: 'question, resent' },
         { message: 'update', from: 's2', to: 's0', note: 'note' },
@@ -105,15 +121,17 @@ export const fourLevels: Lesson = {
       act: 'Eventual',
       change: { params: { strength: 'eventual' } },
       ask: {
-        question: 'Clients now write to all replicas, and c1 can reach s2. What does c2 read?',
+        question:
+          'Clients now send each write directly to all replicas. c1 can reach the replica s2 ' +
+          'in Asia, but c0 cannot. Which posts does c2 see?',
         options: ['Nothing', 'The question and the answer', 'Only the answer'],
         answer: 'Only the answer',
       },
       windowMs: [0, 750],
       say:
-        'The question of c0 cannot reach s2, but the answer of c1 can. So c2 sees an answer ' +
-        'without its question, which the three stronger levels forbid. It is no faster than ' +
-        'with the causal register.',
+        'The question from c0 cannot reach the replica s2, but the answer from c1 can. c2 ' +
+        'therefore sees an answer without its question, which the three stronger levels ' +
+        'forbid. Its operations are no faster than with causal consistency.',
       highlight: [
         { message: 'store', from: 'c0', to: 's2' },
         { message: 'store', from: 'c1', to: 's2' },

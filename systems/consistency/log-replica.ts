@@ -1,6 +1,7 @@
 /**
- * The linearizable and the sequential register. The first replica orders operations in one log,
- * which all replicas apply. The two levels differ only in whether reads go through that log.
+ * A replica of the linearizable or the sequentially consistent register. The first replica orders
+ * operations in a log, which all replicas apply. Linearizable reads go through that log, whereas
+ * sequentially consistent reads are served locally.
  */
 import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
@@ -39,10 +40,12 @@ export class LogReplica {
 
   protected read(request: SessionRequest, respond: Respond): void {
     if (this.config.strength === 'sequential') {
-      // The local state may be stale, but it must not be older than what the client has seen.
+      // Read locally, but first apply the log up to the last index that the client has seen, so
+      // that the client never goes back to an older state.
       this.respondAt(request.token[0] ?? 0, request, respond);
     } else {
-      // The read's log entry follows every write that completed before the read started.
+      // Put the read in the log and wait for that entry. Every write that completed before the read
+      // started has an earlier entry, so the read sees it.
       this.order(request, (index) => this.respondAt(index, request, respond));
     }
   }

@@ -4,13 +4,13 @@ import { EventualReplica, QuorumClient } from './eventual.ts';
 import { LogReplica } from './log-replica.ts';
 import { SessionClient } from './session.ts';
 
-/** The replaceable parts of the register. */
+/** The parts of the register that a known bug or a user's implementation can replace. */
 export interface RegisterLayers {
   readonly makeRegisterReplica: MakeRegisterReplica;
   readonly makeRegisterClient: MakeRegisterClient;
 }
 
-/** The class of a replica. */
+/** The constructor of a replica class, which takes the arguments of `makeRegisterReplica`. */
 export type ReplicaClass = new (...args: Parameters<MakeRegisterReplica>) => object;
 
 const replicaClasses: Readonly<Record<Strength, ReplicaClass>> = {

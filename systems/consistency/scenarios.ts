@@ -1,4 +1,4 @@
-/** The scenarios that the register has in addition to the standard ones. */
+/** The register's scenarios, in addition to the standard ones that `defineSystem` generates. */
 import {
   chaosProbes,
   type ClientLoad,
@@ -34,7 +34,10 @@ const [US, EU, AP] = [0, 1, 2];
  */
 const LOCAL_MS = 80;
 
-/** A forum. c0 asks a question, c1 answers it, and c2 reads both and leaves a note. */
+/**
+ * The scripts of three clients that use the register as a forum. c0 posts a question, c1 posts an
+ * answer, and c2 reads both and then posts a note.
+ */
 const forum: readonly ClientPlan[] = scriptedSessions(
   [
     US,
@@ -76,7 +79,9 @@ function weakerThan(strength: Strength, checkedAs: Strength, anomaly: string): R
 function availableAt(strength: Strength): RegisterScenario {
   return {
     name: `consistency/${strength}-stays-available`,
-    description: `all regions are cut off from each other, and the ${strength} register continues`,
+    description:
+      `all regions are partitioned from each other, and the ${strength} register must stay ` +
+      'available',
     defaults: { strength, chaosMs: 4000 },
     plan(_, { clients, operations, keys }) {
       const sessions = fleet('c', clients).map((id, i) => {
@@ -98,27 +103,29 @@ function availableAt(strength: Strength): RegisterScenario {
     },
     async run(t, cluster) {
       await t.inTime(t.params.chaosMs, t.clientsDone());
-      expectPrompt(t, 'operations are local', LOCAL_MS);
+      expectPrompt(t, 'operations complete without contacting another region', LOCAL_MS);
       await cluster.healAndFinish(t.world.now());
     },
   };
 }
 
 export const scenarios: readonly RegisterScenario[] = [
-  // Replicas do not crash, so the standard probe for a crash does not apply.
+  // Replicas never crash in this system, so drop the standard requirement that some run has a
+  // crash.
   { name: 'consistency/chaos', probes: chaosProbes.filter((probe) => probe.seen !== seen.crash) },
   ...(['linearizable', 'sequential', 'eventual'] as const).map((strength) => ({
     name: `consistency/${strength}`,
     basedOn: 'consistency/chaos',
-    description: `random faults, with the ${strength} register`,
+    description: `injects random faults into the ${strength} register`,
     defaults: { strength },
   })),
   {
     name: 'consistency/partition',
-    description: 'three clients use a forum while Asia is cut off from the other replicas',
+    description:
+      'three clients read and write forum posts while the replica in Asia is partitioned',
     defaults: { warmUpMs: 0, chaosMs: 1000 },
     plan() {
-      // c1 is on neither side, so it can reach every replica.
+      // The client c1 is in neither group of the partition, so it can reach every replica.
       const groups = [
         ['s0', 's1', 'c0'],
         ['s2', 'c2'],
@@ -131,7 +138,7 @@ export const scenarios: readonly RegisterScenario[] = [
   {
     name: 'consistency/slow-link',
     basedOn: 'consistency/partition',
-    description: "the forum's answer reaches Asia before its question",
+    description: 'a slow link makes the answer to a forum post reach Asia before the post itself',
     plan: () => ({
       ...steadyRegions,
       clients: forum,
@@ -140,13 +147,14 @@ export const scenarios: readonly RegisterScenario[] = [
   },
   weakerThan('sequential', 'linearizable', 'a read misses a completed write'),
   weakerThan('causal', 'sequential', "two clients each miss the other's write"),
-  weakerThan('eventual', 'causal', 'an answer is visible without its question'),
+  weakerThan('eventual', 'causal', 'a client sees an answer but not the earlier question'),
   availableAt('causal'),
   availableAt('eventual'),
   {
     name: 'consistency/overlapping-quorums',
     description:
-      'R = W = 2 is not linearizable: a read returns a new value, and a later one the old',
+      'shows that read and write quorums of 2 out of 3 are not linearizable: one read returns ' +
+      'a new value, and a later read returns the old value',
     expect: 'violation',
     defaults: { strength: 'eventual', checkedAs: 'linearizable', readQuorum: 2, writeQuorum: 2 },
     plan: () => ({
@@ -165,7 +173,8 @@ export const scenarios: readonly RegisterScenario[] = [
   {
     name: 'consistency/lost-messages',
     description:
-      'the first copies of an eventual write are lost, and one replica misses all gossip',
+      "a client's first attempt to write to the eventual register is lost, and one replica " +
+      'receives no gossip until the network heals',
     defaults: { strength: 'eventual' },
     plan: () => ({
       ...steadyRegions,

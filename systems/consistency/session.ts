@@ -1,20 +1,22 @@
 /**
- * The client protocol of the linearizable, sequential and causal registers. A client carries a
- * token that describes what it has seen, so that it can move to a replica that is behind.
+ * The client protocol of the linearizable, sequential and causal registers. Each request carries a
+ * token that records which writes the client has seen. A replica that lacks some of them waits
+ * before replying, so that the client can safely switch replicas.
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { RegisterClient, RegisterConfig } from './contract.ts';
 
 /**
- * The number of applied updates in each log. The linearizable and sequential registers have a
- * single log, and the causal register has one log per replica.
+ * Identifies a set of writes by how many entries of each log it includes. The linearizable and
+ * sequential registers have a single log. The causal register has one log per replica, which makes
+ * the token a vector clock.
  */
 export type Token = readonly number[];
 
 export interface SessionRequest {
   readonly client: string;
-  /** The operation's number within the session. A retry keeps it. */
+  /** The operation's sequence number within the session. A retry has the same number. */
   readonly number: number;
   readonly key: string;
   /** The value to write. Undefined for a read. */
@@ -27,7 +29,7 @@ export interface SessionReply {
   readonly token: Token;
 }
 
-/** Returns true if a replica that has applied `applied` has everything that `token` describes. */
+/** Returns true if the writes in `applied` include all the writes in `token`. */
 export function covers(applied: Token, token: Token): boolean {
   return token.every((count, i) => applied[i]! >= count);
 }
@@ -65,8 +67,8 @@ export class SessionClient implements RegisterClient {
 }
 
 /**
- * Returns an RPC handler that executes each request once. A repeated request shares the reply of
- * the first copy, and a request that the client has already moved past is ignored.
+ * Returns an RPC handler that executes each request at most once. A retry gets the same reply as
+ * the original. A request that is older than the client's latest one is ignored.
  */
 export function atMostOnce<Reply>(
   execute: (request: SessionRequest, reply: (reply: Reply) => void) => void,

@@ -4,12 +4,15 @@ import type { Env } from '../../sim/index.ts';
 export interface Version {
   readonly key: string;
   readonly value: string;
-  /** A Lamport time, or an index of the log. */
+  /** The write's Lamport timestamp, or its log index in the registers that use a single log. */
   readonly time: number;
   readonly writer: string;
 }
 
-/** Returns true if `version` wins over `other`. All replicas agree on this order. */
+/**
+ * Returns true if `version` has a later timestamp than `other`, or if `other` is undefined. Ties
+ * are broken by the writer's name, so that all replicas choose the same version.
+ */
 export function isNewer(version: Version, other: Version | undefined): boolean {
   if (other === undefined) return true;
   return version.time === other.time ? version.writer > other.writer : version.time > other.time;

@@ -20,8 +20,8 @@ const REPLICAS = fleet('s', regionNames.length);
 const REPEAT_MS = 300;
 const STRENGTHS = ['linearizable', 'sequential', 'causal', 'eventual'] as const;
 /**
- * The consistency level that the history must satisfy, by register strength. The eventual register
- * has none, because it guarantees only convergence.
+ * Maps each register strength to the consistency level that its history is checked against. The
+ * eventual register has no such check, because it guarantees only convergence.
  */
 const LEVELS = {
   linearizable: 'linearizable',
@@ -31,8 +31,8 @@ const LEVELS = {
 } as const;
 
 function quorum(description: string): z.ZodDefault<z.ZodInt> {
-  const rule = `a quorum must have between 1 and all ${REPLICAS.length} replicas`;
-  return z.int().min(1, rule).max(REPLICAS.length, rule).default(1).describe(description);
+  const error = `a quorum must have between 1 and ${REPLICAS.length} replicas`;
+  return z.int().min(1, error).max(REPLICAS.length, error).default(1).describe(description);
 }
 
 function configOf({ strength, readQuorum, writeQuorum, gossipMs }: RegisterParams): RegisterConfig {
@@ -44,13 +44,18 @@ export const consistency: Pack = defineSystem({
   file: 'systems/consistency/system.ts',
   title: 'Consistency levels',
   params: {
-    strength: z.enum(STRENGTHS).default('causal').describe('the guarantee that the register gives'),
+    strength: z
+      .enum(STRENGTHS)
+      .default('causal')
+      .describe('the consistency level that the register implements'),
     checkedAs: z
       .enum(['promised', ...STRENGTHS])
       .default('promised')
-      .describe("the guarantee to check, if it is not the register's own"),
-    readQuorum: quorum('number of replies that an eventual read waits for (R)'),
-    writeQuorum: quorum('number of acknowledgements that an eventual write waits for (W)'),
+      .describe(
+        'the consistency level to check the history against; "promised" means the register\'s own',
+      ),
+    readQuorum: quorum('number of replies that a read of the eventual register waits for (R)'),
+    writeQuorum: quorum('number of replies that a write to the eventual register waits for (W)'),
     gossipMs: settableMs(10, 100, 'time between two rounds of anti-entropy'),
   },
   defaults: { keys: 3, operations: 30 },
@@ -73,7 +78,10 @@ export const consistency: Pack = defineSystem({
       );
     }
     if (gossipMs > 2000) {
-      t.refuse(`gossipMs: ${gossipMs} is more than 2000, but replicas must converge within 10 s`);
+      t.refuse(
+        `gossipMs is ${gossipMs}, but must be at most 2000, because the replicas must converge ` +
+          'within 10 s',
+      );
     }
     return undefined;
   },
@@ -95,8 +103,8 @@ export const consistency: Pack = defineSystem({
   bugs,
   hints: [
     {
-      checks: ['operations are local'],
-      guarantee: 'the causal and the eventual register work in a region that is cut off',
+      checks: ['operations complete without contacting another region'],
+      guarantee: 'the causal and the eventual register stay available in a partitioned region',
       source: "the system's handout",
       tests: [],
       questions: ['Does an operation wait for a message from another region?'],

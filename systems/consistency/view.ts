@@ -16,7 +16,7 @@ interface ShownReplica {
   readonly stored: { readonly key: string; readonly value: string };
 }
 
-/** The titles of the regions, in the order of `regionNames`. */
+/** The display names of the regions, in the order of `regionNames`. */
 const REGION_TITLES = ['US', 'Europe', 'Asia'];
 
 const regionOf = (id: string): string => REGION_TITLES[Number(id.slice(1))] ?? id;
