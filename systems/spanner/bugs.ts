@@ -4,7 +4,7 @@ import type { SpannerLayers } from './reference.ts';
 export const bugs: readonly Bug<SpannerLayers>[] = [
   {
     id: 'SP1',
-    title: 'There is no commit wait',
+    title: 'The coordinator skips the commit wait',
     guarantee: 'a transaction that starts after another has committed gets a greater timestamp',
     lesson:
       'A commit timestamp may be ahead of the true time. A client that learns of the commit too ' +
@@ -47,14 +47,15 @@ export const bugs: readonly Bug<SpannerLayers>[] = [
     title: 'A read-only transaction reads at TT.now().earliest',
     guarantee: 'a read sees every transaction that finished before it started',
     lesson:
-      "The commit wait puts a finished write's timestamp before the true time, and so before " +
-      'TT.now().latest. It may still be after TT.now().earliest.',
+      'The commit wait ensures that the timestamp of a finished write is in the past, so a read ' +
+      'at TT.now().latest sees the write. TT.now().earliest may be smaller than that timestamp, ' +
+      'so a read at TT.now().earliest can miss the write.',
     scenarios: ['spanner/clocks'],
     layers: { rules: { readTime: (tt) => tt.now().earliest } },
   },
   {
     id: 'SP6',
-    title: 'An older transaction wounds a prepared one',
+    title: 'An older transaction aborts (wounds) a transaction that is already prepared',
     guarantee: 'a transaction takes effect at all of its groups or at none',
     lesson:
       'A prepared participant has handed the decision to the coordinator, which may already have ' +
@@ -67,9 +68,9 @@ export const bugs: readonly Bug<SpannerLayers>[] = [
     title: 'A new leader restores only the write locks of prepared transactions',
     guarantee: 'a value that a transaction has read stays unchanged until its commit timestamp',
     lesson:
-      'The commit timestamp is chosen after the prepare. Without the read lock, another ' +
-      'transaction can overwrite the value at a smaller timestamp, so the prepared transaction ' +
-      'has read a stale value.',
+      'A prepared transaction does not have its commit timestamp yet. If it loses a read lock, ' +
+      'another transaction can overwrite that key and commit with a smaller timestamp. The ' +
+      'prepared transaction then commits although it has read a stale value.',
     scenarios: ['spanner/read-locks'],
     layers: {
       rules: { locksAfterFailover: (locks) => locks.filter(([, mode]) => mode === 'exclusive') },

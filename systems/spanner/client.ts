@@ -18,12 +18,16 @@ interface Attempt {
   readonly age: Age;
   readonly steps: readonly Step[];
   readonly values: number[];
-  /** The current value of each key that has been read. Writes stay here until the commit. */
+  /**
+   * The current value of each key that the attempt has read, including the attempt's own writes.
+   * The writes are not sent to the groups until the commit.
+   */
   readonly buffer: Map<string, number>;
   readonly written: Set<string>;
   /**
-   * The ticket from each group's last read reply (see `ReadRequest`), in the order in which the
-   * groups were first used. The first group is the coordinator.
+   * Maps each group that the attempt has read from to the token in that group's last read reply
+   * (see `ReadRequest.ticket`). The groups are in order of first use, and the first one becomes the
+   * coordinator.
    */
   readonly tickets: Map<string, string>;
   readonly done: (result: CommittedTransaction) => void;
@@ -137,8 +141,8 @@ export class SpannerClient {
   }
 
   /**
-   * Starts two-phase commit. The client sends the writes directly to each group, so that they cross
-   * the network only once.
+   * Starts two-phase commit. The client sends each group its writes directly, instead of through
+   * the coordinator, so that the writes cross the network only once.
    */
   private commit(attempt: Attempt): void {
     const { tid, values, buffer, written, tickets, done } = attempt;

@@ -56,14 +56,16 @@ export function startReplica(
 }
 
 /**
- * The delay before a client reads its own transaction's keys at the commit timestamp. An immediate
- * read would make the leader raise its later timestamps, which could hide a bug.
+ * How long a client waits after a commit before it verifies the commit with a snapshot read.
+ * Serving a read forces a leader to assign greater timestamps from then on, so an immediate read
+ * could hide a bug that assigns too small a timestamp.
  */
 const READ_BACK_MS = 300;
 
 /**
- * Creates a client that reports its timestamps to the observer, and verifies each commit with a
- * later read at the commit timestamp.
+ * Creates a client that records the timestamp of each transaction in `observer`, for the check of
+ * external consistency. The client also verifies each commit with a later snapshot read at the
+ * commit timestamp.
  */
 export function connect(
   env: Env,
@@ -96,12 +98,14 @@ function readBack(
     return values[last]! + (steps[last]!.add ?? 0);
   });
   client.readAt(ts, steps, (snapshot) => {
-    const [expected, found] = [finalValues.join(', '), snapshot.join(', ')];
-    t.expect('a transaction has happened at its time stamp', found === expected, () => ({
+    const keys = steps.map(({ key }) => key).join(', ');
+    const [expectedValues, snapshotValues] = [finalValues.join(', '), snapshot.join(', ')];
+    const isCorrect = snapshotValues === expectedValues;
+    t.expect('a transaction has happened at its time stamp', isCorrect, () => ({
       message:
-        `a transaction committed at ${ts} µs and left ${steps.map(({ key }) => key).join(', ')} ` +
-        `at ${expected}, but a snapshot at that timestamp returned ${found}`,
-      kind: `it has left ${expected}, and at ${ts} there was ${found}`,
+        `a transaction committed at ${ts} µs with the final values ${expectedValues} for the ` +
+        `keys ${keys}, but a snapshot read at that timestamp returned ${snapshotValues}`,
+      kind: `it has left ${expectedValues}, and at ${ts} there was ${snapshotValues}`,
     }));
   });
 }

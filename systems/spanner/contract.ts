@@ -68,19 +68,31 @@ export type SpannerEvent =
       readonly ts: number;
       readonly lease: { readonly from: number; readonly until: number };
     }
-  /** A leader has served a read at `ts`, which promises that all later timestamps are greater. */
+  /**
+   * A leader has served a read at `ts`. By doing so, it promises that every timestamp that its
+   * group assigns from now on is greater than `ts`.
+   */
   | {
       readonly type: 'promise';
       readonly ts: number;
       readonly lease: { readonly from: number; readonly until: number };
     }
-  /** A replica of the coordinator has applied the outcome. Several replicas may report it. */
+  /**
+   * A replica of the coordinator group has applied a transaction's commit or abort record. Several
+   * replicas may report the same outcome.
+   */
   | { readonly type: 'outcome'; readonly tid: string; readonly outcome: Outcome }
   /** A replica has stored the versions of a transaction that committed at `ts`. */
   | { readonly type: 'written'; readonly ts: number }
-  /** A replica's safe time is now `ts`. Report it after the writes that precede it. */
+  /**
+   * A replica's safe time is now `ts`, so the replica will store no more versions with a timestamp
+   * up to `ts`. Report the `written` events for those timestamps first.
+   */
   | { readonly type: 'safe'; readonly ts: number }
-  /** A replica is about to reply with versions, of which the newest has the timestamp `ts`. */
+  /**
+   * A replica is about to reply to a read. `ts` is the timestamp of the newest version in the
+   * reply.
+   */
   | { readonly type: 'returned'; readonly ts: number };
 
 /** The settings of a replica. */
@@ -89,14 +101,18 @@ export interface SpannerReplicaConfig extends Universe {
   readonly group: string;
   /** The value of a key that has never been written. */
   readonly initialValue: number;
-  /** Reports an event to the checks. Report it before you send a message that reveals it. */
+  /**
+   * Reports an event to Faultlab's invariant checks. Call it before sending any message from which
+   * another node could learn of the event.
+   */
   readonly report: (event: SpannerEvent) => void;
 }
 
 /** The replica state that scenarios inspect. The methods must not call `env`. */
 export interface SpannerReplica {
   /**
-   * Returns the lease's expiry time if this replica believes that it holds it, or else undefined.
+   * Returns the time at which the group's leader lease expires, in µs, if this replica believes
+   * that it holds the lease. Otherwise returns undefined.
    */
   leaseEnd(): number | undefined;
   /** Returns the keys that are locked at this replica. */
@@ -106,7 +122,10 @@ export interface SpannerReplica {
 /** Starts a replica. It is called when the node starts, and again after each crash. */
 export type MakeSpannerReplica = (env: Env, config: SpannerReplicaConfig) => SpannerReplica;
 
-/** The names that a replica may pass to `env.point`, so that scenarios can crash it there. */
+/**
+ * The names of the commit steps at which scenarios can crash a replica. A replica marks a step by
+ * calling `env.point(name)`.
+ */
 export const crashPoints: readonly string[] = [
   'participant:prepared',
   'coordinator:before-commit',

@@ -40,7 +40,7 @@ export class Coordinator {
     if (this.replyIfDecided(tid, reply)) return reply;
     const transaction = this.transactions.get(tid);
     if (transaction === undefined) {
-      // The transaction has no locks here, so it can never commit.
+      // This leader holds no locks for the transaction, so the transaction can never commit.
       this.abort(tid, [reply]);
       return reply;
     }
@@ -55,7 +55,10 @@ export class Coordinator {
     return reply;
   }
 
-  /** If the log has the transaction's outcome, sends it and returns true. */
+  /**
+   * If the transaction's outcome is already in the log, sends the outcome as `reply` and returns
+   * true. A commit is sent only after its commit wait.
+   */
   replyIfDecided(tid: string, reply: LaterReply<Outcome>): boolean {
     const outcome = this.replica.tablet.state.outcomes[tid];
     if (outcome === undefined) return false;

@@ -7,9 +7,10 @@ import { spannerLayers } from './reference.ts';
 /** The time that a group gets to elect its first leader. */
 const ELECTION_MS = 1500;
 /**
- * The interval at which the replicas check their leases, and at which the result is sampled. A
- * leader renews three intervals before its lease expires, which shifts the whole curve by that
- * time. The even spread of §5.2 assumes that this margin is negligible.
+ * The interval at which the replicas check their leases, and at which the scenario counts the
+ * groups without a leader. A leader renews its lease three intervals before it expires, so a
+ * crashed leader always has at least that much of its lease left. The interval is short because
+ * §5.2 assumes that the remaining lease times are spread evenly from zero to a full lease.
  */
 const POLL_MS = 20;
 
@@ -20,12 +21,23 @@ const POLL_MS = 20;
  */
 export const leaderHard: Scenario = defineScenario({
   name: 'spanner/leader-hard',
-  description: 'kills the leaders of many groups at once, and times how soon they have new ones',
+  description:
+    'kills the leaders of many groups at once, and measures the time until the groups recover',
   once: true,
   layers: spannerLayers,
   params: z.object({
-    groups: z.int().min(1).max(1250).default(100).describe('number of groups (1,250 in the paper)'),
-    replicas: z.int().min(3).max(7).default(5).describe('number of zones, each with one replica'),
+    groups: z
+      .int()
+      .min(1)
+      .max(1250)
+      .default(100)
+      .describe('number of replica groups (1,250 in the paper)'),
+    replicas: z
+      .int()
+      .min(3)
+      .max(7)
+      .default(5)
+      .describe('number of replicas per group (one in each zone)'),
     leaseMs: settableMs(100, 10_000, 'length of a leader lease'),
     left: z
       .int()
@@ -66,12 +78,12 @@ export const leaderHard: Scenario = defineScenario({
 export const figure5: Figure = {
   name: '5',
   title: 'Time until groups have new leaders after their leaders were killed (leader-hard)',
-  source: 'Corbett and others, OSDI 2012, §5.2: the description of Figure 5 in the text',
+  source: 'Corbett et al., OSDI 2012, §5.2: the description of Figure 5 in the text',
   kind: 'predicted',
   brokenBy: 'SP4',
   scenario: leaderHard.name,
   measure: 's without a leader',
-  axes: { x: '% of groups still without a leader', y: 's since the kill' },
+  axes: { x: '% of groups still without a leader', y: 's since leaders crashed' },
   vary: 'left',
   runs: 1,
   curves: [

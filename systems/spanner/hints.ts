@@ -9,7 +9,7 @@ export const hints: readonly Hint[] = [
     source: 'Spanner §4.1',
     tests: [],
     questions: [
-      'Which end of TT.now() does each comparison use, and why is that the safe end?',
+      'Wherever your code uses TT.now(), does it take earliest or latest, and why is that safe?',
       'Can a reply, or a released lock, reveal a commit before its commit wait has ended?',
       'Which locks does a new leader hold for the transactions that are prepared in the log?',
     ],
@@ -21,7 +21,8 @@ export const hints: readonly Hint[] = [
     tests: [],
     questions: [
       'With which timestamp does a participant store its versions?',
-      'Can the next writer of a key that this transaction only read get a smaller timestamp?',
+      'Suppose that T1 reads a key without writing it, and T2 writes that key after T1 has ' +
+        'released its lock. Can T2 get a smaller commit timestamp than T1?',
     ],
   },
   {
@@ -30,8 +31,9 @@ export const hints: readonly Hint[] = [
     source: 'Spanner §4.2.1',
     tests: [],
     questions: [
-      'What releases a lock that a delayed read acquires after its transaction has ended?',
-      'Does a lock request abort only transactions that are younger?',
+      'A delayed read request can acquire a lock after its transaction has ended. What releases ' +
+        'that lock?',
+      'When a transaction requests a lock, does it abort only lock holders younger than itself?',
     ],
   },
 ];

@@ -1,6 +1,6 @@
 /**
- * The paper's rules for timestamps, checked against the true time. Each `kind` determines a failure
- * signature that saved regressions contain, so it must not be reworded.
+ * Invariants that check the paper's requirements for timestamps against the true time. Do not
+ * reword the `kind` of a violation: it identifies the failure in saved regression files.
  */
 import {
   bankModel,
@@ -24,10 +24,11 @@ const withinLease: Invariant = {
       if (event.type !== 'timestamp' && event.type !== 'promise') return undefined;
       const [now, { ts }, { from, until }] = [observer.nowUs(), event, event.lease];
       if (from <= now && Math.max(now, ts) < until) return undefined;
-      const lease = `its lease is from ${from} to ${until}`;
       return {
-        message: `${node} used the timestamp ${ts} at ${now} µs, but ${lease}`,
-        kind: `${node} gives ${ts} at ${now} µs, and ${lease}`,
+        message:
+          `${node} used the timestamp ${ts} at ${now} µs, but its leader lease covers only ` +
+          `${from} to ${until} µs`,
+        kind: `${node} gives ${ts} at ${now} µs, and its lease is from ${from} to ${until}`,
       };
     },
 };
@@ -40,12 +41,14 @@ const monotonicity: Invariant = {
     return (event, { node }) => {
       if (event.type !== 'timestamp' && event.type !== 'promise') return undefined;
       const [{ ts }, group] = [event, groupOfReplica(node)];
-      const before = highest.get(group) ?? -1;
-      highest.set(group, Math.max(before, ts));
-      if (event.type === 'promise' || ts > before) return undefined;
+      const previousMax = highest.get(group) ?? -1;
+      highest.set(group, Math.max(previousMax, ts));
+      if (event.type === 'promise' || ts > previousMax) return undefined;
       return {
-        message: `${node} assigned the timestamp ${ts}, but its group had already used ${before}`,
-        kind: `${node} gives ${ts}, and its group has given or promised ${before}`,
+        message:
+          `${node} assigned the timestamp ${ts}, but timestamps must increase, and its group had ` +
+          `already used ${previousMax}`,
+        kind: `${node} gives ${ts}, and its group has given or promised ${previousMax}`,
       };
     };
   },
@@ -78,7 +81,9 @@ const safeTime: Invariant = {
       const safe = safeTimes.get(node);
       if (safe?.incarnation !== incarnation || event.ts > safe.ts) return undefined;
       return {
-        message: `${node} wrote a version at ${event.ts} µs, but its safe time was ${safe.ts}`,
+        message:
+          `${node} stored a version with the timestamp ${event.ts} µs, but its safe time had ` +
+          `already reached ${safe.ts} µs`,
         kind: `${node} writes at ${event.ts}, and it was safe to read up to ${safe.ts}`,
       };
     };
@@ -87,7 +92,10 @@ const safeTime: Invariant = {
 
 export const invariants: readonly Invariant[] = [withinLease, monotonicity, commitWait, safeTime];
 
-/** Checks external consistency: the timestamps explain all results, and respect real time. */
+/**
+ * Checks external consistency: executing the transactions in timestamp order must produce the
+ * results that the clients saw, and that order must agree with real time.
+ */
 export const timestampOrder: Check<Cluster<SpannerObserver>> = witnessed(
   bankModel,
   ({ observer }: Cluster<SpannerObserver>) => observer.timestampOrder(),

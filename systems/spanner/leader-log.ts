@@ -1,4 +1,4 @@
-/** A leader's access to its group's log. It assigns all timestamps (§4.1.2). */
+/** The class through which a leader appends to its group's log and assigns timestamps (§4.1.2). */
 import type { Env } from '../../sim/index.ts';
 import type { LeaderLease } from '../parts/leader-lease.ts';
 import type { ServiceReplica } from '../parts/service.ts';
@@ -8,7 +8,7 @@ import type { SpannerRules } from './rules.ts';
 import type { Tablet } from './tablet.ts';
 import type { TrueTime } from './true-time.ts';
 
-/** The parts of a replica that its leader uses. */
+/** The components of a replica that its `Leader` object needs. */
 export interface ReplicaParts {
   readonly env: Env;
   readonly config: SpannerReplicaConfig;
@@ -23,12 +23,18 @@ export interface ReplicaParts {
 const LEASE_POLL_MS = 10;
 
 export class LeaderLog {
-  /** True once the replica has lost the lease. No callback is called after that. */
+  /**
+   * True once the replica has lost the leader lease. A closed log no longer calls the `done`
+   * callbacks of its appends.
+   */
   isClosed = false;
   private readonly replica: ReplicaParts;
   /** The number of records that have been submitted but not applied. */
   private inFlight = 0;
-  /** The highest timestamp that has been assigned or promised (`s_max` in §4.1.1). */
+  /**
+   * The highest timestamp that this leader has assigned to a log record, or at which it has served
+   * a read with `tryPromise` (`s_max` in §4.1.1).
+   */
   private sMax: number;
 
   constructor(replica: ReplicaParts) {
@@ -84,8 +90,9 @@ export class LeaderLog {
   }
 
   /**
-   * Promises that no version will ever get a timestamp up to `ts`, so that the leader can serve a
-   * read without a log record (§4.2.2). Returns false if a pending transaction prevents that.
+   * Tries to guarantee that every future write gets a timestamp greater than `ts`, so that the
+   * leader can serve a read at `ts` without appending a log record (§4.2.2). Returns false if the
+   * lease does not cover `ts`, a log record is in flight, or a transaction is prepared.
    */
   tryPromise(ts: number): boolean {
     const { prepared } = this.replica.tablet.state;

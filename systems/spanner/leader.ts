@@ -35,13 +35,13 @@ export class Leader {
     const isFirst = ticket === undefined;
     const transaction = this.transactions.get(tid) ?? (isFirst ? this.start(tid, age) : undefined);
     if (transaction === undefined || (!isFirst && ticket !== transaction.ticket)) return 'ABORTED';
-    // A read after the commit request is a delayed copy. Reject it, because it would see the
-    // transaction's own writes during the commit wait.
+    // A read that arrives after its transaction's commit request is a delayed duplicate. Reject it,
+    // because it could reveal the transaction's writes before the commit wait has ended.
     if (transaction.request !== undefined) return 'ABORTED';
     const reply = new LaterReply<ReadReply>();
     this.transactions.lock(transaction, key, 'shared', () => {
-      // The version is safe to return, because its writer held the lock until the end of its commit
-      // wait.
+      // The newest version needs no commit wait here, because the transaction that wrote it held
+      // the key's lock until its own commit wait had ended.
       const [ts, value] = tablet.read(key);
       env.show({ seen: ts });
       config.report({ type: 'returned', ts });
@@ -75,7 +75,9 @@ export class Leader {
   private start(tid: string, age: Age): Transaction {
     const { env, config, lease } = this.replica;
     const transaction = this.transactions.add(tid, age, `${lease.name}.${this.nextTicket++}`);
-    // The timeout also ends a deadlock between an old transaction and a younger, prepared one.
+    // Abort the transaction if it is not prepared within `giveUpMs`. This timeout also breaks a
+    // deadlock that wound-wait cannot: an older transaction waits for a younger one that is
+    // prepared, and therefore cannot be aborted.
     env.setTimer(config.giveUpMs, () => this.transactions.wound(transaction));
     return transaction;
   }

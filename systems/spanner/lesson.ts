@@ -25,16 +25,17 @@ const readK1 = (atMs: number): Move => ({
 const challenge: Challenge = {
   title: 'Write below the safe time',
   text:
-    "A replica's safe time promises that no version with a smaller timestamp will appear. In " +
-    'this Spanner, it ignores prepared transactions. Make a replica break its promise.',
+    'A replica must never store a version with a timestamp at or below its safe time. This ' +
+    'implementation has a bug: the safe time ignores prepared transactions. Make a replica ' +
+    'store such a version.',
   run,
   bug: 'SP3',
   goal: { check: 'nothing changes up to the safe time (§4.1.3)' },
   maxMoves: 4,
   startMs: 500,
   hints: [
-    'g1 is a participant of a transfer. Keep it waiting for the outcome, and advance its safe ' +
-      'time.',
+    'Group g1 is a participant in a transfer from k0 to k1. Keep g1 waiting for the outcome of ' +
+      'the transfer, and meanwhile make its safe time advance.',
     'Send a transfer, and delay the reply to the vote of g1. Then read k1 while g1 is prepared.',
   ],
   diff: {
@@ -48,8 +49,9 @@ const challenge: Challenge = {
     readK1(560),
   ],
   debrief:
-    'g1 served the read without the transfer, and later stored the transfer at an earlier ' +
-    'timestamp. The correct safe time stays below every prepare timestamp, so the read waits.',
+    'Group g1 served a read that did not include the prepared transfer. It later stored the ' +
+    "transfer with a timestamp below the read's. A correct safe time stays below every prepare " +
+    "timestamp, which makes the read wait for the transfer's outcome.",
 };
 
 export const commitWait: Lesson = {
@@ -65,14 +67,20 @@ export const commitWait: Lesson = {
       act: 'Choose a commit timestamp',
       change: { moves: [sendTransfer] },
       ask: {
-        question: 'g0-0 coordinates a transfer. Which time does it choose as the timestamp s?',
-        options: ['The start of its interval', 'The middle', 'The end of its interval'],
-        answer: 'The end of its interval',
+        question:
+          'g0-0 coordinates a transfer. Which time does it choose as the commit timestamp s?',
+        options: [
+          'The start of its TT.now() interval',
+          'The middle of its TT.now() interval',
+          'The end of its TT.now() interval',
+        ],
+        answer: 'The end of its TT.now() interval',
       },
       windowMs: [499, 504],
       say:
-        'Only TT.now().latest is certain not to be in the past. So s lies ahead of the true ' +
-        'time, and after the timestamp of every transaction that has already finished.',
+        'Only TT.now().latest is certain not to be in the past. The commit timestamp s is ' +
+        'therefore ahead of the true time, and greater than the timestamp of every finished ' +
+        'transaction.',
       highlight: [
         { message: 'commit', to: 'g0-0', note: 'commit' },
         { node: 'g0-0', note: 'chooses s' },
@@ -84,23 +92,23 @@ export const commitWait: Lesson = {
       ],
     },
     {
-      act: 'Wait until the timestamp has passed',
+      act: 'Wait until the commit timestamp has passed',
       change: { moves: [sendTransfer] },
       ask: {
         question: 'The commit record is stored. When may g0-0 reply to the client?',
-        options: ['At once', 'When its whole interval is after s'],
-        answer: 'When its whole interval is after s',
+        options: ['At once', 'When its whole TT.now() interval is after the commit timestamp'],
+        answer: 'When its whole TT.now() interval is after the commit timestamp',
       },
       windowMs: [504, 533],
       say:
-        'The commit wait lasts as long as the interval is wide. After it, s is in the past, so ' +
-        'the end of every interval is after s. Better clocks shorten the wait, and change ' +
-        'nothing else.',
+        'The commit wait lasts as long as the TT.now() interval is wide. Afterwards, the commit ' +
+        'timestamp s is in the past, so TT.now().latest exceeds s on every node. Better clocks ' +
+        'only shorten the wait.',
       highlight: [
         {
           panel: 'TrueTime',
           ids: ['TT.now() at g0-0', 'Commit wait'],
-          note: 'the whole interval of g0-0 has passed s',
+          note: 'TT.now() at g0-0 is entirely after s',
         },
         { message: 'commit.reply', from: 'g0-0', note: 'committed at s' },
       ],
@@ -110,15 +118,15 @@ export const commitWait: Lesson = {
       change: { moves: [sendTransfer, readK1(505)], specimen: 'SP1' },
       ask: {
         question:
-          'This time g0-0 replies to the transfer at once. Then c2, whose clock is slow, reads ' +
-          'k1. What does it see?',
+          'This time g0-0 skips the commit wait of a transfer to k1. Then client c2, whose clock ' +
+          'is slow, reads k1. What does c2 see?',
         options: ['The new balance', 'The old balance'],
         answer: 'The old balance',
       },
       windowMs: [499, 507],
       say:
-        'The transfer raised k1 from 157 to 158, with timestamp s. c2 starts afterwards, but ' +
-        'reads at the end of its own interval, t, which is still before s. So it misses a ' +
+        'The transfer raised k1 from 157 to 158 at timestamp s. Client c2 starts afterwards, but ' +
+        'its read timestamp t, its own TT.now().latest, is still before s. The read misses a ' +
         'finished transfer, which violates external consistency.',
       highlight: [
         {

@@ -4,14 +4,17 @@ import type { LockMode } from '../parts/locks.ts';
 import type { Age } from '../parts/transaction.ts';
 import type { Outcome, Writes } from './contract.ts';
 
-/** A leader lease, in true time (§4.1.1). */
+/** A leader lease (§4.1.1). It is valid from `from` to `until`, which are true times in µs. */
 export interface LeaseInterval extends LoggedLease {
   readonly from: number;
 }
 
 export type HeldLocks = readonly (readonly [key: string, mode: LockMode])[];
 
-/** The state of a prepared transaction, from which a participant's next leader can finish it. */
+/**
+ * The logged state of a prepared transaction. If a participant's leader fails, the next leader uses
+ * this state to finish the transaction.
+ */
 export interface PreparedTransaction {
   readonly tid: string;
   readonly age: Age;

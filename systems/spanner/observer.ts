@@ -4,13 +4,19 @@ import type { Outcome, SpannerEvent, SpannerReplica, Universe } from './contract
 
 type Run = Pick<Tester<unknown, unknown>, 'world' | 'history' | 'reveal'>;
 
-/** A node's `TT.now()`, as offsets in ms from the true time. The view receives it as `clock`. */
+/**
+ * A node's `TT.now()` interval, as offsets in ms from the true time. The simulator records it under
+ * the name `clock`, and the viewer draws it in the TrueTime panel.
+ */
 export interface RevealedClock {
   readonly earliestMs: number;
   readonly latestMs: number;
 }
 
-/** A commit record that a coordinator has applied. The view receives it as `commit`. */
+/**
+ * A commit record that a coordinator has applied. The simulator records it under the name `commit`,
+ * and the viewer draws it in the TrueTime panel.
+ */
 export interface RevealedCommit {
   readonly tid: string;
   readonly atMs: number;
@@ -19,8 +25,8 @@ export interface RevealedCommit {
 }
 
 /**
- * Observes the system for the checks. It uses only reported events, the clients and what the
- * contract defines, so it works with any implementation.
+ * Collects the timestamps, outcomes, leaders and locks that the checks need. It uses only the
+ * clients and the interface in `contract.ts`, so it works with any implementation of a replica.
  */
 export class SpannerObserver {
   readonly universe: Universe;
@@ -58,9 +64,10 @@ export class SpannerObserver {
   }
 
   onReturn(client: string, number: number, ts: number, isReadOnly: boolean): void {
-    // A read's timestamp may lie in the future, but the read must precede all transactions that
-    // start later, so cap it at the current time. Adding 0.5 orders it after a write with the same
-    // timestamp.
+    // Compute the transaction's position in the serial order. A read-only transaction may have a
+    // timestamp in the future, yet it must be ordered before every transaction that starts later,
+    // so its position is capped at the current time. Adding 0.5 orders it after a write with the
+    // same timestamp.
     const at = isReadOnly ? Math.min(ts, this.nowUs()) + 0.5 : ts;
     this.returned.push({ client, number, at });
   }
@@ -76,7 +83,9 @@ export class SpannerObserver {
     return holders?.toSorted((a, b) => this.leaseEndOf(b) - this.leaseEndOf(a))[0];
   }
 
-  /** Returns the outcomes so far, and the keys that are locked at the leaders. */
+  /**
+   * Returns the outcome of every decided transaction attempt, and the keys locked at the leaders.
+   */
   state(): TransactionState {
     const leaders = Object.keys(this.universe.groups).flatMap(
       (group) => this.leaderOf(group) ?? [],
@@ -88,8 +97,9 @@ export class SpannerObserver {
   }
 
   /**
-   * Returns all transactions with their timestamps. Returns undefined if a transaction is still
-   * pending and no outcomes were reported, because it is then unknown whether it committed.
+   * Returns every committed or read-only transaction with its timestamp. Returns undefined if a
+   * client is still waiting for a transaction and the replicas report no `outcome` events, because
+   * it is then unknown whether that transaction committed.
    */
   timestampOrder(): Witnessed[] | undefined {
     const isPending = this.t.history.lines.some(({ status }) => status !== 'ok');

@@ -1,4 +1,4 @@
-/** A non-coordinator participant leader of two-phase commit (§4.2.1). */
+/** The role of a group's leader in two-phase commit when another group coordinates (§4.2.1). */
 import type { LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { CommitRequest, Outcome } from './contract.ts';
@@ -36,8 +36,9 @@ export class Participant {
   }
 
   /**
-   * Votes to abort a transaction that has lost its locks, and forwards the coordinator's outcome.
-   * The outcome may still be a commit, because an earlier leader may have voted for it.
+   * Votes to abort a transaction that has lost its locks, and replies with the outcome that the
+   * coordinator returns. That outcome may still be a commit, because an earlier leader of this
+   * group may have voted to commit.
    */
   onLocksLost({ tid, coordinator }: CommitRequest, replies: readonly LaterReply<Outcome>[]): void {
     this.sendVote(coordinator, { tid, group: this.replica.config.group }, (outcome) => {
@@ -67,8 +68,9 @@ export class Participant {
   }
 
   /**
-   * Logs the outcome, and releases the locks. The record's timestamp is at least the commit
-   * timestamp, so the next owner of a lock is ordered after this transaction, even if it only read.
+   * Logs a prepared transaction's outcome, and releases its locks. The log record gets a timestamp
+   * of at least the commit timestamp. Since timestamps in the log increase, the next transaction to
+   * take one of these locks gets a greater timestamp, even if the lock was only a read lock.
    */
   private finish(transaction: Transaction, outcome: Outcome): void {
     const { tid, waiting } = transaction;

@@ -3,10 +3,11 @@ import type { SpannerReplica, SpannerReplicaConfig } from './contract.ts';
 import { Replica } from './replica.ts';
 import { type SpannerRules, spannerRules } from './rules.ts';
 
-/** The replaceable parts of Spanner. */
+/** The parts of Spanner that a user's implementation or an injected bug can replace. */
 export interface SpannerLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Starts a replica. A user's implementation exports this function and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makeSpannerReplica: (
     env: Env,

@@ -28,7 +28,10 @@ export class Replica implements SpannerReplica, ReplicaParts {
   readonly service: ServiceReplica;
   readonly lease: LeaderLease;
   private leader: Leader | undefined;
-  /** The snapshot reads that wait for the safe time. Each returns true once it has been served. */
+  /**
+   * One retry function for each snapshot read that is waiting for the safe time to reach its
+   * timestamp. A function returns true if it has served its read.
+   */
   private waitingReads: (() => boolean)[] = [];
   private isRenewing = false;
 
@@ -64,14 +67,18 @@ export class Replica implements SpannerReplica, ReplicaParts {
   // --- The leader lease (§4.1.1, Appendix A) ----------------------------------------------------
 
   /**
-   * Returns this replica's leader state if it holds a valid lease. Otherwise returns undefined, so
-   * that the RPC has no result and its sender retries.
+   * Returns this replica's `Leader` object if the replica holds a valid lease, and otherwise
+   * undefined. An RPC handler that gets undefined sends an empty reply, which makes the sender
+   * retry.
    */
   private activeLeader(): Leader | undefined {
     return this.leader?.log.hasLease() === true ? this.leader : undefined;
   }
 
-  /** Makes the Raft leader request the lease, and renew it shortly before it expires. */
+  /**
+   * Periodically requests the leader lease if this replica is the Raft leader, and renews the lease
+   * shortly before it expires.
+   */
   private maintainLease(): void {
     const { lease, service, tablet } = this;
     const { leaseMs, repeatMs } = this.config;
@@ -112,8 +119,9 @@ export class Replica implements SpannerReplica, ReplicaParts {
       if (tablet.safeTime < ts && this.leader?.log.tryPromise(ts) !== true) return false;
       const versions = keys.map((key) => tablet.read(key, ts));
       const newest = Math.max(...versions.map(([written]) => written));
-      // Unlike in the paper, replicas apply a commit before its commit wait is over. A read must
-      // therefore wait as well.
+      // Unlike in the paper, replicas apply a commit before its commit wait is over. To avoid
+      // revealing the commit early, delay the reply until the newest version's timestamp has
+      // passed.
       rules.commitWait(tt, newest, () => {
         env.show({ seen: newest });
         config.report({ type: 'returned', ts: newest });

@@ -3,15 +3,23 @@ import { mayGrantLease } from '../parts/leader-lease.ts';
 import type { HeldLocks, LeaseInterval, PreparedTransaction } from './log-records.ts';
 import type { TrueTime } from './true-time.ts';
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/** The protocol's key decisions, one method each. Tests override a method to inject a bug. */
 export interface SpannerRules {
-  /** Returns true if a lease may follow the current one. Leases must be disjoint (§4.1.1). */
+  /**
+   * Returns true if the lease `next` may replace `current`. The leases of different leaders must
+   * not overlap (§4.1.1).
+   */
   acceptsLease(current: LeaseInterval, next: LeaseInterval): boolean;
-  /** Returns `t_safe`, up to which a replica's versions can no longer change (§4.1.3). */
+  /**
+   * Returns `t_safe`: the timestamp up to which a replica's versions can no longer change (§4.1.3).
+   */
   safeTime(lastApplied: number, prepared: readonly PreparedTransaction[]): number;
   /** Returns true if an older transaction, or a timeout, may abort `transaction` (§4.2.1). */
   mayWound(transaction: { readonly isPrepared: boolean }): boolean;
-  /** Returns the locks of a prepared transaction that a new leader acquires again (§4.2.1). */
+  /**
+   * Given the locks that a prepared transaction held, returns the ones that a new leader must
+   * restore after a failover (§4.2.1).
+   */
   locksAfterFailover(locks: HeldLocks): HeldLocks;
   /**
    * Returns the arrival time of a commit request, which the commit timestamp must exceed (§4.1.2,

@@ -1,4 +1,4 @@
-/** The scenarios that Spanner has in addition to the standard ones. */
+/** Spanner's own scenarios, which add to those that `defineSystem` generates for every system. */
 import {
   accounts,
   type ClientLoad,
@@ -33,8 +33,9 @@ function withdrawal(key: string, thinkMs: number): Intent {
 }
 
 /**
- * Returns faults that cut the first group off from the others for 850 ms, and crash a leader in
- * that time. A new leader is elected before the coordinator stops waiting for the votes.
+ * Returns two faults: a partition that separates group g0 from the other groups for 850 ms, and a
+ * crash of the leader named by `select`, `crashAfterMs` into the partition. The timing lets the
+ * crashed leader's group elect a new leader before the coordinator stops waiting for votes.
  */
 function failoverWhilePrepared(
   params: Params,
@@ -72,7 +73,7 @@ export const scenarios: readonly SpannerScenario[] = [
   },
   {
     name: 'spanner/quiet',
-    description: 'clients transfer money without any faults, and clocks err by up to 10 ms',
+    description: 'clients transfer money without any faults, and clocks are off by up to 10 ms',
     plan: () => ({ profile: 'steady', clocks: 'ntp' }),
     run: (_, cluster) => cluster.healAndFinish(),
   },
@@ -82,7 +83,7 @@ export const scenarios: readonly SpannerScenario[] = [
     // With more groups, it is more likely that two leaders' clocks differ widely.
     defaults: { groups: 5 },
     atLeast: { operations: 200 },
-    // Without invariants, a bug shows up as an anomaly that a client observes.
+    // Turn the internal invariants off, so that a bug is reported as an anomaly that clients see.
     invariants: [],
     plan: (stream, params) => ({
       clocks: 'ntp',
@@ -91,7 +92,8 @@ export const scenarios: readonly SpannerScenario[] = [
   },
   {
     name: 'spanner/turns',
-    description: 'a transaction on all accounts must not starve among many short ones',
+    description:
+      'one long transaction updates all accounts, and many short ones must not starve it',
     atLeast: { operations: 601 },
     plan(stream, params) {
       const keys = accounts(params.keys);
@@ -104,11 +106,13 @@ export const scenarios: readonly SpannerScenario[] = [
     },
     async run(t, { observer }) {
       await t.clientsDone();
-      // The long transaction can be aborted only by older ones, and only the first transaction of
-      // each other client can be older.
+      // Only an older transaction may abort the long one, which client 0 runs. At most
+      // `SHORT_CLIENTS` transactions are older: the first one of each other client.
       const { retries } = observer.clients[0]!;
       t.expectInTime('younger ones do not abort the oldest', retries <= SHORT_CLIENTS, () => ({
-        message: `a transaction aborted ${retries} times, but only ${SHORT_CLIENTS} were older`,
+        message:
+          `a transaction was aborted ${retries} times, but at most ${SHORT_CLIENTS} transactions ` +
+          'were older and therefore allowed to abort it',
         kind: `it has begun again ${retries} times, and ${SHORT_CLIENTS} were older at most`,
       }));
     },
@@ -130,8 +134,9 @@ export const scenarios: readonly SpannerScenario[] = [
   },
   {
     name: 'spanner/cut-off',
-    description: 'a leader is cut off with a client, and must stop replying when its lease expires',
-    // The lease outlasts the election of the next Raft leader.
+    description:
+      'a leader is partitioned away with one client, and must stop replying when its lease expires',
+    // Use a long lease, so that it is still valid when the next Raft leader has been elected.
     defaults: { leaseMs: 4000 },
     atLeast: { operations: 100 },
     plan(stream, params) {
@@ -157,7 +162,8 @@ export const scenarios: readonly SpannerScenario[] = [
         return failoverWhilePrepared(params, episode, leader, random.between(0, 100));
       });
       const clients = drawSpannerClients(stream, { ...params, operations: 15, thinkMs: 20 });
-      // Each of these clients uses only one group, so only locks can delay it.
+      // Add one client per account. Its transactions stay within one group, so a partition between
+      // the groups delays them only if they wait for a lock.
       const local = accounts(params.keys).map((key) =>
         clientOf(`only ${key}`, 100, () => withdrawal(key, random.between(0, 100))),
       );
@@ -167,7 +173,7 @@ export const scenarios: readonly SpannerScenario[] = [
   {
     name: 'spanner/read-locks',
     description:
-      'a participant changes its leader while a prepared transaction has only read there',
+      "a participant's leader crashes while a prepared transaction holds only a read lock on it",
     defaults: { leaseMs: 200 },
     atLeast: { crashes: 2 },
     plan(stream, params) {
@@ -176,7 +182,7 @@ export const scenarios: readonly SpannerScenario[] = [
       const steps = [{ key: 'k0', add: -1 }, { key: 'k1' }];
       const clients = [
         clientOf('c0', 80, () => ({ op: 'withdraw', steps, thinkMs: 0 })),
-        // c1 tries to overwrite k1, and c2 makes the coordinator's timestamps advance.
+        // c1 tries to overwrite k1. c2 writes to g0, so that g0's timestamps keep increasing.
         clientOf('c1', 30, () => withdrawal('k1', random.between(50, 150))),
         clientOf('c2', 50, () => withdrawal('k2', random.between(30, 70))),
       ];
@@ -202,11 +208,12 @@ export const scenarios: readonly SpannerScenario[] = [
   {
     name: 'spanner/broken-clock',
     basedOn: 'spanner/clocks',
-    description: "a leader's clock errs by more than its bound, so reads miss completed writes",
+    description:
+      "a leader's clock is off by more than its error bound, so reads miss completed writes",
     expect: 'violation',
     plan(stream, params) {
-      // Each transaction uses only one group. In a two-phase commit, another participant would
-      // raise the timestamp and hide the clock error.
+      // Keep each transaction within one group. With several groups, the prepare timestamp of a
+      // group with a correct clock would raise the commit timestamp and hide the clock error.
       const clients = drawClients(stream, params.clients, (random) =>
         Array.from({ length: 100 }, () => {
           const key = random.pick(accounts(params.keys));

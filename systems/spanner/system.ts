@@ -28,11 +28,16 @@ export const spanner: Pack = defineSystem({
   file: 'systems/spanner/system.ts',
   title: 'Spanner',
   params: {
-    groups: z.int().min(1).max(5).default(2).describe('number of groups that share the accounts'),
+    groups: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(2)
+      .describe('number of replica groups over which the bank accounts are sharded'),
     replicas: z.int().min(1).max(7).default(3).describe('number of replicas per group'),
     leaseMs: settableMs(100, 1000, 'length of a leader lease'),
   },
-  // The groups need most of the warm-up to elect their first leaders.
+  // The groups need most of `warmUpMs`, the time before faults start, to elect their first leaders.
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 1000 },
   sizes: ['groups', 'replicas'],
   layers: spannerLayers,

@@ -10,13 +10,14 @@ export class Transaction {
   readonly tid: string;
   readonly age: Age;
   /**
-   * A token that distinguishes this object from a later one that a delayed `read` creates for the
-   * same `tid`.
+   * A unique token that the client sends back with each request. If the transaction is aborted and
+   * a delayed `read` recreates it with the same `tid`, the new object has a different ticket. The
+   * leader can thus detect that the transaction lost its locks in between.
    */
   readonly ticket: string;
   /** The client's commit request. Undefined while the transaction is still reading. */
   request: CommitRequest | undefined;
-  /** `TT.now().latest` when the commit request arrived. */
+  /** The value of `TT.now().latest` when the commit request arrived, in µs. */
   receivedAt = 0;
   hasWriteLocks = false;
   /**
@@ -26,7 +27,7 @@ export class Transaction {
   isPrepared = false;
   /** At the coordinator, the prepare timestamp of each participant that has voted. */
   readonly votes: Map<string, number> = new Map();
-  /** The replies that are waiting for the outcome. */
+  /** The pending RPC replies, to be sent once the transaction has committed or aborted. */
   readonly waiting: LaterReply<Outcome>[] = [];
 
   constructor(tid: string, age: Age, ticket: string) {

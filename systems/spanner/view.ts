@@ -43,7 +43,7 @@ function clockRow(state: ClusterState<Shown>, id: string): IntervalRow[] {
   return [{ id: `TT.now() at ${id}`, bars: [{ ...bar, label: 'earliest to latest', color: 5 }] }];
 }
 
-/** How long the time axis of the TrueTime panel stays fixed on a commit after that commit. */
+/** How long after a commit the TrueTime panel keeps showing that commit, with a fixed time axis. */
 const FOCUS_MS = 60;
 
 /**
@@ -90,7 +90,7 @@ const cluster: ClusterView = clusterView<Shown>({
     isClient ? { role: 'client' } : { role, tone: role === 'leader' ? 'strong' : 'quiet' },
   narrate: ({ id, fields }, before) =>
     fields.role === 'leader' && before.role !== 'leader'
-      ? `${id} has the lease of its group.`
+      ? `${id} holds the leader lease.`
       : undefined,
   playground: {
     scenario: 'spanner/quiet',
@@ -106,8 +106,8 @@ const cluster: ClusterView = clusterView<Shown>({
       kind: 'intervals',
       title: 'TrueTime',
       caption:
-        "TT.now() is each node's [earliest, latest], which contains the true time, now. " +
-        "The commit wait lasts until the coordinator's earliest has passed s.",
+        "Each node's TT.now() is an interval that contains the true time. The commit wait lasts " +
+        "until the coordinator's whole interval is after the commit timestamp s.",
       read: readTrueTime,
     },
   ],
@@ -118,7 +118,7 @@ const timeline: FieldsView = {
   title: 'Replicas',
   fields: [{ name: 'role' }, { name: 'safeTime', title: 't_safe' }],
   strip: { field: 'role', tones: { leader: 'strong', replica: 'quiet' } },
-  story: [{ field: 'role', becomes: 'leader', words: 'has the lease of its group' }],
+  story: [{ field: 'role', becomes: 'leader', words: 'holds the leader lease' }],
 };
 
 const NOT_LEADER = 'not the leader';
@@ -140,13 +140,14 @@ const messageLabels: MessagesView = {
       if (outcome === undefined) return NOT_LEADER;
       const { tid, coordinator } = request;
       const short = outcome === 'ABORTED' ? 'aborted' : `s = ${formatTs(outcome)}`;
-      // Every group replies to a commit, but only the coordinator's reply is narrated.
+      // Every group replies to a commit request. Only the coordinator's reply gets a full sentence
+      // (`told`), so that the viewer describes each outcome once.
       if (groupOfReplica(from) !== coordinator) return short;
       if (outcome === 'ABORTED') return { short, told: `aborts ${tid}` };
       return { short, told: `replies that ${tid} has committed at ${formatTs(outcome)}` };
     },
     vote: ({ tid, group, ts }: Vote) => {
-      if (ts === undefined) return { short: 'no', told: `votes against ${tid} for ${group}` };
+      if (ts === undefined) return { short: 'no', told: `casts ${group}'s vote to abort ${tid}` };
       const told = `has prepared ${tid}, and sends its vote to the coordinator`;
       return { short: `prepared at ${formatTs(ts)}`, told };
     },

@@ -11,8 +11,9 @@ import {
 } from '../../harness/index.ts';
 
 /**
- * Generates plans for bank clients, and appends a read of a random account to half of their
- * transactions. That often adds a participant at which the transaction holds only a read lock.
+ * Generates the transactions of the bank clients, and appends a read of a random account to half of
+ * them. The extra read often involves another group, at which the transaction then holds only a
+ * read lock.
  */
 export function drawSpannerClients(
   stream: DrawStream,
