@@ -64,15 +64,17 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     id: 'SK1',
     class: 'liveness',
     title: "A lost worker's map outputs still count as available",
-    guarantee: 'a job ends as long as the driver and one worker are running',
-    lesson: 'Map outputs are lost with their worker, so even finished tasks must run again.',
+    guarantee: 'every job finishes, provided that the driver and one worker are running',
+    lesson:
+      'Map outputs are stored on the worker that computed them. When that worker is lost, the ' +
+      'driver must rerun even the map tasks that had finished.',
     scenarios: ['spark/lost-output'],
     seam: 'contract',
     layers: { makeSparkDriver: (...args) => new TrustingDriver(...args) },
   },
   {
     id: 'SK2',
-    title: 'A piece that cannot be fetched counts as empty',
+    title: 'A task treats a map output that it cannot fetch as empty',
     guarantee: 'every record reaches the next stage',
     lesson:
       'A task fetches one piece of every map output. A piece may be empty, but one that cannot ' +
@@ -83,8 +85,8 @@ export const bugs: readonly Bug<SparkLayers>[] = [
   },
   {
     id: 'SK3',
-    title: 'The results of two attempts both count',
-    guarantee: 'every record counts once',
+    title: 'The driver keeps the results of both attempts of a task',
+    guarantee: "each record appears exactly once in a job's result",
     lesson:
       'A slow task may still finish after the driver has started a second attempt. Only one of ' +
       'the two results may count.',
@@ -96,7 +98,9 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     id: 'SK4',
     title: 'A partition is in the cache while it is still being computed',
     guarantee: 'a cached partition is complete',
-    lesson: 'A second task on the same worker reads the partition before its records are there.',
+    lesson:
+      'A second task on the same worker can find the cache entry while it is still empty, and ' +
+      'use it as if the partition had no records.',
     scenarios: ['spark/stragglers'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new EagerCachingWorker(...args) },
@@ -105,14 +109,16 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     id: 'SK5',
     title: 'Map outputs are stored by partition number only',
     guarantee: 'a task reads the map outputs of its own shuffle',
-    lesson: "One shuffle overwrites another's outputs, so an output's name needs the shuffle's ID.",
+    lesson:
+      'Different shuffles use the same partition numbers, so they overwrite the map outputs of ' +
+      "each other. A worker must store each output under the shuffle's ID as well.",
     scenarios: ['spark/chaos'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new OverwritingWorker(...args) },
   },
   {
     id: 'SK6',
-    title: 'Keys are spread over the workers that are currently alive',
+    title: 'A shuffle partitions its keys by the number of workers that are currently alive',
     guarantee: 'all records with one key reach the same partition',
     lesson: 'The partitioner is part of the lineage. It must not change when a worker fails.',
     scenarios: ['spark/chaos'],
@@ -134,18 +140,21 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     class: 'liveness',
     title: 'A failed fetch does not invalidate the map output',
     guarantee: 'a map output that cannot be fetched is computed again',
-    lesson: 'Heartbeats show that a worker reaches the driver, not that other workers reach it.',
+    lesson:
+      "A worker's heartbeats can reach the driver while the other workers cannot reach that " +
+      'worker. The driver must therefore treat a failed fetch as the loss of the map output.',
     scenarios: ['spark/unreachable-output'],
     seam: 'contract',
     layers: { makeSparkDriver: (...args) => new RefetchingDriver(...args) },
   },
   {
     id: 'SK9',
-    title: 'An evicted partition of a wide RDD is computed from no input',
+    title: 'A worker recomputes an evicted shuffle result from empty input',
     guarantee: 'a partition that is computed again equals the evicted one',
     lesson:
-      'The driver lists no map outputs for a partition that it believes to be in memory. If the ' +
-      'partition is evicted before the task starts, the task must go back to the driver.',
+      'If the driver believes that a worker has a partition in memory, it sends the task without ' +
+      'the locations of the map outputs. If the partition has been evicted by then, the worker ' +
+      'cannot recompute it, and must report the eviction to the driver.',
     scenarios: ['spark/evicted-shuffle'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new EmptyShuffleWorker(...args) },

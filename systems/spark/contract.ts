@@ -7,7 +7,10 @@ import type { Env } from '../../sim/index.ts';
 /** A record. Its key is a non-negative integer. */
 export type Pair = readonly [key: number, value: readonly number[]];
 
-/** A resilient distributed dataset (§4). It is plain data, so a message can carry it. */
+/**
+ * A resilient distributed dataset (§4). An `Rdd` holds only the lineage, as plain data, so it can
+ * be sent in a message.
+ */
 export interface Rdd {
   /** A name that is unique within the run. */
   readonly id: string;
@@ -24,7 +27,7 @@ export interface Rdd {
   readonly closure: { readonly name: string; readonly captured: readonly number[] };
 }
 
-/** The records of a partition or an action, or the error of a user's function. */
+/** Either the records that a computation produced, or the error that the user's function threw. */
 export type Records = { readonly value: readonly Pair[] } | { readonly error: string };
 
 /** The settings that the driver and the workers share. */
@@ -36,7 +39,9 @@ export interface SparkConfig {
   readonly cores: number;
   /** The number of partitions that fit in a worker's memory. */
   readonly capacity: number;
-  /** A worker that is silent for this many ms counts as lost. */
+  /**
+   * The driver considers a worker lost if it has received no heartbeat from it for this many ms.
+   */
   readonly timeoutMs: number;
   /**
    * A task that has run for this many ms counts as a straggler, and may be started a second time.
@@ -52,11 +57,14 @@ export interface SparkWorkerConfig extends SparkConfig {
    *   order of the parent's partitions
    */
   compute(rdd: Rdd, partition: number, inputs: readonly (readonly Pair[])[]): Records;
-  /** Returns the CPU time of one call of `compute` in ms, which the worker passes to `env.work`. */
+  /**
+   * Returns how many ms of CPU time one call of `compute` takes for this RDD. The worker must
+   * simulate that time by calling `env.work`.
+   */
   costMs(rdd: Rdd): number;
 }
 
-/** The scheduler. Several actions may be in progress at once. */
+/** Spark's driver, which schedules the tasks. It must support concurrent calls of `collect`. */
 export interface SparkDriver {
   /** Computes all partitions, and calls `done` once with their records in partition order. */
   collect(rdd: Rdd, done: (records: Records) => void): void;
@@ -68,7 +76,10 @@ export type MakeSparkDriver = (env: Env, config: SparkConfig) => SparkDriver;
 /** Creates a worker with empty memory. It is called again after each crash. */
 export type MakeSparkWorker = (env: Env, config: SparkWorkerConfig) => object;
 
-/** The names that a worker may pass to `env.point`, so that scenarios can crash it there. */
+/**
+ * The names of the steps at which scenarios can crash a worker. A worker marks a step by calling
+ * `env.point(name)`.
+ */
 export const crashPoints: readonly string[] = [
   'worker:output-written',
   'worker:kept-before-report',

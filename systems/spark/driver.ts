@@ -17,11 +17,14 @@ export interface Stage {
   readonly missing: Set<number>;
   /** The location of each map output, by partition. */
   readonly outputs: Location[];
-  /** The records of an action, by partition. */
+  /** If the stage belongs to an action, the records that each of its partitions produced. */
   readonly results: (readonly Pair[])[];
   /** The task attempts in progress, by partition. */
   readonly attempts: Map<number, Attempt[]>;
-  /** The error of a user's function. It fails every action that needs this stage. */
+  /**
+   * The error that a user's function threw in one of this stage's tasks, if any. Every action that
+   * depends on the stage fails with this error.
+   */
   error: string | undefined;
 }
 
@@ -43,7 +46,8 @@ export interface ReadyTask {
   readonly stage: Stage;
   readonly partition: number;
   /**
-   * The worker that has one of the task's inputs in memory, if any. The task waits for that worker.
+   * The worker that has one of the task's inputs in memory, if any. The task is then scheduled only
+   * on that worker, even if it must wait for a free core.
    */
   readonly preferred: LiveWorker | undefined;
   readonly parents: readonly Stage[];
@@ -56,7 +60,9 @@ export class Driver implements SparkDriver {
   private readonly actions = new Map<Stage, (records: Records) => void>();
   /** The map stages, by the ID of the wide RDD that reads them. */
   private readonly shuffles = new Map<string, Stage>();
-  /** The worker that last reported each persisted partition, by the partition's name. */
+  /**
+   * Maps the name of each persisted partition to the worker that last reported having it in memory.
+   */
   private readonly holders = new Map<string, LiveWorker>();
   private nextAttempt = 0;
   private isSchedulePending = false;
@@ -77,13 +83,17 @@ export class Driver implements SparkDriver {
   }
 
   /**
-   * Records a partition's first result. Later attempts compute the same records, and are ignored.
+   * Stores the records that a task of an action returned, unless another attempt of the same task
+   * has already finished. All attempts compute the same records.
    */
   protected recordResult(stage: Stage, partition: number, records: readonly Pair[]): void {
     if (stage.missing.delete(partition)) stage.results[partition] = records;
   }
 
-  /** Marks a stage's map outputs at `lost` as missing, so that they are computed when needed. */
+  /**
+   * Marks the stage's map outputs that were stored on the worker `lost` as missing, so that they
+   * are recomputed when a task needs them.
+   */
   protected forgetOutputs(stage: Stage, lost: Location): void {
     for (const [partition, location] of stage.outputs.entries()) {
       if (location?.worker === lost.worker && location.incarnation === lost.incarnation) {
@@ -182,7 +192,8 @@ export class Driver implements SparkDriver {
       done(error === undefined ? { value: last.results.flat() } : { error });
     }
     const hasFreeCore = ({ attempts }: LiveWorker): boolean => attempts.size < this.config.cores;
-    // Tasks with an input in memory go first, so that no other task takes their core.
+    // First launch the tasks whose input is in some worker's memory. Otherwise a task that could
+    // run anywhere might take that worker's last free core.
     for (const task of ready) {
       if (task.preferred !== undefined && hasFreeCore(task.preferred)) {
         this.launch(task, task.preferred);

@@ -5,8 +5,9 @@ import { computePartition, regression, runProgram } from './programs.ts';
 import { sparkLayers } from './reference.ts';
 
 /**
- * The CPU time of one task. An iteration takes two waves of tasks, and lasts 57.5 s with its input
- * in memory or 119 s with its input in stable storage (§6.3).
+ * The CPU time of one task whose input is in memory. In §6.3, an iteration lasts 57.5 s with its
+ * input in memory, and 119 s with its input in stable storage. Each is divided by 2 because there
+ * are more tasks than cores, so the tasks run in two rounds.
  */
 const COMPUTE_MS = 57_500 / 2;
 const READ_MS = 119_000 / 2 - COMPUTE_MS;
@@ -15,13 +16,24 @@ const FAILED_ITERATION = 6;
 /** Measures the duration of one iteration of a job that loses a machine. */
 export const recovery: Scenario = defineScenario({
   name: 'spark/recovery',
-  description: 'measures an iteration of a job that loses a machine in the sixth, as in Figure 11',
+  description:
+    'measures the duration of one iteration when a worker crashes in iteration 6 (Figure 11)',
   once: true,
   layers: sparkLayers,
   maxSimMs: 36_000_000,
   params: z.object({
-    iteration: z.int().min(1).max(50).default(6).describe('number of the iteration to measure'),
-    workers: z.int().min(2).max(200).default(75).describe('number of machines, with four cores'),
+    iteration: z
+      .int()
+      .min(1)
+      .max(50)
+      .default(6)
+      .describe('which iteration to measure, counted from 1'),
+    workers: z
+      .int()
+      .min(2)
+      .max(200)
+      .default(75)
+      .describe('number of workers, each with four cores'),
     width: z.int().min(1).max(10_000).default(400).describe('number of tasks per iteration'),
   }),
   plan: () => ({ profile: 'steady' }),

@@ -25,8 +25,10 @@ const challenge: Challenge = {
   maxMoves: 4,
   startMs: 20,
   hints: [
-    'A worker must crash after it has reported its map output, but before the others fetch it.',
-    'The next stage starts when all map tasks are done. Pause one worker to gain time.',
+    'Crash a worker after it has reported a finished map task to the driver, but before the ' +
+      "other workers fetch that task's output.",
+    'The fetches start only when all map tasks are done. Pause one worker to delay them while ' +
+      'you crash another.',
   ],
   diff: {
     file: 'systems/spark/worker.ts',
@@ -51,7 +53,8 @@ export const lineage: Lesson = {
     {
       act: 'Run three iterations of logistic regression',
       ask: {
-        question: 'Every iteration needs all points. How often are they read from the store?',
+        question:
+          'Every iteration needs all data points. How often are they read from stable storage?',
         options: ['Once', 'Three times'],
         answer: 'Once',
       },
@@ -72,15 +75,17 @@ export const lineage: Lesson = {
       act: 'Crash w1 during the second iteration',
       change: { moves: [{ do: 'crash', node: 'w1', atMs: 100 }] },
       ask: {
-        question: 'w1 had the only copy of points[1]. Which partitions are read again?',
-        options: ['All three', 'Only points[1]', 'None, because the job fails'],
+        question:
+          'Worker w1 had the only in-memory copy of the partition points[1]. Which partitions ' +
+          'are read from stable storage again?',
+        options: ['All three partitions', 'Only points[1]', 'None, because the job fails'],
         answer: 'Only points[1]',
       },
       windowMs: [99, 760],
       say:
-        'When w1 has been silent for 400 ms, the driver gives its task to another worker, which ' +
-        'follows the lineage back to the store. The dependency is narrow, so the other ' +
-        'partitions are not affected.',
+        "After 400 ms without a heartbeat, the driver gives w1's task to another worker, which " +
+        'reads points[1] from stable storage again. The task needs only that one partition (a ' +
+        'narrow dependency), so no other partition is read again.',
       highlight: [
         { node: 'w0', note: 'read points[1]' },
         {
@@ -94,14 +99,14 @@ export const lineage: Lesson = {
       act: 'Crash w1 after it has finished a map task of PageRank',
       change: { params: pageRank, moves: crashBeforeShuffle },
       ask: {
-        question: 'w1 has reported map1[1] as done. Must that task run again?',
-        options: ['No, it is done', 'Yes, its output was on w1'],
-        answer: 'Yes, its output was on w1',
+        question: 'Before it crashed, w1 finished the map task map1[1]. Must that task run again?',
+        options: ['No, the task has finished', "Yes, the task's output was stored only on w1"],
+        answer: "Yes, the task's output was stored only on w1",
       },
       windowMs: [149, 745],
       say:
-        'The dependency of sum1 is wide: each of its partitions needs a piece of every map ' +
-        'output. The output of w1 is gone, so the whole stage waits until it is computed again.',
+        'The next stage, sum1, has a wide dependency: each of its partitions needs a piece of ' +
+        "every map output. The whole stage therefore waits until w1's lost output is recomputed.",
       highlight: [
         { message: 'fetch', from: 'w2', to: 'w1' },
         { node: 'w0', note: 'ran map1[1] again' },

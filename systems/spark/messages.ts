@@ -10,7 +10,10 @@ export interface Location {
 /** The shuffle that feeds a wide RDD. It has that RDD's ID and number of partitions. */
 export type Shuffle = Pick<Rdd, 'id' | 'partitions'>;
 
-/** One attempt to compute a partition, through all of its narrow dependencies (§5.1). */
+/**
+ * One attempt to compute a partition of an RDD. The task also computes the partitions that it needs
+ * through narrow dependencies (§5.1).
+ */
 export interface Task {
   readonly attempt: number;
   readonly location: Location;
@@ -48,7 +51,10 @@ export interface Heartbeat {
   readonly running: readonly number[];
 }
 
-/** Asks for the piece of a map output that belongs to one partition of the wide RDD. */
+/**
+ * The RPC `fetch`. It asks a worker for those records of the map output `mapPartition` that the
+ * shuffle assigns to the destination partition `partition`.
+ */
 export interface Fetch {
   readonly shuffle: string;
   readonly mapPartition: number;

@@ -2,9 +2,10 @@ import type { Pair } from './contract.ts';
 import { partitionName } from './messages.ts';
 
 /**
- * A worker's in-memory cache (§5.3). If it is full, a partition of the least recently used RDD is
- * evicted. An RDD never evicts its own partitions, because a scan would then evict each partition
- * just before its use.
+ * A worker's in-memory cache of partitions (§5.3). When the cache is full, it evicts a partition of
+ * the least recently used RDD. It never evicts a partition to make room for another one of the same
+ * RDD. Otherwise, repeated scans of an RDD that does not fit would evict each partition just before
+ * it is needed.
  */
 export class PartitionCache {
   /** The partitions of each RDD. The least recently used RDD comes first. */

@@ -1,11 +1,17 @@
-/** The users' programs (§3.2), their functions, and a sequential interpreter for them. */
+/**
+ * The example Spark programs that clients submit (§3.2), and a sequential interpreter that computes
+ * their expected results.
+ */
 import { callTask, type Job, type JobOutcome, type JobPrograms } from '../../harness/index.ts';
 import type { Pair, Rdd, Records, SparkDriver } from './contract.ts';
 import { partitionName } from './messages.ts';
 
 type Inputs = readonly (readonly Pair[])[];
 
-/** The arguments of a user's function. A deterministic function does not call `random`. */
+/**
+ * The arguments of the function that computes an RDD's partition. Only deliberately
+ * nondeterministic functions call `random`.
+ */
 interface Call {
   readonly partition: number;
   readonly partitions: number;
@@ -104,7 +110,10 @@ export function computePartition(
   return callTask(partitionName(id, partition), () => functions[closure.name]!(call));
 }
 
-/** A driver program. It yields each RDD that it wants to collect, and receives the records. */
+/**
+ * A Spark program, written as a generator. It yields an RDD to collect it, and the `yield`
+ * expression returns the RDD's records.
+ */
 export type Program = Generator<Rdd, unknown, readonly Pair[]>;
 
 function makeRdd(job: Job, label: string, name: string, parents: Rdd[], captured: number[]): Rdd {
@@ -119,7 +128,7 @@ function makeRdd(job: Job, label: string, name: string, parents: Rdd[], captured
   };
 }
 
-/** The action `reduce` (§3.2), with addition. The driver sums the records of all partitions. */
+/** Sums all values of an RDD on the driver. This is the action `reduce` of §3.2, with addition. */
 function* sum(rdd: Rdd): Generator<Rdd, readonly number[], readonly Pair[]> {
   return sumByKey(yield rdd)[0]?.[1] ?? [];
 }
@@ -140,7 +149,10 @@ export function* regression(job: Job, iterations = 3, source = 'readPoints'): Pr
   return weights;
 }
 
-/** Two iterations of PageRank (§3.2.2). Links and ranks are co-partitioned, so joins are narrow. */
+/**
+ * Runs two iterations of PageRank (§3.2.2). Links and ranks are partitioned in the same way, so
+ * joining them needs no shuffle.
+ */
 function* pageRank(job: Job): Program {
   const links = makeRdd(job, 'links', 'readLinks', [], [job.seed]);
   let ranks: Rdd[] = [];

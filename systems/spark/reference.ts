@@ -2,7 +2,7 @@ import type { MakeSparkDriver, MakeSparkWorker } from './contract.ts';
 import { Driver } from './driver.ts';
 import { Worker } from './worker.ts';
 
-/** The replaceable parts of Spark. */
+/** The parts of Spark that a user's implementation or an injected bug can replace. */
 export interface SparkLayers {
   readonly makeSparkDriver: MakeSparkDriver;
   readonly makeSparkWorker: MakeSparkWorker;

@@ -1,4 +1,4 @@
-/** The scenarios that Spark has in addition to the standard ones. */
+/** Spark's own scenarios, which add to those that `defineSystem` generates for every system. */
 import {
   fleet,
   type JobLoad,
@@ -17,7 +17,9 @@ export type SparkParams = SystemParams<
 /** The defaults of a scenario that runs a single job, which starts at once. */
 const oneJob = { clients: 1, operations: 1, thinkMs: 0 };
 
-/** The time that an implementation gets to give up on a fetch, in units of `timeoutMs`. */
+/**
+ * The time within which an implementation must give up on a fetch, as a multiple of `timeoutMs`.
+ */
 const FETCH_TIMEOUTS = 10;
 
 export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMonitor>[] = [
@@ -47,7 +49,9 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
         const isRecovery = nodes.slice(0, -1).every((node) => node === 'w1');
         t.expectWithin('only lost partitions are computed again', isRecovery, () => ({
           kind: 'a partition was computed again although it was not lost',
-          message: `${name} was computed on ${nodes.join(', ')}, but only w1 crashed`,
+          message:
+            `partition ${name} was computed ${nodes.length} times (on ${nodes.join(', ')}), but ` +
+            'only a partition that was lost in the crash of w1 may be computed again',
         }));
       }
     },
@@ -68,7 +72,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
   },
   {
     name: 'spark/unreachable-output',
-    description: 'a worker reaches the driver, but the others cannot fetch its map outputs',
+    description: 'a worker can reach the driver, but other workers cannot fetch its map outputs',
     defaults: { ...oneJob, program: 'pagerank' },
     atLeast: { 'repeated tasks': 1 },
     plan: (_, { workers }) => ({
@@ -76,7 +80,8 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
       faults: [{ id: 'cut', kind: 'cut', between: ['w0', fleet('w', workers).slice(1)], atMs: 0 }],
     }),
     async run(t, cluster) {
-      // The job need not end during the cut, because a new map output may be unreachable too.
+      // Accept either a finished job or a recomputed map output. The job cannot be required to
+      // finish during the network partition, because the recomputed output may be unreachable too.
       const limitMs = FETCH_TIMEOUTS * t.params.timeoutMs;
       const isDone = await t.inTime(limitMs, t.clientsDone());
       const repeats = [...cluster.observer.nodesByTask].filter(
@@ -84,7 +89,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
       );
       const holds = isDone || repeats.length > 0;
       t.expectInTime('an unreachable map output is computed again', holds, () => ({
-        kind: 'a failed fetch has no effect',
+        kind: 'a map output was not computed again after a failed fetch',
         message:
           `w0 has been cut off from the other workers for ${limitMs} ms, but the job has not ` +
           'ended and no map output has been computed again',
@@ -136,7 +141,8 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
   },
   {
     name: 'spark/nondeterministic',
-    description: 'a function draws random numbers, so recovery mixes the data of two executions',
+    description:
+      "a user's function is nondeterministic, so recomputed partitions differ from the lost ones",
     expect: 'violation',
     defaults: { ...oneJob, program: 'nondeterministic' },
     plan: (_, { workers }) => ({

@@ -21,7 +21,7 @@ import { sparkLayers } from './reference.ts';
 import { scenarios, type SparkParams } from './scenarios.ts';
 import { views } from './view.ts';
 
-/** The CPU time of a partition: `READ_MS` if it is read from stable storage, else `COMPUTE_MS`. */
+/** The CPU time to read one partition from stable storage. Other partitions take `COMPUTE_MS`. */
 const READ_MS = 60;
 const COMPUTE_MS = 20;
 
@@ -64,9 +64,17 @@ export const spark: Pack = defineSystem({
   params: {
     workers: z.int().min(1).max(200).default(3).describe('number of workers'),
     cores: z.int().min(1).max(64).default(2).describe('number of tasks that a worker runs at once'),
-    capacity: z.int().min(0).default(6).describe("number of partitions in a worker's memory"),
-    timeoutMs: settableMs(200, 400, 'silence after which a worker counts as lost'),
-    stragglerMs: settableMs(1, 600, 'time after which a task gets a second attempt'),
+    capacity: z
+      .int()
+      .min(0)
+      .default(6)
+      .describe("maximum number of partitions in a worker's memory"),
+    timeoutMs: settableMs(200, 400, 'time without a heartbeat after which a worker counts as lost'),
+    stragglerMs: settableMs(
+      1,
+      600,
+      'time after which the driver starts a second copy of a slow task',
+    ),
   },
   sizes: ['workers'],
   layers: sparkLayers,
@@ -115,7 +123,8 @@ export const spark: Pack = defineSystem({
       tests: [],
       questions: [
         'Does a fetch time out, and does the task tell the driver which map output it missed?',
-        "Does the driver forget that output, even if its worker's heartbeats still arrive?",
+        'After a failed fetch, does the driver mark the map output as missing, even if the ' +
+          'worker that stores it still sends heartbeats?',
       ],
     },
   ],

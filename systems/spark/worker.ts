@@ -8,9 +8,14 @@ import { type Fetch, type Location, type Outcome, partitionName, type Task } fro
 /** The state of a task in progress. */
 export interface Execution {
   readonly task: Task;
-  /** The fetched records, by the ID of the wide RDD that reads them. */
+  /**
+   * The records that the task has fetched from each shuffle, by the ID of the shuffle's wide RDD.
+   */
   readonly fetched: Map<string, readonly Pair[]>;
-  /** The persisted partitions that the task has computed, by RDD. They are stored when it ends. */
+  /**
+   * The partitions of persisted RDDs that the task has computed, by RDD ID. They are added to the
+   * worker's cache when the task ends.
+   */
   readonly computed: Map<string, readonly Pair[]>;
   costMs: number;
 }
@@ -19,7 +24,10 @@ export class Worker {
   protected readonly cache: PartitionCache;
   private readonly env: Env;
   private readonly config: SparkWorkerConfig;
-  /** The map outputs. Each has one piece per partition of the wide RDD. */
+  /**
+   * The map outputs that this worker has computed, by name. Each output groups its records by the
+   * partition that the shuffle sends them to.
+   */
   private readonly outputs = new Map<string, Map<number, Pair[]>>();
   private readonly running = new Set<number>();
   /**
@@ -109,7 +117,7 @@ export class Worker {
     this.fetchShuffles(execution, Object.keys(task.sources));
   }
 
-  /** Fetches the task's piece of every map output of each shuffle, and then runs the task. */
+  /** Fetches the task's input from each of the listed shuffles in turn, and then runs the task. */
   private fetchShuffles(execution: Execution, [shuffle, ...rest]: readonly string[]): void {
     if (shuffle === undefined) return this.run(execution);
     const { task } = execution;
