@@ -18,7 +18,7 @@ class ClientWithUnsavedAcknowledgements extends Client {
 export const bugs: readonly Bug<SundrLayers>[] = [
   {
     id: 'SU1',
-    title: 'A client does not check its own entry',
+    title: "A client does not check its own entry in the server's version structure list",
     guarantee: 'a user always sees their own earlier operations',
     lesson:
       'An old version list still has valid signatures and ordered vectors. A client can detect ' +
@@ -28,29 +28,30 @@ export const bugs: readonly Bug<SundrLayers>[] = [
   },
   {
     id: 'SU2',
-    title: 'A fetch signs nothing',
+    title: 'A client does not sign a version structure when it fetches a file',
     guarantee: 'an operation that was hidden from a user can never be shown later',
     lesson:
-      'Without a signed fetch, there is no record that the ' +
-      'user missed a modification. The server ' +
-      'can then delay modifications selectively, and reveal them whenever it likes.',
+      'Without a signed fetch, there is no record that the user missed a modification. The ' +
+      'server can then delay modifications selectively, and reveal them whenever it likes.',
     scenarios: ['sundr/rejoin'],
     seam: 'contract',
     layers: { makeSundrClient: (...args) => new ClientWithUnsignedFetches(...args) },
   },
   {
     id: 'SU3',
-    title: 'A client checks only that its new vector follows all others',
+    title:
+      "A client compares the server's version vectors with its new one, but not with each other",
     guarantee: 'the two sides of a fork can never be joined',
     lesson:
-      'The new vector takes the latest number of every user, so it follows both sides of a fork. ' +
-      'The fork shows only when the vectors in the list are compared with each other.',
+      "A client's new version vector contains the latest version number of every user, so it is " +
+      '≥ the vectors from both sides of a fork. The client can detect the fork only by comparing ' +
+      'the vectors from the server with each other.',
     scenarios: ['sundr/rejoin', 'sundr/mix', 'sundr/lies'],
     layers: { rules: { isOneHistory: (list, next) => list.every((x) => precedes(x, next)) } },
   },
   {
     id: 'SU4',
-    title: 'A client reuses the number of a commit that was rejected',
+    title: 'A client reuses the version number of a commit that the server rejected',
     guarantee: 'the two sides of a fork can never be joined',
     lesson:
       'The server still has the rejected version structure. If a user signs two structures with ' +
@@ -72,16 +73,16 @@ export const bugs: readonly Bug<SundrLayers>[] = [
   {
     id: 'SU6',
     title: 'A client assumes that an unacknowledged commit was lost',
-    guarantee: 'an honest server is never accused',
+    guarantee: 'a client never accuses an honest server of lying',
     lesson:
-      'The commit may have succeeded, and only its reply was lost. The client must therefore ' +
-      'accept either its previous version structure or the new one as its own entry.',
+      'A commit may succeed although its reply is lost. The client must therefore accept a list ' +
+      'from the server that contains either its previous version structure or the new one.',
     scenarios: ['sundr/chaos', 'sundr/crash-at-point'],
     layers: { rules: { isOwnEntryCurrent: (number, { committed }) => number === committed } },
   },
   {
     id: 'SU7',
-    title: 'A client does not verify the signatures in the list',
+    title: "A client does not verify the signatures in the server's version structure list",
     guarantee: "a fetch returns content that the file's owner signed",
     lesson:
       'Hashes tie the blocks to a root hash (the handle), but only the signature proves that the ' +
@@ -95,7 +96,7 @@ export const bugs: readonly Bug<SundrLayers>[] = [
   },
   {
     id: 'SU8',
-    title: 'A client does not save that its commit was acknowledged',
+    title: 'A client does not record on disk that its commit was acknowledged',
     guarantee: 'a user always sees their own earlier operations',
     lesson:
       'After a restart, the commit looks unacknowledged, so the client accepts a version list ' +
@@ -106,12 +107,13 @@ export const bugs: readonly Bug<SundrLayers>[] = [
   },
   {
     id: 'SU9',
-    title: 'A client does not compare its new vector with those in the list',
+    title: 'A client does not compare its new version vector with the vectors from the server',
     guarantee: 'a user who sees an operation also sees everything that this operation saw',
     lesson:
-      "If the server returns the client's older version structure, the list is still ordered, " +
-      "because that structure precedes the newer ones of other users. Only the client's new " +
-      'vector, which is derived from the old structure, conflicts with them.',
+      'Suppose that the server shows u2 an old version structure of u0, and a structure in which ' +
+      'u1 has seen a newer one. These two are ordered, so comparing them reveals nothing. But ' +
+      "u2's new vector takes u0's old version number, and is therefore incomparable with u1's " +
+      'vector.',
     scenarios: ['sundr/outdate'],
     layers: {
       rules: {

@@ -17,7 +17,9 @@ import {
 
 type Table = Readonly<Record<string, string>>;
 
-/** The client's persistent state. It identifies each version structure by the user's own number. */
+/**
+ * The client's persistent state: the version numbers of the structures that its user has signed.
+ */
 export interface Versions {
   /** The number of the user's last version structure that is known to be committed, or 0. */
   readonly committed: number;
@@ -30,17 +32,17 @@ export interface Versions {
   readonly highest: number;
 }
 
-/** The client's protocol rules. Tests override one of them to inject a bug. */
+/** The client's key decisions, one method each. Tests override a method to inject a bug. */
 export interface SundrRules {
   /**
-   * Returns true if an honest server could have `number` as the user's own version number in the
-   * version structure list.
+   * Returns true if `number`, the version number that the server's list shows for this client's
+   * user, is one that an honest server could show.
    */
   isOwnEntryCurrent(number: number, versions: Versions): boolean;
   /**
-   * Returns the version number of the user's next version structure. The paper adds one to the
-   * user's entry in the list. If a commit was lost, that would sign two structures with the same
-   * number.
+   * Returns the version number of the user's next version structure. The paper uses `ownEntry + 1`,
+   * where `ownEntry` is the user's number in the server's list. That is unsafe after a lost commit,
+   * because the user would sign two different structures with the same number.
    */
   nextNumber(ownEntry: number, versions: Versions): number;
   /**
@@ -129,27 +131,37 @@ export class Client implements SundrClient {
   private nextVector(grant: Grant): VersionVector {
     const { env, config, rules, versions } = this;
     const forged = grant.list.find((structure) => !config.verify(structure));
-    if (forged !== undefined) throw new ServerMisbehaved(`${forged.by} did not sign its entry`);
-    const own = entryOf(env.id, grant)?.content.vector[env.id] ?? 0;
-    if (!rules.isOwnEntryCurrent(own, versions)) {
+    if (forged !== undefined) {
+      throw new ServerMisbehaved(`the version structure of ${forged.by} has an invalid signature`);
+    }
+    const ownVersion = entryOf(env.id, grant)?.content.vector[env.id] ?? 0;
+    if (!rules.isOwnEntryCurrent(ownVersion, versions)) {
       throw new ServerMisbehaved(
-        `my entry has version ${own}, but I committed ${versions.committed}`,
+        `the server shows version ${ownVersion} for ${env.id}, but ${env.id} has committed ` +
+          `version ${versions.committed}`,
       );
     }
     const numbers = grant.list.map(({ by, content }) => [by, content.vector[by]!] as const);
-    const next = { ...Object.fromEntries(numbers), [env.id]: rules.nextNumber(own, versions) };
+    const next = {
+      ...Object.fromEntries(numbers),
+      [env.id]: rules.nextNumber(ownVersion, versions),
+    };
     const vectors = grant.list.map(({ content }) => content.vector);
     if (!rules.isOneHistory(vectors, next)) {
       throw new ServerMisbehaved('the version vectors are not totally ordered');
     }
-    // Check that no other user has seen a version of this user that the list lacks. The ordering
-    // check can miss this, because the new version number skips those of rejected commits.
-    if (vectors.some((vector) => (vector[env.id] ?? 0) > own)) {
-      throw new ServerMisbehaved(`another user has seen a later version of mine than ${own}`);
+    // Check that no other user has seen a newer version of this user than the server's list shows.
+    // `isOneHistory` can miss that case: `next` skips the version numbers of rejected commits, so
+    // it is still ≥ a vector that includes such a commit.
+    if (vectors.some((vector) => (vector[env.id] ?? 0) > ownVersion)) {
+      throw new ServerMisbehaved(
+        `the server shows version ${ownVersion} for ${env.id}, but another user has seen a ` +
+          'newer one',
+      );
     }
-    // The list shows whether the pending structure was committed. If it is missing now, it must
-    // never appear later.
-    this.versions = { committed: own, highest: versions.highest };
+    // The server's list has now settled whether the unacknowledged commit, if any, took effect.
+    // Clear `pending`, so that a commit that is missing now is not accepted if it appears later.
+    this.versions = { committed: ownVersion, highest: versions.highest };
     return next;
   }
 

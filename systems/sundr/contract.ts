@@ -8,7 +8,7 @@ import type { Signed } from '../parts/signatures.ts';
 /** For each user, the number of that user's last operation. A missing user counts as 0. */
 export type VersionVector = Readonly<Record<string, number>>;
 
-/** The content of a version structure (§3.3). Its signer is the user. */
+/** The signed content of a version structure (§3.3). The signature identifies the user. */
 export interface Version {
   /** The hash of the user's file table (the paper's i-handle), or `''` if the user has no files. */
   readonly handle: string;
@@ -22,7 +22,7 @@ export type Block = string | Readonly<Record<string, string>>;
 
 /** The reply to `lock`. */
 export interface Grant {
-  /** The number of this grant of the lock. The client must pass it to `commit`. */
+  /** A sequence number that identifies this acquisition of the lock. Pass it to `commit`. */
   readonly lock: number;
   /** The version structure list: the latest structure of each user who has one. */
   readonly list: readonly VersionStructure[];
@@ -44,10 +44,10 @@ export interface SundrServer {
   retrieve(request: { readonly hash: string }): Block | null;
 }
 
-/** The settings of a client. Its user is `env.id`. */
+/** The settings of a client. The client acts for the user whose name is `env.id`. */
 export interface SundrClientConfig {
   readonly server: string;
-  /** The time after which the server may give the lock to another user. */
+  /** How long a client may hold the server's global lock before another user can take it, in ms. */
   readonly lockMs: number;
   readonly hash: (block: Block) => string;
   /** Signs a version structure with the key of this client's user. */
@@ -72,10 +72,13 @@ export interface SundrClient {
   modify(name: string, content: string): Promise<void>;
 }
 
-/** Starts a client from its disk. */
+/** Starts a client. It is called again after each crash, and must restore its state from disk. */
 export type MakeSundrClient = (env: Env, config: SundrClientConfig) => SundrClient;
 
-/** The names that a client may pass to `env.point`, so that scenarios can crash it there. */
+/**
+ * The names of the steps at which scenarios can crash a client. A client marks a step by calling
+ * `env.point(name)`.
+ */
 export const crashPoints: readonly string[] = [
   'client:saved-before-sent',
   'client:sent-before-answer',

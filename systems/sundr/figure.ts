@@ -1,4 +1,7 @@
-/** The time stamp box of §3.2: one user writes the time periodically, and the others check it. */
+/**
+ * Measures how fast a timestamp box (§3.2) exposes a fork. The box is a trusted user that
+ * periodically writes the current time to a file. A user who reads a stale time has been forked.
+ */
 import { z } from 'zod';
 import { type Figure, settableMs } from '../../harness/index.ts';
 import type { SundrScenario } from './scenarios.ts';
@@ -17,17 +20,18 @@ type BoxParams = SundrParams & { readonly boxMs?: number; readonly rejoins?: boo
  */
 export const box: SundrScenario<BoxParams> = {
   name: 'sundr/box',
-  description: 'measures the time from a fork until a user notices it, with a time stamp box',
+  description:
+    'measures how soon a user detects a fork by reading a periodically written timestamp',
   once: true,
   params: {
-    boxMs: settableMs(200, 5000, "interval between the box's writes"),
+    boxMs: settableMs(200, 5000, 'interval at which the timestamp box writes the current time'),
     rejoins: z
       .boolean()
       .default(false)
-      .describe("the server shows the victim the box's later writes"),
+      .describe('if true, the server tries to undo the fork by showing the victim new timestamps'),
   },
-  // Disable the invariants, so that a run with a bug continues and the figure shows the bug's
-  // effect.
+  // Disable the invariants. They would stop a run with an injected bug before it has measured the
+  // bug's effect on the detection time.
   invariants: [],
   plan: () => ({ profile: 'steady', clients: [] }),
   async run(t) {
@@ -61,16 +65,16 @@ export const box: SundrScenario<BoxParams> = {
 export const detection: Figure = {
   name: 'box',
   title: 'Time from a fork until the victim notices it',
-  source: 'one period of the box plus one operation, which follows from §3.2 of Li et al., 2004',
+  source: 'Li et al., 2004, §3.2: one write interval of the timestamp box plus one operation',
   kind: 'bound',
   brokenBy: 'SU3',
   scenario: box.name,
   measure: 's until detection',
-  axes: { x: 'period of the box (ms)', y: 'time until detection (s)' },
+  axes: { x: 'interval between timestamp writes (ms)', y: 'time until detection (s)' },
   vary: 'boxMs',
   runs: 1,
   curves: [true, false].map((rejoins) => ({
-    name: rejoins ? 'the server tries to rejoin' : 'the server keeps the fork',
+    name: rejoins ? 'server tries to undo the fork' : 'server maintains the fork',
     set: { rejoins },
     tolerance: [1, 0],
     points: [1000, 2000, 5000].map((ms) => [ms, (ms + OPERATION_MS) / 1000] as const),

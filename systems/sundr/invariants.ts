@@ -1,4 +1,7 @@
-/** The checks of SUNDR. They use what the server sent and received, so clients report nothing. */
+/**
+ * The correctness checks for SUNDR. They rely on events from Faultlab's own server and user
+ * machines, so a client implementation does not need to report any events.
+ */
 import {
   type Check,
   type Cluster,
@@ -12,23 +15,25 @@ import type { Block, Grant, VersionStructure } from './contract.ts';
 import type { SundrEvent } from './server.ts';
 
 /**
- * One attempt at an operation, which starts when the server grants the lock. A set of attempts is
- * represented as a bit set.
+ * One attempt at a fetch or a modification. An attempt starts when the server grants the lock. Each
+ * attempt has its own `bit`, and the other bigint fields are sets of such bits.
  */
 interface Attempt {
   readonly bit: bigint;
   readonly user: string;
   readonly grant: Grant;
   /**
-   * The attempts that this one has seen: those with a version structure in the list that it was
-   * granted, and recursively those that they had seen.
+   * The set of attempts that the server showed to this attempt: those whose version structures were
+   * in `grant.list`, and everything in their own `seen` sets.
    */
   readonly seen: bigint;
-  /** The attempts whose version structures the server had received when it granted this lock. */
+  /**
+   * The set of attempts whose version structures had reached the server before this one started.
+   */
   readonly earlier: bigint;
   /**
-   * The attempts in `seen`, plus the user's own completed operations, and recursively the attempts
-   * that any of these knew of.
+   * The set of attempts in this attempt's causal history. It is like `seen`, but also follows each
+   * user's own completed operations, even if the server left them out of the list.
    */
   readonly known: bigint;
   /** True if the granted version structure list omits an operation that had already completed. */
@@ -47,21 +52,24 @@ export class SundrObserver {
   hasLied = false;
   /** The users who have detected that the server misbehaves. */
   readonly alarms: Set<string> = new Set();
-  /** The users who completed an operation while the server was hiding an earlier completed one. */
+  /**
+   * The users who completed an operation while the server hid an earlier, completed one from them.
+   */
   readonly forked: Set<string> = new Set();
   readonly attempts: Attempt[] = [];
   private readonly blocks = new Map<string, Block>();
   private readonly bySignature = new Map<number, Attempt>();
   /**
-   * The i-handles as their users signed them, by signature. A lying server may show other handles.
+   * Maps each signature to the i-handle (the root hash of a user's files) that was really signed. A
+   * lying server may show a different handle with the same signature.
    */
   private readonly handles = new Map<number, string>();
-  /** The first attempt that signed each structure, by the structure's content and history. */
+  /** Maps a version structure's user, content and history to the first attempt that signed it. */
   private readonly byContent = new Map<string, Attempt>();
   private received = 0n;
   private completed = 0n;
   private readonly knownTo = new Map<string, bigint>();
-  /** The number of attempts that had been made when each user's current operation started. */
+  /** For each user, the length of `attempts` when the user's current operation started. */
   private readonly startedAt = new Map<string, number>();
 
   onEvent(event: SundrEvent, { node }: EventSource): void {
@@ -83,7 +91,10 @@ export class SundrObserver {
     }
   }
 
-  /** Returns the attempt with which a user's current operation completed. */
+  /**
+   * Returns the attempt that completed a user's current operation. An operation has several
+   * attempts if the client had to retry it.
+   */
   attemptOf(user: string): Attempt | undefined {
     const own = this.attempts.slice(this.startedAt.get(user)).filter((one) => one.user === user);
     const last = own.findLast(({ isSigned }) => isSigned) ?? own.at(-1);
@@ -91,7 +102,8 @@ export class SundrObserver {
   }
 
   /**
-   * Returns a file's content according to the version structures in a grant, as they were signed.
+   * Returns the content that a fetch of a file should return, given the version structure list that
+   * the client received. Uses the handles that the users signed, even if the server forged others.
    */
   contentIn({ list }: Grant, owner: string, name: string): Block {
     const handle = this.handles.get(list.find(({ by }) => by === owner)?.signature ?? -1) ?? '';
@@ -156,12 +168,12 @@ const forkConsistency: SundrInvariant = {
       for (const later of observer.attempts) {
         const hidden = (later.bit & history) === 0n ? 0n : later.earlier & history & ~later.seen;
         if (hidden === 0n) continue;
-        const { user, grant } = observer.attempts.find(({ bit }) => (bit & hidden) !== 0n)!;
-        const lie =
-          `hid operation ${grant.lock} of ${user} from operation ` +
-          `${later.grant.lock} of ${later.user}`;
+        const earlier = observer.attempts.find(({ bit }) => (bit & hidden) !== 0n)!;
         return {
-          message: `the server ${lie}, but ${node} accepted both`,
+          message:
+            `the server hid operation ${earlier.grant.lock} of ${earlier.user} from operation ` +
+            `${later.grant.lock} of ${later.user}, but ${node} accepted a history that contains ` +
+            'both',
           kind: 'a fork was joined',
         };
       }
@@ -176,11 +188,15 @@ const fetchMatchesList: SundrInvariant = {
     (observer) =>
     (event, { node }) => {
       if (event.type !== 'fetched') return undefined;
-      const signed = observer.contentIn(observer.attemptOf(node)!.grant, event.owner, event.name);
-      if (signed === event.content) return undefined;
+      const signedContent = observer.contentIn(
+        observer.attemptOf(node)!.grant,
+        event.owner,
+        event.name,
+      );
+      if (signedContent === event.content) return undefined;
       const message =
-        `${node} fetched "${event.content}", but ${event.owner} ` +
-        `signed ${JSON.stringify(signed)}`;
+        `${node} fetched "${event.content}" from the file of ${event.owner}, but the content ` +
+        `that ${event.owner} signed is ${JSON.stringify(signedContent)}`;
       return { message, kind: 'a fetch returned unsigned content' };
     },
 };

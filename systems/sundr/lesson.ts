@@ -3,9 +3,8 @@ import type { Challenge, Lesson } from '../../harness/index.ts';
 const challenge: Challenge = {
   title: 'Hide a write, and reveal it later',
   text:
-    'You are the server. These clients do not sign their ' +
-    'fetches. Hide a modification from u1, and ' +
-    'then let u1 see it without raising an alarm.',
+    'You are the server, and the clients have a bug: they do not sign their fetches. Hide a ' +
+    'modification from user u1, and then reveal it to u1 without being detected.',
   run: {
     scenario: 'sundr/quiet',
     seed: '1',
@@ -16,8 +15,10 @@ const challenge: Challenge = {
   maxMoves: 5,
   startMs: 400,
   hints: [
-    'Your lies are in the "Send request" menu. First give u1 its own copy of the version list.',
-    'Let u0 modify its file, and let u1 fetch it. Then show u1 everything, and let it fetch again.',
+    'Use the "Send request" menu to make the server lie. First fork u1, which gives u1 its own ' +
+      'copy of the version list.',
+    'Let u0 modify its file, and let u1 fetch the file. Then send "Lie: show u1 everything", and ' +
+      'let u1 fetch the file again.',
   ],
   diff: {
     file: 'systems/sundr/client.ts',
@@ -32,9 +33,9 @@ const challenge: Challenge = {
     { do: 'request', intent: { op: 'fetch', user: 'u1' }, atMs: 800 },
   ],
   debrief:
-    'u1 read stale data, and later continued as if nothing ' +
-    'had happened. A correct client signs its ' +
-    "first fetch, and that structure is incompatible with u0's modification forever.",
+    'User u1 read stale data and never found out. A correct client signs a version vector for ' +
+    "the stale fetch. That vector is incomparable with the vector of u0's modification, so u1 " +
+    'detects the lie as soon as the server reveals the modification.',
 };
 
 export const forkForever: Lesson = {
@@ -43,35 +44,38 @@ export const forkForever: Lesson = {
   source: 'SUNDR §3',
   text:
     "Users sign everything, so the server cannot invent data. It can still hide one user's " +
-    'operations from another. SUNDR cannot prevent that, but it makes the lie permanent.',
+    'operations from another, which is called a fork. SUNDR cannot prevent a fork, but users ' +
+    'detect any attempt to undo one.',
   run: { scenario: 'sundr/rejoin', seed: '1' },
   steps: [
     {
       act: 'Let three users write',
       ask: {
         question:
-          'Each operation signs a version vector. How do the vectors of an honest server compare?',
-        options: ['Each is ≥ all earlier ones', 'Some are incomparable'],
-        answer: 'Each is ≥ all earlier ones',
+          'Users sign a version vector for each operation. If the server is honest, how do ' +
+          'these vectors compare?',
+        options: ['Each vector is ≥ all earlier vectors', 'Some vectors are incomparable'],
+        answer: 'Each vector is ≥ all earlier vectors',
       },
       windowMs: [0, 300],
       say:
-        'Each user sees all earlier operations and adds one, ' +
-        'so the structures form a single chain.',
+        'Each new vector includes all earlier operations and adds one more, so the signed ' +
+        'version structures form a single chain.',
       highlight: [{ message: 'commit' }, { panel: 'Version structures', note: 'a single chain' }],
     },
     {
       act: 'Hide a modification from u1',
       ask: {
-        question: 'u0 modifies its file, and the server gives u1 the old list. Does u1 notice?',
+        question:
+          'u0 modifies its file, but the server gives u1 the version list from before the ' +
+          'modification. Does u1 notice?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [300, 600],
       say:
-        'The old list is correctly signed, so u1 reads the ' +
-        'old content. But its fetch signs a vector ' +
-        "that lacks u0's modification, and the chain now has two branches.",
+        'The old version list is correctly signed, so u1 reads the old content. But u1 then ' +
+        "signs a vector that lacks u0's modification, so the history now has two branches.",
       highlight: [
         { message: 'commit', from: 'u0', note: 'signs 2,1,1' },
         { message: 'lock.reply', to: 'u1', note: 'old list' },
@@ -81,17 +85,16 @@ export const forkForever: Lesson = {
       ],
     },
     {
-      act: 'Try to rejoin the two sides',
+      act: 'Try to rejoin the two sides of the fork',
       ask: {
         question: 'The server now shows u1 the modification of u0. What does u1 do?',
-        options: ['It reads the new content', 'It raises an alarm'],
-        answer: 'It raises an alarm',
+        options: ['u1 reads the new content', 'u1 reports that the server has lied'],
+        answer: 'u1 reports that the server has lied',
       },
       windowMs: [600, 800],
       say:
-        'Neither 2,1,1 nor 1,2,1 is ≤ the other, and both ' +
-        'are signed. That proves the lie. To stay ' +
-        'undetected, the server would have to keep these users apart forever.',
+        'The signed vectors 2,1,1 and 1,2,1 are incomparable, which proves that the server lied. ' +
+        'To stay undetected, the server would have to keep u0 and u1 apart forever.',
       highlight: [
         { message: 'lock.reply', to: 'u1', note: 'list with 2,1,1' },
         { node: 'u1', note: 'has signed 1,2,1' },

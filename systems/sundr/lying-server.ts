@@ -1,17 +1,18 @@
-/** A server that is honest until a scenario or the playground's user tells it to lie. */
+/** A server that is honest until a scenario, or a person using the viewer, makes it lie. */
 import type { Env } from '../../sim/index.ts';
 import type { Block, VersionStructure } from './contract.ts';
 import { Server, type ServerConfig, type VersionList } from './server.ts';
 
 /**
- * The lies, each aimed at one user.
- * - `fork`: the user gets a private copy of the list, and the two copies evolve separately.
- * - `reveal`: the user's list gets the newest structure that the server has of every other user.
- * - `rollback`: the user gets the list from before that user's last operation.
- * - `swallow`: the user's next commit is rejected, but shown to all other users.
- * - `alter`: the next file content that is retrieved is changed.
- * - `forge`: the other users' structures in the user's list lose their handles, and so their files.
- * - `outdate`: the shared list gets the user's previous structure in place of the latest one.
+ * The ways in which the server can lie. Each lie targets one user. "List" means the version
+ * structure list, which all users share until the server forks them.
+ * - `fork`: give the user a private copy of the list, which then evolves separately.
+ * - `reveal`: add the newest version structure of every other user to the user's list.
+ * - `rollback`: give the user the list from before that user's last operation.
+ * - `swallow`: reject the user's next commit, but show it to all other users.
+ * - `alter`: corrupt the next file content that any user retrieves.
+ * - `forge`: erase the other users' handles in the user's list, so that their files seem empty.
+ * - `outdate`: show all other users the user's previous structure instead of the latest one.
  */
 export const LIES = ['fork', 'reveal', 'rollback', 'swallow', 'alter', 'forge', 'outdate'] as const;
 export type Lie = (typeof LIES)[number];

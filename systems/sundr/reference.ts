@@ -2,10 +2,11 @@ import type { Env } from '../../sim/index.ts';
 import { Client, type SundrRules, sundrRules } from './client.ts';
 import type { SundrClient, SundrClientConfig } from './contract.ts';
 
-/** The replaceable parts of SUNDR. */
+/** The parts of SUNDR that a user's implementation or an injected bug can replace. */
 export interface SundrLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Starts a client. A user's implementation exports this function and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makeSundrClient: (env: Env, config: SundrClientConfig, rules: SundrRules) => SundrClient;
   readonly rules: SundrRules;

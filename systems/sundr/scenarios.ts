@@ -1,4 +1,7 @@
-/** The scenarios with a lying server. In the standard scenarios, the server is honest. */
+/**
+ * SUNDR's own scenarios, in most of which the server lies. The server is honest in the scenarios
+ * that `defineSystem` generates for every system.
+ */
 import {
   drawClients,
   type Intent,
@@ -18,7 +21,10 @@ export type SundrScenario<P = SundrParams> = SystemScenario<
   SundrEvent
 >;
 
-/** Converts steps such as `fetch u1` to intents, 100 ms apart. A fetch reads the file of u0. */
+/**
+ * Converts script steps such as `fetch u1` (user u1 performs a fetch) to client operations that run
+ * 100 ms apart. Every fetch reads the file of u0.
+ */
 function intentsOf(script: readonly string[]): Intent[] {
   return script.map((step) => {
     const [op, user] = step.split(' ');
@@ -69,15 +75,15 @@ const FORK = ['fork u1', 'modify u0', 'fetch u1'];
 
 const swallowScript = scripted(
   'swallow',
-  'the server rejects a commit of u0 but shows it to u1, and later shows u1 a different one too',
+  "the server rejects a commit of u0 but shows it to u1, and then shows u1 u0's next commit",
   ['swallow u0', 'modify u0', 'modify u0', 'fetch u1', 'reveal u1', 'fetch u1'],
   ['u1'],
 );
 
 /**
- * A variant of `swallowScript` that restarts u0 as soon as the server has received the commit that
- * it rejects. Otherwise u0 would retry the same modification, and signing an identical version
- * structure twice is harmless.
+ * The scenario `sundr/swallow`. It runs `swallowScript`, and restarts u0 as soon as the server has
+ * received the commit that it will reject. The restart makes u0 move on to a different
+ * modification. Without it, u0 would sign an identical version structure again, which is harmless.
  */
 const swallow: SundrScenario = {
   ...swallowScript,
@@ -105,7 +111,7 @@ export const scenarios: readonly SundrScenario[] = [
   },
   {
     name: 'sundr/lies',
-    description: 'the server forks, rolls back and rejoins its users at random',
+    description: 'the server lies at random, for example by forking users or rolling them back',
     isChaos: true,
     defaults: { users: 4, clients: 2, operations: 15 },
     atLeast: { 'detected lies': 1, forks: 1, operations: 8 },
@@ -130,7 +136,7 @@ export const scenarios: readonly SundrScenario[] = [
   ),
   scripted(
     'mix',
-    'the server shows u2 the structures of both sides of a fork',
+    'the server shows u2 version structures from both sides of a fork',
     [...FORK, 'reveal u2', 'fetch u2'],
     ['u2'],
   ),
@@ -149,13 +155,13 @@ export const scenarios: readonly SundrScenario[] = [
   ),
   scripted(
     'outdate',
-    'the server shows u2 an old structure of u0, although u1 has signed that it saw a newer one',
+    "the server shows u2 an old version of u0, although u1's signed vector includes a newer one",
     ['modify u0', 'fetch u1', 'outdate u0', 'fetch u2'],
     ['u2'],
   ),
   scripted(
     'forge',
-    "the server changes the handle in u0's structure",
+    "the server alters the root hash (i-handle) in u0's signed version structure",
     ['forge u1', 'fetch u1'],
     ['u1'],
   ),
@@ -164,7 +170,8 @@ export const scenarios: readonly SundrScenario[] = [
   {
     name: 'sundr/not-linearizable',
     basedOn: 'sundr/fork',
-    description: 'a fork is not linearizable, and no client can prevent it',
+    description:
+      'the server forks its users, which violates linearizability even with correct clients',
     expect: 'violation',
     checks: [textsAreLinearizable],
   },

@@ -1,11 +1,17 @@
-/** The honest server. It holds no keys, and stores blocks, the version structures and one lock. */
+/**
+ * The honest SUNDR server. It stores blocks and version structures, and manages one global lock. It
+ * has no signing keys.
+ */
 import type { Env } from '../../sim/index.ts';
 import type { Block, Grant, VersionStructure } from './contract.ts';
 
 /** The latest version structure of each user. */
 export type VersionList = Readonly<Record<string, VersionStructure>>;
 
-/** The events that Faultlab's server and user machines report. A client reports nothing itself. */
+/**
+ * The events that the checks use. Faultlab's server and its wrapper around each client report them,
+ * so a client implementation does not have to.
+ */
 export type SundrEvent =
   | { readonly type: 'granted'; readonly user: string; readonly grant: Grant }
   | { readonly type: 'received'; readonly lock: number; readonly structure: VersionStructure }
@@ -30,7 +36,7 @@ export interface ServerConfig {
 
 interface ServerState {
   readonly list: VersionList;
-  /** The number of the last lock that was granted. */
+  /** The number of times that the lock has been granted, which identifies the latest grant. */
   readonly lock: number;
 }
 

@@ -11,7 +11,7 @@ testSystem(sundr);
 
 const scenarioOf = (name: string) => sundr.scenarios.find((one) => one.name === `sundr/${name}`)!;
 
-test('no user detects a fork that the server keeps up', async () => {
+test('no user detects a fork that the server maintains', async () => {
   const { result } = await runScenario(scenarioOf('fork'), 1);
 
   expect(result).toMatchObject({ verdict: 'pass', activity: { 'detected lies': 0, forks: 1 } });
@@ -24,7 +24,7 @@ test('a client rejects a structure with a damaged signature, and gives the reaso
   };
   const { result } = await runScenario(scenarioOf('fork'), 1, { layers: { makeSundrClient } });
 
-  expect(result.reason).toContain('u2 did not sign its entry');
+  expect(result.reason).toContain('the version structure of u2 has an invalid signature');
 });
 
 test('a client detects that another user has seen its rejected commit', async () => {
@@ -58,7 +58,8 @@ test('an honest server causes no forks', async () => {
 });
 
 test('a client may sign an identical structure again after a rejection', async () => {
-  // Without the restart of `sundr/swallow`, u0 repeats its modification with the same number.
+  // Unlike in `sundr/swallow`, u0 is not restarted here. With bug SU4, it therefore retries the
+  // same modification under the same version number.
   const statuses: string[] = [];
   const run = async (t: Tester<unknown, object>): Promise<void> => {
     await t.clientsDone();

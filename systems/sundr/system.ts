@@ -25,7 +25,7 @@ export const sundr: Pack = defineSystem({
   title: 'SUNDR',
   params: {
     users: z.int().min(2).max(10).default(3).describe('number of users'),
-    lockMs: settableMs(50, 600, 'time after which the server may take the lock away'),
+    lockMs: settableMs(50, 600, "time after which the server may revoke a client's global lock"),
   },
   defaults: { clients: 3, operations: 12, thinkMs: 200 },
   layers: sundrLayers,
@@ -67,7 +67,8 @@ export const sundr: Pack = defineSystem({
     t.count('detected lies', observer.alarms.size);
     t.count('forks', observer.forked.size);
   },
-  // An operation needs four round trips within one lock, which the slowest network rarely allows.
+  // `healToLan` switches to a fast network when the faults end. An operation needs four round trips
+  // before its lock expires, and would rarely finish on the slowest network.
   scenarios: [
     { name: 'sundr/chaos', atLeast: { 'under faults': 2 }, run: healToLan },
     ...scenarios,
@@ -77,22 +78,26 @@ export const sundr: Pack = defineSystem({
   hints: [
     {
       checks: ['fork consistency', 'the lie is detected', 'a fetch returns the signed content'],
-      guarantee: 'users who see any operation of each other have the same history up to it',
+      guarantee:
+        "if one user sees another user's operation, both agree on the history up to that operation",
       source: 'SUNDR §3.1, §3.3',
       tests: [],
       questions: [
-        'Which pairs of vectors must be compared, and which operations must be signed?',
-        'Can your client ever sign two different structures with the same number?',
+        'Which pairs of version vectors must your client compare, and which operations must it ' +
+          'sign?',
+        'Can your client ever sign two different version structures with the same version number?',
         'Is every signature verified, and every block compared with its hash?',
       ],
     },
     {
       checks: ['an honest server is never accused', 'linearizable'],
-      guarantee: 'an honest server is linearizable, whatever crashes or gets lost',
+      guarantee:
+        'with an honest server, operations are linearizable despite crashes and lost messages',
       source: 'the handout',
       tests: [],
       questions: [
-        'Which own entries are possible after a commit whose reply was lost?',
+        "If the reply to a commit is lost, which of your user's version structures may an honest " +
+          'server return next?',
         'What must be on disk before a commit is sent?',
       ],
     },

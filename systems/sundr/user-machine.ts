@@ -3,7 +3,10 @@ import type { Env } from '../../sim/index.ts';
 import { ServerMisbehaved, type SundrClient } from './contract.ts';
 import type { SundrEvent } from './server.ts';
 
-/** An application's request. A retry keeps its `number`. Each user has one file. */
+/**
+ * An application's request to fetch or modify a file. It has no file name, because each user has
+ * only one file. `number` is a sequence number, which stays the same if the request is retried.
+ */
 export type FileRequest = { readonly number: number } & (
   | { readonly op: 'fetch'; readonly owner: string }
   | { readonly op: 'modify'; readonly content: string }

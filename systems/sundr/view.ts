@@ -61,8 +61,8 @@ const cluster: ClusterView = clusterView<ShownFields>({
     return { role: isForked ? 'user, forked' : 'user', color: colorOf(id) };
   },
   narrate({ id, fields: { alarm, lie } }, before) {
-    if (alarm !== before.alarm) return `${id} raises an alarm and stops: ${alarm}.`;
-    return lie === before.lie ? undefined : `The server starts a lie: ${lie}.`;
+    if (alarm !== before.alarm) return `${id} detects a lie and stops: ${alarm}.`;
+    return lie === before.lie ? undefined : `The server starts to lie (${lie}).`;
   },
   requests: [
     request('u0 modifies its file', 'modify', 'u0'),
@@ -75,7 +75,9 @@ const cluster: ClusterView = clusterView<ShownFields>({
     {
       kind: 'graph',
       title: 'Version structures',
-      caption: 'signer and vector (u0, u1, ...); an arrow means ≤, so a branch is a fork',
+      caption:
+        'Each box shows a signer and its version vector (u0, u1, ...). Arrows lead to greater ' +
+        'vectors, so a branch is a fork.',
       read(state) {
         const users = state.servers.map(({ id }) => id).filter((id) => id !== 'server');
         const structures = structuresIn(state);

@@ -49,7 +49,7 @@ const intentSchema = z.strictObject({
   thinkMs: z.number().min(0).max(3_600_000).default(0),
 });
 
-/** Draws a fetch or a modification by a random user. */
+/** Generates a random operation: a fetch or a modification by a random user. */
 export function drawFileOperation(random: Random, users: number, thinkMs: number): Intent {
   const [user, owner] = [`u${random.below(users)}`, `u${random.below(users)}`];
   return { op: random.pick(['fetch', 'modify']), user, owner, thinkMs: random.between(0, thinkMs) };
@@ -57,7 +57,8 @@ export function drawFileOperation(random: Random, users: number, thinkMs: number
 
 export const fileWorkload: Workload<ClientLoad, Application> = {
   params: workFields,
-  // The system defines its own linearizability check, which applies only to an honest server.
+  // The workload has no checks, because SUNDR is linearizable only with an honest server.
+  // `system.ts` adds `linearizableIfHonest` instead.
   checks: [],
   drawClients: (stream, params: SundrParams, needs) =>
     drawClients(stream, params.clients, (random, i) => {
@@ -69,8 +70,10 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
     const users = fleet('u', (t.params as SundrParams).users);
-    const stranger = intents.find(({ user }) => !users.includes(user));
-    if (stranger !== undefined) t.refuse(`${client.id}: there is no user ${stranger.user}`);
+    const unknownUser = intents.find(({ user }) => !users.includes(user))?.user;
+    if (unknownUser !== undefined) {
+      t.refuse(`${client.id}: there is no user ${unknownUser}; the users are ${users.join(', ')}`);
+    }
     t.addClient(client.id, async (env) => {
       const application = connect(env);
       for (const [i, { op, user, owner, thinkMs }] of intents.entries()) {
@@ -92,8 +95,8 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
     this.addClient(t, { id: 'auditor', settings: {}, intents }, connect);
     await t.clientsDone();
   },
-  // Require only half of the planned operations, because an operation has no result if its machine
-  // crashes.
+  // A run must complete at least half of the planned operations. It cannot be required to complete
+  // all, because an operation has no result if its user's machine crashes.
   minimumActivity: ({ clients, operations }) => ({ operations: (clients * operations) / 2 }),
 };
 
