@@ -29,18 +29,19 @@ export const bugs: readonly Bug<CommitLayers>[] = [
     title: 'A worker votes before its PREPARED record is on disk',
     guarantee: 'a transaction takes effect at all of its workers or at none',
     lesson:
-      'A vote is a promise to commit even after a crash. If the crash loses the record, the ' +
-      'worker acknowledges the COMMIT without changing anything.',
+      'By voting, a worker promises that it can commit even after a crash. If a crash loses the ' +
+      'PREPARED record, the restarted worker does not know the transaction, and acknowledges ' +
+      'COMMIT without applying the writes.',
     scenarios: ['2pc/chaos'],
     layers: { worker: { promise: (log, record, vote) => log.write(record, vote) } },
   },
   {
     id: 'TP2',
-    title: 'The coordinator sends COMMIT before its record is on disk',
+    title: 'The coordinator sends COMMIT before its COMMITTED record is on disk',
     guarantee: 'an outcome never changes after it has been announced',
     lesson:
-      'The record is the commit point. If the coordinator crashes before storing it, workers ' +
-      'that ask later are told to abort, although another worker may already have committed.',
+      'Storing the COMMITTED record is the commit point. If the coordinator crashes before that, ' +
+      'it later tells workers to abort, although one that received COMMIT has already committed.',
     scenarios: ['2pc/blocked'],
     layers: {
       coordinator: {
@@ -64,7 +65,7 @@ export const bugs: readonly Bug<CommitLayers>[] = [
   {
     id: 'TP4',
     title: 'A restarted worker does not lock the keys of prepared transactions',
-    guarantee: 'no transaction sees only a part of another',
+    guarantee: "a transaction sees either all or none of another transaction's writes",
     lesson:
       'A prepared transaction may already have committed elsewhere. Without its locks, a reader ' +
       'sees the old values at this worker and the new values at another.',
@@ -86,8 +87,9 @@ export const bugs: readonly Bug<CommitLayers>[] = [
     title: 'The coordinator replies ABORTED while it is still collecting votes',
     guarantee: "the coordinator's reply about an outcome is final",
     lesson:
-      'A missing record implies an abort only if the record can never be written. While votes ' +
-      'are still arriving, the coordinator must not give an outcome.',
+      'Presumed abort treats a transaction without a COMMITTED record as aborted. That is safe ' +
+      'only if the record can never be written. While votes are still arriving, the transaction ' +
+      'may yet commit, so the coordinator must not report an outcome.',
     scenarios: ['2pc/chaos'],
     layers: { coordinator: { presume: () => 'ABORTED' } },
   },

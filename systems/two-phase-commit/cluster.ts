@@ -22,7 +22,9 @@ type Context = Pick<
 
 export const TIMEOUTS: Omit<CommitConfig, 'report'> = { repeatMs: 100, giveUpMs: 5000 };
 
-/** Returns the nodes of each coordinator. */
+/**
+ * Returns one list per coordinator, with the names of the nodes that replicate that coordinator.
+ */
 export function coordinatorGroups({ coordinators, replicas }: ClusterParams): string[][] {
   const names = fleet('tc', coordinators);
   return names.map((name) => (replicas === 1 ? [name] : fleet(`${name}-`, replicas)));

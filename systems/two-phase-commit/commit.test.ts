@@ -35,7 +35,10 @@ test.each(twoPhaseCommit.figures!)('every curve of the figure $name matches', as
   expect(curves.map(({ isWithin }) => isWithin)).toEqual(figure.curves.map(() => true));
 });
 
-/** Releases its read locks when it votes. That is legal, because no further lock is acquired. */
+/**
+ * A worker that releases its read locks when it votes. Two-phase locking allows that, because the
+ * transaction acquires no further locks.
+ */
 class EarlyReleasingWorker extends Worker {
   protected override sendVote(sub: Subtransaction, request: PrepareRequest): void {
     const { tid } = sub.info;
@@ -46,7 +49,9 @@ class EarlyReleasingWorker extends Worker {
   }
 }
 
-/** Returns layers whose coordinator passes its events through `translate`. */
+/**
+ * Returns a replacement for the coordinator that reports `translate(event)` instead of each event.
+ */
 function reporting(translate: (event: CommitEvent) => CommitEvent[]): Partial<CommitLayers> {
   return {
     makeCommitCoordinator(env, config, options) {
@@ -69,7 +74,7 @@ describe('the check of the serial order', () => {
     expect(result.unchecked ?? []).toEqual([]);
   });
 
-  test('would reject the same run if it used the order of the commit points', async () => {
+  test('would reject an early release of read locks if it used the commit order', async () => {
     const lockPoints = new Map<string, CommitEvent>();
     const atCommitPoint = reporting((event) => {
       if (event.type === 'locked') lockPoints.set(event.tid, event);
@@ -89,7 +94,7 @@ describe('the check of the serial order', () => {
     expect(result.unchecked).toEqual(['the order of the servers (its events were not reported)']);
   });
 
-  test('accepts that worker under random faults', async () => {
+  test('accepts an early release of read locks under random faults', async () => {
     const summary = await overSeeds(scenario('2pc/chaos'), { seeds: 5, layers: earlyRelease });
 
     expect(summary.verdict).toBe('pass');

@@ -24,8 +24,9 @@ export interface TransactionRequest {
  */
 export type CommitEvent =
   /**
-   * A coordinator's attempt has reached its lock point: it has acquired its last lock, and has not
-   * released any. The order of these events is the serial order of the committed transactions.
+   * A transaction attempt has reached its lock point: it holds all the locks that it needs, and has
+   * not released any. The coordinator reports this event. Committed transactions must be
+   * serializable in the order of these events.
    */
   | {
       readonly type: 'locked';
@@ -52,7 +53,10 @@ export interface CommitConfig {
   readonly repeatMs: number;
   /** The time after which a transaction attempt that is not prepared should be aborted, in ms. */
   readonly giveUpMs: number;
-  /** Reports an event to the checks. Report it before you send a message that reveals it. */
+  /**
+   * Reports an event to Faultlab's invariant checks. Call it before sending any message from which
+   * another node could learn of the event.
+   */
   readonly report: (event: CommitEvent) => void;
 }
 
@@ -82,7 +86,10 @@ export type MakeCommitWorker = (env: Env, config: CommitWorkerConfig) => CommitW
  */
 export type MakeCommitCoordinator = (env: Env, config: CommitCoordinatorConfig) => object;
 
-/** The names that a worker may pass to `env.point`, so that scenarios can crash it there. */
+/**
+ * The names of the commit steps at which scenarios can crash a worker. A worker marks a step by
+ * calling `env.point(name)`.
+ */
 export const workerCrashPoints: readonly string[] = [
   'worker:before-prepared',
   'worker:after-prepared',
@@ -90,7 +97,10 @@ export const workerCrashPoints: readonly string[] = [
   'worker:before-ack',
 ];
 
-/** The names that a coordinator may pass to `env.point`. */
+/**
+ * The names of the commit steps at which scenarios can crash a coordinator. A coordinator marks a
+ * step by calling `env.point(name)`.
+ */
 export const coordinatorCrashPoints: readonly string[] = [
   'coordinator:before-committed',
   'coordinator:after-committed',

@@ -11,11 +11,17 @@ import type { CommitCoordinatorConfig, Outcome, TransactionRequest } from './con
 import type { DoRequest, StepResult } from './messages.ts';
 import { type CommitRecord, Outcomes } from './outcomes.ts';
 
-/** The protocol rules of a coordinator. Tests override one of them to inject a bug. */
+/** The coordinator's key decisions, one method each. Tests override a method to inject a bug. */
 export interface CoordinatorRules {
-  /** Performs the two actions of a commit in order: store the record, then announce the outcome. */
+  /**
+   * Commits a transaction. Calls `store` to write the COMMITTED record, and once that write is
+   * durable, calls `announce` to notify the client and the workers.
+   */
   decide(store: (done: () => void) => void, announce: () => void): void;
-  /** Returns the reply to a worker that asks about a transaction with no COMMITTED record. */
+  /**
+   * Returns the reply to a worker that asks about a transaction with no COMMITTED record: ABORTED,
+   * or undefined if the transaction is still running and may yet commit.
+   */
   presume(isRunning: boolean): Outcome | undefined;
 }
 
@@ -36,7 +42,10 @@ export interface Attempt {
   readonly request: PendingRequest;
   /** The values that the transaction's steps have read so far. */
   readonly values: number[];
-  /** The ticket (see `DoRequest`) of each contacted worker, or undefined until it has replied. */
+  /**
+   * Maps each worker that this attempt has contacted to the token in the worker's reply (see
+   * `DoRequest.ticket`), or to undefined if the worker has not replied yet.
+   */
   readonly tickets: Map<string, string | undefined>;
   /** True once the COMMITTED record is being stored. The attempt can then no longer abort. */
   isDecided: boolean;
@@ -48,7 +57,10 @@ export class Coordinator {
   protected term = 0;
   /** The transaction attempts that have no outcome yet, by `tid`. */
   protected readonly running: Map<string, Attempt> = new Map();
-  /** Committed transactions that all workers have acknowledged, and whose records still exist. */
+  /**
+   * The IDs of committed transactions that all workers have acknowledged. Their COMMITTED records
+   * are no longer needed, and are deleted with the next commit.
+   */
   protected finished: string[] = [];
   private readonly env: Env;
   private readonly config: CommitCoordinatorConfig;
@@ -149,8 +161,8 @@ export class Coordinator {
   // --- Phase one --------------------------------------------------------------------------------
 
   /**
-   * Sends PREPARE to all workers, and commits once all have voted. A worker at which the
-   * transaction only read must vote too, because it may have lost its locks.
+   * Sends PREPARE to all workers, and commits once all have voted PREPARED. Even a worker that only
+   * served reads must vote, because a crash may have cost it the transaction's read locks.
    */
   protected prepare(attempt: Attempt): void {
     const { tid, tickets } = attempt;
@@ -192,7 +204,8 @@ export class Coordinator {
     const store = (done: () => void): void =>
       this.replica.submit({ op: 'commit', life: term, record, finished }, (isCommitted) => {
         if (isCommitted === true) done();
-        // Another node has taken over, and will learn from the log whether the record was stored.
+        // The commit was not confirmed, so another node has taken over as the coordinator. That
+        // node will find the COMMITTED record in the replicated log if it was stored.
         else if (term === this.term) this.stepDown();
       });
     this.rules.decide(store, () => {
@@ -229,8 +242,9 @@ export class Coordinator {
 
   private onOutcomeQuery(tid: string): Outcome | undefined {
     const startedIn = Number(tid.split('.')[1]);
-    // Do not reply if this node is not the coordinator, or the transaction started in a later term.
-    // A deposed coordinator knows nothing about its successors' transactions.
+    // Give no outcome if this node is not the active coordinator, or if the transaction started in
+    // a later term than this node's. A deposed coordinator has no record of its successors'
+    // transactions, and would wrongly presume that they aborted.
     if (this.term === 0 || startedIn > this.term) return undefined;
     return this.outcomes.hasRecord(tid) ? 'COMMITTED' : this.rules.presume(this.running.has(tid));
   }
@@ -244,8 +258,8 @@ export class Coordinator {
 
   private watchLeadership(): void {
     if (!this.replica.isLeader()) this.stepDown();
-    // Take over again if the log has a later term. This node may have started that term itself,
-    // with a request whose reply was lost.
+    // Take over if this node is the Raft leader but has no current term as the coordinator. Its
+    // term can be outdated if one of its own earlier takeovers was logged but never confirmed.
     else if (this.term === 0 || this.term < this.outcomes.state.life) this.takeOver();
     this.env.setTimer(this.config.repeatMs, () => this.watchLeadership());
   }

@@ -17,13 +17,18 @@ import { commitLayers } from './reference.ts';
 
 const COUNTED = ['messages', 'messages and acknowledgements', 'forced writes'] as const;
 
-/** The RPC that executes a step. The book counts only the messages of the commit protocol. */
+/**
+ * The name of the RPC that executes a transaction step. It is not counted, because the book's
+ * formulas cover only the messages of the commit protocol.
+ */
 const EXECUTION = 'do';
 
 interface Costs {
-  /** The requests, replies and one-way messages between servers, other than acknowledgements. */
+  /**
+   * The number of requests, replies and one-way messages between servers, except acknowledgements.
+   */
   messages: number;
-  /** The replies to COMMIT. */
+  /** The number of replies to COMMIT. */
   acknowledgements: number;
   forcedWrites: number;
 }
@@ -59,15 +64,28 @@ function metered(env: Env, spent: Costs): Env {
 /** Measures one transaction that adds to one account at each worker. */
 export const costs: Scenario = defineScenario({
   name: '2pc/costs',
-  description: 'counts the messages and forced writes of one transaction, and times its locks',
+  description:
+    "measures one transaction's messages, forced disk writes, and time until its outcome",
   once: true,
   params: z.object({
     workers: z.int().min(1).max(10).default(2).describe('number of workers (N in the book)'),
     coordinators: z.int().min(1).max(1).default(1).describe('number of coordinators'),
-    replicas: z.int().min(1).max(7).default(1).describe('nodes per coordinator; several run Raft'),
-    counted: z.enum(COUNTED).default('messages').describe('the quantity to count'),
-    abort: z.boolean().default(false).describe('crash one worker before it votes'),
-    downMs: settableMs(0, 0, 'downtime of the coordinator, which crashes after the votes'),
+    replicas: z
+      .int()
+      .min(1)
+      .max(7)
+      .default(1)
+      .describe('number of nodes per coordinator; more than one replicates it with Raft'),
+    counted: z.enum(COUNTED).default('messages').describe('which cost of the transaction to count'),
+    abort: z
+      .boolean()
+      .default(false)
+      .describe('if true, one worker crashes before it votes, which aborts the transaction'),
+    downMs: settableMs(
+      0,
+      0,
+      'how long the coordinator stays down after it has collected the votes (0: no crash)',
+    ),
   }),
   layers: commitLayers,
   plan(_, { abort, downMs }) {
@@ -105,7 +123,8 @@ export const costs: Scenario = defineScenario({
     });
     while (observer.outcomes.size === 0) await t.sleep(1);
     t.count('ms blocked', t.world.now() - startMs);
-    // After a commit, wait for any retransmissions. After an abort, stop before the next attempt.
+    // After a commit, keep running so that any retransmissions are counted. After an abort, stop at
+    // once, so that the transaction's retry is not counted.
     if (observer.state().outcomes[0] === 'COMMITTED') await t.sleep(1000);
     const counts = {
       messages: spent.messages,
@@ -146,7 +165,8 @@ export const messages: Figure = {
       (n) => 4 * n,
     ),
     curveOverWorkers('forced writes, 2N+1', { counted: 'forced writes' }, (n) => 2 * n + 1),
-    // This curve is an upper bound, because the worker that aborts makes no forced write.
+    // N is only an upper bound for an abort, because the worker that causes the abort crashes
+    // before it forces a PREPARED record.
     curveOverWorkers(
       'forced writes of an abort, at most N',
       { counted: 'forced writes', abort: true },

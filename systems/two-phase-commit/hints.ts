@@ -12,12 +12,12 @@ export const hints: readonly Hint[] = [
     questions: [
       'Which record must be on disk before a vote is sent, and which before COMMIT is sent?',
       'What does the coordinator reply about a transaction whose votes it is still collecting?',
-      'Can two attempts have the same ID, for example before and after a restart?',
+      'Can two transaction attempts get the same ID, for example before and after a restart?',
     ],
   },
   {
     checks: ['the order of the servers'],
-    guarantee: 'executing the transactions in the order of their lock points gives their results',
+    guarantee: 'transactions are serializable in the order in which they acquired their last locks',
     source: `${SOURCE} §9.5.3`,
     tests: [],
     questions: [
@@ -33,7 +33,8 @@ export const hints: readonly Hint[] = [
     tests: [],
     questions: [
       'How does a prepared worker learn the outcome if the ABORT is lost?',
-      'What releases the locks of a step that arrives after its transaction has ended?',
+      'A delayed request can acquire a lock after its transaction has ended. What releases that ' +
+        'lock?',
     ],
   },
   {
@@ -43,7 +44,7 @@ export const hints: readonly Hint[] = [
     tests: [],
     questions: [
       'What happens if two transactions hold a read lock on one key, and both want to write it?',
-      'Does a transaction keep its priority when it is attempted again?',
+      'Does an aborted transaction keep its priority when it is retried?',
     ],
   },
 ];

@@ -17,22 +17,28 @@ import type { CommitEvent, CommitWorker, Outcome } from './contract.ts';
 const BLOCKED_MS = 100;
 
 /**
- * Observes the system for the checks. It uses only reported events and what the contract defines,
- * so it works with any implementation.
+ * Collects the outcomes, locks and leaders that the checks need. It uses only the interface in
+ * `contract.ts`, so it works with any implementation.
  */
 export class CommitObserver {
   /** The first reported outcome of each transaction attempt, and the node that reported it. */
   readonly outcomes: Map<string, { readonly outcome: Outcome; readonly node: string }> = new Map();
   private readonly t: Pick<Tester<unknown, unknown>, 'world' | 'history'>;
   private readonly coordinators: readonly string[];
-  /** The incarnation in which each coordinator node became a leader. Deleted when it steps down. */
+  /**
+   * Maps each coordinator node that believes it is the leader to the incarnation in which it took
+   * over. A node's entry is deleted when the node steps down.
+   */
   private readonly leaders = new Map<string, number>();
   private readonly workers = new Map<string, { incarnation: number; worker: CommitWorker }>();
   /**
    * The transaction attempts that have reached their lock points (hold all their locks), by `tid`.
    */
   private readonly lockPoints = new Map<string, Witnessed>();
-  /** The time of each vote whose worker is waiting for the outcome, by worker and attempt. */
+  /**
+   * The time at which a worker voted, for each worker that is still waiting for the outcome. The
+   * keys have the form "worker tid".
+   */
   private readonly votedAt = new Map<string, number>();
   private readonly blocked = new Set<string>();
 
@@ -74,7 +80,10 @@ export class CommitObserver {
     return { outcomes, blocked: blocked.toSorted() };
   }
 
-  /** Returns the coordinator nodes that do, or do not, believe that they lead their group. */
+  /**
+   * Returns the coordinator nodes that believe they lead their replica group if `areLeaders` is
+   * true, and all other coordinator nodes if it is false.
+   */
   coordinatorNodes(areLeaders: boolean): string[] {
     return this.coordinators.filter(
       (id) => this.isUp(id, this.leaders.get(id) ?? 0) === areLeaders,
@@ -85,17 +94,21 @@ export class CommitObserver {
     return this.t.world.machine(node).life?.incarnation === incarnation;
   }
 
-  /** Returns the number of transaction attempts that blocked a prepared worker for `BLOCKED_MS`. */
+  /**
+   * Returns the number of transaction attempts for whose outcome a prepared worker had to wait at
+   * least `BLOCKED_MS`.
+   */
   countBlocked(): number {
     return this.blocked.size;
   }
 
   /**
-   * Returns the committed transactions in the order of their lock points, or undefined if the
-   * events of a completed transaction are missing.
+   * Returns the committed transactions in the order of their lock points, the moments at which they
+   * acquired their last locks. Returns undefined if the implementation did not report the `locked`
+   * and `outcome` events of a completed transaction.
    *
-   * The order of the commit points would be wrong for a worker that releases its read locks at
-   * PREPARE, which is legal. A writer can then commit before the earlier reader does.
+   * Ordering by commit points would reject correct implementations. A worker may release read locks
+   * at PREPARE, and a later writer can then commit before the reader does.
    */
   serialOrder(): Witnessed[] | undefined {
     const order = [...this.lockPoints].flatMap(([tid, position]) =>
@@ -112,7 +125,10 @@ export class CommitObserver {
   }
 }
 
-/** Checks that the order of the lock points explains the results of all transactions. */
+/**
+ * Checks that executing the transactions one at a time, in the order in which they acquired their
+ * last locks, produces the results that the clients saw.
+ */
 export const lockPointOrder: Check<Cluster<CommitObserver>> = witnessed(
   bankModel,
   ({ observer }: Cluster<CommitObserver>) => observer.serialOrder(),

@@ -10,7 +10,8 @@ interface ReferenceOptions<Rules> {
 }
 
 /**
- * The replaceable parts of two-phase commit: the contract's exports, and the rules of each role.
+ * The parts of two-phase commit that can be replaced. A user's implementation replaces the two
+ * `make` functions. An injected bug usually overrides a method of `worker` or `coordinator`.
  */
 export interface CommitLayers {
   readonly makeCommitWorker: (

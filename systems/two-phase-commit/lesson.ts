@@ -29,8 +29,8 @@ const challenge: Challenge = {
   maxMoves: 4,
   startMs: 100,
   hints: [
-    'A worker must vote, and then hear nothing for five seconds.',
-    'Send a transfer, drop the COMMIT to one worker, and keep the coordinator from repeating it.',
+    'Let a worker vote, and then keep the outcome from reaching it for five seconds.',
+    'Send a transfer, drop the COMMIT to one worker, and stop the coordinator from resending it.',
   ],
   diff: {
     file: 'systems/two-phase-commit/worker.ts',
@@ -39,8 +39,8 @@ const challenge: Challenge = {
   },
   solution: [sendTransfer, dropCommit, crashCoordinator],
   debrief:
-    'The worker could not tell a coordinator that had committed from one that had not. After it ' +
-    'has voted PREPARED, waiting is its only safe choice.',
+    'The worker could not know whether the coordinator had committed, and its guess was wrong. ' +
+    'Once a worker has voted PREPARED, its only safe choice is to wait.',
 };
 
 export const preparedMustWait: Lesson = {
@@ -49,7 +49,7 @@ export const preparedMustWait: Lesson = {
   source: 'Principles of Computer System Design §9.6.3',
   text:
     'A client moves money between accounts at two workers. Both workers vote PREPARED and keep ' +
-    'their locks. This lesson shows what a worker can do if it then hears nothing.',
+    'their locks. This lesson shows what a worker can do if the outcome never arrives.',
   run,
   steps: [
     {
@@ -59,16 +59,16 @@ export const preparedMustWait: Lesson = {
         question: 'At which moment does the transfer become irrevocable?',
         options: [
           'When the last worker votes',
-          'When the coordinator stores its record',
-          'When the last worker acknowledges',
+          'When the coordinator stores its COMMITTED record',
+          'When the last worker acknowledges COMMIT',
         ],
-        answer: 'When the coordinator stores its record',
+        answer: 'When the coordinator stores its COMMITTED record',
       },
       windowMs: [99, 106],
       say:
-        'tc0 collects both votes and forces a COMMITTED record to disk. Before that write, a ' +
-        'crash of tc0 aborts the transfer. After it, nothing can, so tc0 replies to the client ' +
-        'at once.',
+        'Coordinator tc0 collects both votes and forces a COMMITTED record to disk. A crash ' +
+        'before that write aborts the transfer. After the write, nothing can abort it, so tc0 ' +
+        'replies to the client at once.',
       highlight: [
         { node: 'tc0', note: 'commit point' },
         { message: 'prepare.reply' },
@@ -82,14 +82,14 @@ export const preparedMustWait: Lesson = {
       act: 'Lose one COMMIT, and crash the coordinator',
       change: { moves: [sendTransfer, dropCommit, crashCoordinator] },
       ask: {
-        question: 'w0 has voted, but gets no outcome. What does it do?',
-        options: ['It commits', 'It aborts', 'It keeps its locks and asks again'],
-        answer: 'It keeps its locks and asks again',
+        question: 'Worker w0 has voted PREPARED, but receives no outcome. What does w0 do?',
+        options: ['w0 commits', 'w0 aborts', 'w0 keeps its locks and polls the coordinator'],
+        answer: 'w0 keeps its locks and polls the coordinator',
       },
       windowMs: [99, 320],
       say:
-        'w1 has committed, but w0 would see exactly the same messages if w1 had voted no. So w0 ' +
-        'asks every 100 ms, and its account stays locked until tc0 restarts.',
+        'w1 has committed, but w0 would have seen the same messages if w1 had voted no. So w0 ' +
+        'polls the coordinator every 100 ms, and its account stays locked until tc0 restarts.',
       highlight: [
         { message: 'commit' },
         { message: 'outcome' },
@@ -103,7 +103,9 @@ export const preparedMustWait: Lesson = {
       act: 'Let w0 abort after five seconds',
       change: { moves: [sendTransfer, dropCommit, crashCoordinator], specimen: 'TP3' },
       ask: {
-        question: 'w0 now aborts after a timeout, to free its account. What happens to the money?',
+        question:
+          'This time w0 aborts after a timeout, although w1 has committed. What happens to the ' +
+          'money?',
         options: ['The transfer is undone', 'The money disappears'],
         answer: 'The money disappears',
       },
@@ -115,7 +117,7 @@ export const preparedMustWait: Lesson = {
       highlight: [
         { node: 'w0', note: 'never credited' },
         { node: 'w1', note: 'debited' },
-        { panel: 'Accounts', ids: ['k0', 'k1'], note: 'the total was 200, and is now 199' },
+        { panel: 'Accounts', ids: ['k0', 'k1'], note: 'the total fell from 200 to 199' },
       ],
       reason: 'ABORTED at w0, and COMMITTED at tc0',
     },

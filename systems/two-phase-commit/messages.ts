@@ -15,11 +15,13 @@ export interface DoRequest extends TransactionInfo {
   readonly k: number;
   readonly step: Step;
   /**
-   * The ticket from the worker's first reply, or undefined in the first request to that worker.
+   * An opaque token from the worker's first reply, or undefined in the first request to that
+   * worker. It lets the worker verify that it has held the transaction's locks without
+   * interruption.
    *
-   * Tickets are not in the book. A worker may lose a transaction's locks in a crash, and a delayed
-   * copy of the first request may then start the transaction again. That incomplete copy gets a new
-   * ticket, so the worker rejects the remaining steps and the PREPARE.
+   * Tickets are not in the book. Suppose that a worker loses a transaction's locks in a crash, and
+   * a delayed duplicate of the first request then starts the transaction again. The worker issues a
+   * new ticket, so it rejects the remaining steps and the PREPARE, which carry the old one.
    */
   readonly ticket?: string | undefined;
 }

@@ -16,10 +16,15 @@ export interface CommitRecord {
 
 export interface CommitCommand {
   readonly op: 'commit';
-  /** The term in which the transaction started. */
+  /**
+   * The coordinator's term when the transaction started. The command is rejected in later terms.
+   */
   readonly life: number;
   readonly record: CommitRecord;
-  /** Earlier transactions that all workers have acknowledged. Their records are deleted. */
+  /**
+   * The IDs of earlier transactions whose COMMIT all workers have acknowledged. Applying this
+   * command deletes their records.
+   */
   readonly finished: readonly string[];
 }
 
@@ -30,7 +35,10 @@ export interface OutcomeState {
   readonly life: number;
   /** The committed transactions that some worker may not have acknowledged. */
   readonly unfinished: readonly CommitRecord[];
-  /** Each client's last committed transaction, for retransmitted requests (not in the book). */
+  /**
+   * Each client's last committed transaction. The coordinator uses it to reply to a retransmitted
+   * request without executing the request again. This is not in the book.
+   */
   readonly last: Readonly<Record<string, CommitRecord>>;
 }
 
@@ -39,7 +47,10 @@ export class Outcomes extends JsonMachine<OutcomeState> {
     super({ life: 0, unfinished: [], last: {} });
   }
 
-  /** Returns the new term for `begin life`. For `commit`, returns true if the record is stored. */
+  /**
+   * Applies a command. `begin life` starts a new coordinator term, and returns its number. `commit`
+   * returns true if the COMMITTED record is stored, and false if the command is from an old term.
+   */
   doOp(command: OutcomeCommand): number | boolean | null {
     const { life, unfinished, last } = this.state;
     if (command.op === 'begin life') {

@@ -29,7 +29,10 @@ interface VoteCommand extends CommitCommand {
   readonly worker: string;
 }
 
-/** A command that chooses ABORTED for all of a transaction's undecided consensus instances. */
+/**
+ * A command that aborts a transaction unless it has committed. In the paper's terms, it chooses
+ * ABORTED in the consensus instance of every worker that has not voted yet.
+ */
 interface GiveUpCommand {
   readonly op: 'give up';
   readonly tid: string;
@@ -60,9 +63,11 @@ export class ChosenVotes extends Outcomes {
   protected override decide({ life, record, worker }: VoteCommand): boolean | null {
     const { tid, workers } = record;
     const before = this.state.votes?.[tid];
-    // Check the votes too, because the commit record is deleted once all workers acknowledge it.
+    // The transaction has committed if it has a COMMITTED record or a full set of votes. The record
+    // alone is not enough to check, because it is deleted once all workers have acknowledged it.
     if (before?.length === workers.length || this.hasRecord(tid)) return true;
-    // A new term chooses ABORTED for all undecided consensus instances of earlier terms.
+    // Reject the vote if the transaction has timed out, or started in an earlier term. Starting a
+    // new term implicitly aborts every transaction that is still undecided.
     if (life !== this.state.life || before === null) return false;
     const voters = [...new Set([...(before ?? []), worker])];
     this.setVotes(tid, voters);
@@ -96,7 +101,10 @@ export class PaxosCommitCoordinator extends Coordinator {
     return { ...super.handlers(), vote: (vote: Ballot, worker) => this.onVote(vote, worker) };
   }
 
-  /** Asks the workers to vote. A PREPARED reply is ignored, because only votes in the log count. */
+  /**
+   * Sends PREPARE to the workers. Their direct PREPARED replies are ignored, because a vote counts
+   * only once it is in the coordinator's replicated log.
+   */
   protected override prepare(attempt: Attempt): void {
     const vote: Ballot = { life: this.term, record: this.recordOf(attempt) };
     for (const [worker, ticket] of attempt.tickets) {
@@ -113,7 +121,8 @@ export class PaxosCommitCoordinator extends Coordinator {
     const finished = this.finished.splice(0);
     this.replica.submit({ op: 'commit', worker, finished, ...vote }, (isCommitted) => {
       if (isCommitted === true) {
-        // A new leader may get this vote before it has announced the commits of earlier terms.
+        // Report the commit here as well. The transaction may have committed under an earlier
+        // leader, and this leader may not have announced that commit yet.
         this.reportOutcome(vote.record.tid, 'COMMITTED');
         this.onAllVotesChosen(vote.record);
         reply.answer('COMMITTED');

@@ -1,4 +1,4 @@
-/** The scenarios that two-phase commit has in addition to the standard ones. */
+/** The scenarios specific to two-phase commit. `defineSystem` adds those that every system has. */
 import { z } from 'zod';
 import {
   type ClientLoad,
@@ -27,7 +27,9 @@ const serversOf = (params: Params): string[] => [
   ...coordinatorsOf(params),
 ];
 
-/** With three workers, `w0` stores `k1` and `w1` stores `k2`. */
+/**
+ * A transfer that involves two workers: with the default of three, `w0` stores `k1` and `w1` `k2`.
+ */
 const TRANSFER = transfer('k1', 'k2');
 
 /** The downtime of the coordinator in `2pc/blocked`. It exceeds every timeout. */
@@ -43,7 +45,8 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
-  // Use more clients, because each client soon blocks on a link that delays its messages.
+  // Use more clients than the default to keep the system busy. This scenario delays messages until
+  // just before a timeout, which leaves each affected client waiting for a long time.
   { name: '2pc/near-timeouts', defaults: { clients: 8, operations: 60 } },
   {
     name: '2pc/crash-points',
@@ -62,7 +65,8 @@ const plain: readonly CommitScenario[] = [
   },
   {
     name: '2pc/blocked',
-    description: 'a coordinator crashes after the votes, and only its keys wait for its restart',
+    description:
+      "a coordinator crashes after the votes, and only its transaction's keys may stay locked",
     atLeast: { operations: 22, blocked: 1 },
     plan(stream) {
       const point = stream('point').pick(coordinatorCrashPoints);
@@ -80,7 +84,9 @@ const plain: readonly CommitScenario[] = [
       await t.sleep(DOWN_MS);
       const done = t.history.lines.filter(({ status }) => status === 'ok').length;
       t.expectInTime('other keys stay usable', done >= 20, () => ({
-        message: `only ${done} of 20 transfers between other accounts finished in ${DOWN_MS} ms`,
+        message:
+          `only ${done} of 20 transfers finished while coordinator tc0 was down for ${DOWN_MS} ` +
+          'ms, although they use neither tc0 nor the accounts of its transaction',
         kind: `${done} of 20 transfers are done`,
       }));
       await cluster.audit();
@@ -98,21 +104,25 @@ const plain: readonly CommitScenario[] = [
       const runMs = t.world.now();
       for (const { client, invokedUs, completedUs = Infinity } of t.history.lines) {
         const tookMs = (completedUs - invokedUs) / 1000;
-        const took = `a transaction of ${client} took ${tookMs} ms`;
         t.expectInTime('nobody waits in a circle', tookMs < TIMEOUTS.giveUpMs, () => ({
-          message: `${took}, which suggests a deadlock that only a timeout ended`,
-          kind: `${took}, until another one gave up`,
+          message:
+            `a transaction of ${client} took ${tookMs} ms, which suggests that it was deadlocked ` +
+            'until a timeout',
+          kind: `a transaction of ${client} took ${tookMs} ms, until another one gave up`,
         }));
         t.expectInTime('everybody gets a turn', tookMs < runMs / 3, () => ({
-          message: `${took}, which is more than a third of the whole run (${runMs} ms)`,
-          kind: `${took} of ${runMs}`,
+          message:
+            `a transaction of ${client} took ${tookMs} ms, which is more than a third of the ` +
+            `whole run (${runMs} ms)`,
+          kind: `a transaction of ${client} took ${tookMs} ms of ${runMs}`,
         }));
       }
     },
   },
   {
     name: '2pc/echoes',
-    description: 'every message arrives twice, often after its worker has restarted',
+    description:
+      'every message to a server arrives twice, often after the receiving worker has restarted',
     atLeast: { operations: 100, crashes: 10 },
     plan(stream, params) {
       const random = stream('crashes');
@@ -122,7 +132,8 @@ const plain: readonly CommitScenario[] = [
         const untilMs = atMs + random.between(1, 20);
         return { id: `crash${i}`, kind: 'crash', node, atMs, untilMs };
       });
-      // While a transaction waits for a distant worker, others run at its nearby workers.
+      // Slow down some coordinator-worker links. A transaction then waits for its slow worker while
+      // competing transactions run at its other workers, which makes more of them overlap.
       const distances = coordinatorGroups(params).flatMap((from) =>
         workers.map((to): FaultAction => {
           const ms = stream('distances').pick([0, 0, 150]);
@@ -145,7 +156,8 @@ const plain: readonly CommitScenario[] = [
   {
     name: '2pc/acknowledgements',
     description: 'coordinators stop sending COMMIT once the workers have acknowledged it',
-    // Not graded, because the check depends on a message name of the reference implementation.
+    // Do not use this scenario to grade a user's implementation. It counts messages of the type
+    // `commit`, a name that only the reference implementation is known to use.
     isGraded: false,
     defaults: { operations: 5 },
     async run(t, cluster) {
@@ -162,7 +174,8 @@ const plain: readonly CommitScenario[] = [
   },
   {
     name: '2pc/lost-disk',
-    description: 'a worker restarts with an empty disk, although the book assumes stable storage',
+    description:
+      'a worker restarts with an empty disk, although two-phase commit requires stable storage',
     expect: 'violation',
     plan: () => ({
       faults: [{ id: 'wipe', kind: 'crash', node: 'w0', atMs: 300, untilMs: 400, wipe: true }],
@@ -170,7 +183,10 @@ const plain: readonly CommitScenario[] = [
   },
 ];
 
-/** Returns a scenario with a fault among the replicas of the coordinators. */
+/**
+ * Returns a scenario in which each coordinator is a Raft group of three nodes. It injects the fault
+ * from `drawFault`, and adds random delays between the coordinators and the workers.
+ */
 function withReplicas(
   name: string,
   description: string,
@@ -183,7 +199,7 @@ function withReplicas(
     defaults: { replicas: 3 },
     plan(stream, params) {
       const [servers, workers] = [serversOf(params), fleet('w', params.workers)];
-      // These delays are long enough to make workers ask for outcomes.
+      // Delay messages by up to twice the polling interval, so that workers poll for outcomes.
       const delay = { kind: 'delay', atMs: 0, extraMs: [0, 200] } as const;
       return {
         clients: drawBankClients(stream, { ...params, thinkMs: 200 }),
@@ -197,11 +213,13 @@ function withReplicas(
   };
 }
 
-/** Scenarios in which each coordinator runs on Raft. The lab does not require that. */
+/**
+ * Scenarios in which each coordinator runs on Raft. A user's implementation is not graded on them.
+ */
 const replicated: readonly CommitScenario[] = [
   withReplicas(
     '2pc/two-leaders',
-    'a coordinator is cut off from its replicas, and workers ask both it and its successor',
+    "a coordinator's leader is cut off from its followers, and workers poll old and new leaders",
     (params) => ({
       ...{ id: 'cut', kind: 'cut', atMs: 1500, untilMs: 5000 },
       between: [{ select: 'those who lead' }, coordinatorsOf(params)],
@@ -209,7 +227,7 @@ const replicated: readonly CommitScenario[] = [
   ),
   withReplicas(
     '2pc/no-majority',
-    "a coordinator's followers pause, so its decisions take longer than its timeout to store",
+    "a coordinator's followers pause, so storing a commit takes longer than the abort timeout",
     () => ({
       ...{ id: 'still', kind: 'pause', atMs: 1500, untilMs: 8000 },
       node: { select: 'those who do not lead' },
@@ -231,10 +249,16 @@ function withPaxosCommit(name: string, basedOn: string, description: string): Co
     basedOn,
     description: `with Paxos Commit: ${description}`,
     params: {
-      isPaxosCommit: z.boolean().default(true).describe('agree on each vote, not on the outcome'),
+      isPaxosCommit: z
+        .boolean()
+        .default(true)
+        .describe(
+          "if true, the coordinator's replicas agree on each vote instead of on the outcome",
+        ),
     },
     defaults: { replicas: 3 },
-    // Only the reference implementation has this variant, so `--impl` must not replace it.
+    // Only the reference implementation supports Paxos Commit, so keep its coordinator even if the
+    // user supplies another implementation with `--impl`.
     layers: { makeCommitCoordinator: commitLayers.makeCommitCoordinator },
   };
 }

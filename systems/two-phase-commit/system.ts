@@ -41,10 +41,15 @@ export const twoPhaseCommit: Pack = defineSystem({
   params: {
     workers: z.int().min(1).max(20).default(3).describe('number of nodes that store accounts'),
     coordinators: z.int().min(1).max(10).default(2).describe('number of coordinators'),
-    replicas: z.int().min(1).max(7).default(1).describe('nodes per coordinator; several run Raft'),
+    replicas: z
+      .int()
+      .min(1)
+      .max(7)
+      .default(1)
+      .describe('number of nodes per coordinator; more than one replicates it with Raft'),
   },
-  // Allow a long time, because on a slow network a hundred transactions queue for the most
-  // contended account.
+  // Give the clients a long time to finish after the faults end. On a slow network, a hundred
+  // transactions can be queued for the most contended account.
   defaults: { convergeMs: 120_000 },
   sizes: ['workers', 'coordinators', 'replicas'],
   layers: commitLayers,
@@ -74,9 +79,10 @@ export const twoPhaseCommit: Pack = defineSystem({
     'those who do not lead': (_, { observer }) => observer.coordinatorNodes(false),
   },
   afterHealing(t, { observer }) {
-    // A late copy of a step can lock a key after its transaction has ended. The reference worker
-    // polls the coordinator, and frees such a lock at once. The contract also allows a worker to
-    // wait until the attempt times out, so other implementations get `giveUpMs` in addition.
+    // Check that all locks are released in time. A delayed duplicate of a request can lock a key
+    // after its transaction has ended. The reference worker polls the coordinator and soon frees
+    // such a lock. Other implementations may keep it until the attempt times out, so they get an
+    // extra `giveUpMs`.
     const isReference = runsReference(t, commitLayers, [
       'makeCommitWorker',
       'makeCommitCoordinator',
@@ -96,6 +102,7 @@ export const twoPhaseCommit: Pack = defineSystem({
     'all or nothing': 'all nodes agree on the outcome of a transaction',
     'nobody waits in a circle': 'transactions do not deadlock',
     'everybody gets a turn': 'no transaction starves',
+    'other keys stay usable': 'a blocked transaction does not block unrelated keys',
   },
   hints,
   figures: [messages, blocking],

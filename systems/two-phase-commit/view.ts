@@ -55,7 +55,10 @@ function readStates({ servers }: ClusterState<Shown>): DataTable {
   return { columns: ['node', ...latest.map(([tid]) => tid)], rows };
 }
 
-/** Returns the votes on the transaction whose PREPARE was delivered last. */
+/**
+ * Returns the votes to show in the viewer: those of the transaction that most recently entered the
+ * prepare phase.
+ */
 function readVotes({ messages }: ClusterState<Shown>): QuorumCounters {
   const recent = messages.slice(-300);
   const tidOf = (content: unknown) => (content as Partial<PrepareRequest> | undefined)?.tid;
@@ -70,7 +73,10 @@ function readVotes({ messages }: ClusterState<Shown>): QuorumCounters {
   return { counters: [{ label: `Votes on ${tid}`, members, yes, no, needed: members.length }] };
 }
 
-/** Returns the balances of the accounts that the latest transaction changes, before and now. */
+/**
+ * Returns a table of the accounts that the latest transaction changes, with each account's balance
+ * before the transaction and now.
+ */
 function readAccounts(state: ClusterState<Shown>): DataTable {
   const { messages } = state;
   const isChange = ({ type, request }: (typeof messages)[number]): boolean =>
@@ -109,12 +115,13 @@ const cluster: ClusterView = clusterView<Shown>({
     return state === undefined ? {} : { role: state.toLowerCase(), tone: TONES[state] };
   },
   narrate({ id, fields: { transaction, state } }) {
-    if (state === 'PREPARED') return `${id} has its vote on ${transaction} on disk, and sends it.`;
-    if (state === 'BLOCKED') return `${id} keeps its locks, and asks how ${transaction} ended.`;
+    if (state === 'PREPARED') return `${id} has logged ${transaction} as prepared, and votes yes.`;
+    if (state === 'BLOCKED')
+      return `${id} keeps its locks, and asks for the outcome of ${transaction}.`;
     if (state === 'ABORTED') return `${id} aborts ${transaction}.`;
     if (state === undefined) return undefined;
     return isWorker(id)
-      ? `${id} installs the values of ${transaction}, and releases its locks.`
+      ? `${id} applies the writes of ${transaction}, and releases its locks.`
       : `${id} commits ${transaction}. This is the commit point.`;
   },
   playground: {
@@ -169,8 +176,8 @@ const messageLabels: MessagesView = {
     prepare: () => 'prepare',
     'prepare.reply': (vote: Vote, { request: { tid } }: Sent<PrepareRequest>) =>
       vote === 'PREPARED'
-        ? { short: 'yes', told: `votes for ${tid}, and can no longer abort it on its own` }
-        : { short: 'no', told: `votes against ${tid}, because it has aborted it` },
+        ? { short: 'yes', told: `votes to commit ${tid}, and can no longer abort it on its own` }
+        : { short: 'no', told: `votes to abort ${tid}, because it no longer holds the locks` },
     commit: () => 'commit',
     'commit.reply': () => 'ack',
     abort: () => 'abort',

@@ -10,7 +10,10 @@ import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 import type { CommitWorker, CommitWorkerConfig, Outcome } from './contract.ts';
 import type { DoReply, DoRequest, PrepareRequest, TransactionInfo, Vote } from './messages.ts';
 
-/** The record with which a worker can commit or abort a transaction after a crash. */
+/**
+ * The PREPARED log record. It holds everything that a worker needs to commit or abort the
+ * transaction after a crash.
+ */
 interface PreparedRecord extends TransactionInfo {
   readonly is: 'PREPARED';
   readonly ticket: string;
@@ -20,17 +23,21 @@ interface PreparedRecord extends TransactionInfo {
 
 type LogRecord = PreparedRecord | { readonly is: Outcome; readonly tid: string };
 
-/** The protocol rules of a worker. Tests override one of them to inject a bug. */
+/** The worker's key decisions, one method each. Tests override a method to inject a bug. */
 export interface WorkerRules {
   /**
-   * Returns true if a transaction may wait for conflicting ones of these ages. If not, it aborts.
+   * Returns true if a transaction with the priority `age` may wait for a lock, and false if it must
+   * abort. `conflicting` has the ages of the transactions that it would wait for.
    */
   mayWait(age: Age, conflicting: readonly Age[]): boolean;
   /** Logs the PREPARED record, and calls `vote` when the vote may be sent. */
   promise(log: WriteAheadLog<LogRecord>, record: PreparedRecord, vote: () => void): void;
   /** Returns true if the worker may abort a transaction without asking the coordinator. */
   mayAbortAlone(transaction: { readonly isPrepared: boolean }): boolean;
-  /** Returns the locks of a prepared transaction that the worker acquires again after a crash. */
+  /**
+   * Given the locks that a prepared transaction held, returns the ones that the worker must restore
+   * after a crash.
+   */
   locksAfterRestart(locks: PreparedRecord['locks']): PreparedRecord['locks'];
 }
 
@@ -48,7 +55,10 @@ export class Subtransaction {
   readonly ticket: string;
   /** The reply to each transaction step, by index, so that a retransmitted step runs only once. */
   readonly replies: Map<number, LaterReply> = new Map();
-  /** The new values. They are installed when the transaction commits, so no undo log is needed. */
+  /**
+   * The transaction's buffered writes. They are applied only when it commits, so the worker needs
+   * no undo log.
+   */
   readonly writes: Map<string, number>;
   /** The reply to PREPARE. Undefined until a PREPARE has arrived. */
   vote: LaterReply | undefined;
@@ -104,7 +114,8 @@ export class Worker implements CommitWorker {
     if (sub === undefined || (ticket ?? sub.ticket) !== sub.ticket) return 'ABORTED';
     const earlierReply = sub.replies.get(k);
     if (earlierReply !== undefined) return earlierReply;
-    // A worker votes only after all steps, so this request is a delayed copy from before a crash.
+    // The transaction is already prepared, so all its steps have run. This request must be a
+    // delayed duplicate of a step whose reply the worker forgot in a crash.
     if (sub.isPrepared) return 'ABORTED';
     const mode = step.add === undefined ? 'shared' : 'exclusive';
     const ages = this.locks.conflicts(tid, step.key, mode).map((other) => this.ageOf(other));
@@ -205,8 +216,9 @@ export class Worker implements CommitWorker {
   protected onCommit(tid: string): LaterReply | 'DONE' {
     const sub = this.active.get(tid);
     if (sub?.isPrepared !== true) {
-      // The transaction has already committed here. If a delayed request has started it again,
-      // discard that copy.
+      // COMMIT is sent only to workers that have prepared. Since the transaction is not prepared
+      // here now, this worker has already committed it. If a delayed duplicate of a step has
+      // started the transaction again, discard that copy.
       if (sub !== undefined) this.end(sub, 'ABORTED');
       return 'DONE';
     }
@@ -274,7 +286,8 @@ export class Worker implements CommitWorker {
   }
 
   /**
-   * Returns false once `sub` has ended, even if a delayed request has restarted its transaction.
+   * Returns true if `sub` has not ended. It compares objects instead of IDs, because a delayed
+   * request can start a new `Subtransaction` with the same ID.
    */
   protected isActive(sub: Subtransaction): boolean {
     return this.active.get(sub.info.tid) === sub;
