@@ -20,7 +20,7 @@ export class Backup implements Devices {
     });
   }
 
-  /** The number of entries that remain to be replayed. */
+  /** The number of log entries that have been received, but not yet replayed. */
   get backlog(): number {
     return this.log.length;
   }
@@ -36,8 +36,8 @@ export class Backup implements Devices {
   }
 
   /**
-   * Replays the log for one time slice. The guest never runs past the last received entry, because
-   * the next entry may be an interrupt at any later instruction.
+   * Replays the log for one time slice. The guest must not run past the last log entry received,
+   * because the primary may have taken an interrupt at any later instruction.
    */
   runSlice(): void {
     const { guest, config } = this.context;

@@ -6,7 +6,9 @@ import type { Entry, EntryKind, RoleContext } from './log.ts';
 import { Primary } from './primary.ts';
 import type { HostLayers } from './reference.ts';
 
-/** Returns the layer for a host whose roles are replaced by subclasses. */
+/**
+ * Returns a `makeFtHost` function whose hosts use the given subclasses of `Primary` and `Backup`.
+ */
 function hostWith(roles: {
   readonly primary?: typeof Primary;
   readonly backup?: typeof Backup;
@@ -88,7 +90,8 @@ export const lossyChannel: Pick<HostLayers, 'makeFtHost'> = hostWith({
     }
 
     /**
-     * Discards entries that a diverged guest has passed without using them, instead of stalling.
+     * Discards the entries for instructions that the guest has already passed, and then replays.
+     * After a lost entry, the guest diverges and may never consume them, which would block the log.
      */
     override runSlice(): void {
       const isPassed = ({ kind, ic }: Entry): boolean => kind !== 'interrupt' && this.isDue(ic);
@@ -101,22 +104,23 @@ export const lossyChannel: Pick<HostLayers, 'makeFtHost'> = hostWith({
 export const bugs: readonly Bug<HostLayers>[] = [
   {
     id: 'VM1',
-    title: 'Outputs are released at once',
+    title: 'The primary releases outputs without waiting for the backup',
     guarantee: 'a backup that goes live is consistent with every output of the primary',
     lesson:
       'If the primary sends a reply before the backup has the log entries that produced it, a ' +
-      'failover loses the state behind that reply. The client then sees replies that contradict ' +
-      'it.',
+      'failover loses the state behind that reply. The new primary can then contradict what the ' +
+      'client has already seen.',
     scenarios: ['vm-ft/takeover', 'vm-ft/chaos'],
     layers: { rules: { mayLeave: () => true } },
   },
   {
     id: 'VM2',
-    title: 'An output has no log entry of its own',
+    title: 'The primary does not write a log entry for an output',
     guarantee: 'the backup replays up to the last output before it goes live',
     lesson:
-      'The earlier entries take the backup only close to the output. If it goes live there, it ' +
-      'can take a timer interrupt that the primary never took, and produce a different output.',
+      'Without an entry for the output, the backup replays only up to the last input before it. ' +
+      'If the backup goes live at that point, it can take a timer interrupt that the primary ' +
+      'never took, and produce a different output.',
     scenarios: ['vm-ft/takeover', 'vm-ft/chaos'],
     seam: 'contract',
     layers: hostWith({ primary: PrimaryWithoutOutputEntries, backup: BackupWithoutOutputEntries }),
@@ -134,28 +138,29 @@ export const bugs: readonly Bug<HostLayers>[] = [
   {
     id: 'VM4',
     title: 'A host goes live although it lost the test-and-set',
-    guarantee: 'at most one host goes live in a generation',
+    guarantee: 'at most one host of a primary-backup pair goes live',
     lesson:
-      'A failed peer and a failed network are both just silence. If both hosts go live, their ' +
-      'guests diverge and clients see both. The shared disk lets only one of them continue.',
+      'A host cannot distinguish a failed peer from a failed network. If both hosts go live, ' +
+      'their guests diverge and clients get replies from both. The test-and-set on the shared ' +
+      'disk lets only one host continue.',
     scenarios: ['vm-ft/cut-off', 'vm-ft/isolate-role'],
     layers: { rules: { mayGoLive: () => true } },
   },
   {
     id: 'VM5',
-    title: 'Each host gives the guest its own clock',
-    guarantee: 'both guests are in the same state at the same step',
+    title: "The guest reads its host's local clock, and the value is not logged",
+    guarantee: "the primary's and the backup's guests are in the same state at each instruction",
     lesson:
-      'Everything that a guest cannot compute is an input. If one input is missing from the log, ' +
-      'the guests diverge even without a failure.',
+      'Every nondeterministic value, including the time, is an input that must be logged. If one ' +
+      'is missing from the log, the backup diverges from the primary even without a failure.',
     scenarios: ['vm-ft/chaos'],
     seam: 'contract',
     layers: { makeFtHost: (...args) => new HostWithLocalClock(...args) },
   },
   {
     id: 'VM6',
-    title: 'The backup delivers interrupts a few steps late',
-    guarantee: 'an interrupt arrives at the same step on both hosts',
+    title: 'The backup delivers interrupts a few instructions late',
+    guarantee: 'an interrupt arrives at the same instruction on both hosts',
     lesson:
       'An interrupt changes what the guest does next, so the backup must deliver it at exactly ' +
       'the instruction that the log records.',
@@ -168,8 +173,8 @@ export const bugs: readonly Bug<HostLayers>[] = [
     title: 'The backup takes packets from the network instead of the log',
     guarantee: 'both guests receive the same packets in the same order',
     lesson:
-      'Leaving packets out makes the log much smaller, but the two hosts may receive different ' +
-      'packets, or receive them in a different order.',
+      'Omitting packet contents makes the log much smaller, but the two hosts may receive ' +
+      'different packets, or receive them in a different order.',
     scenarios: ['vm-ft/chaos'],
     seam: 'contract',
     layers: { makeFtHost: (...args) => new HostWithOwnPackets(...args) },

@@ -8,8 +8,8 @@ import type { Packet, Reply } from './guest.ts';
 const RETRY_MS = 60;
 
 /**
- * Creates a client that repeats each packet to all hosts until the live one replies. This replaces
- * the paper's network address, which moves to the live host.
+ * Creates a client that sends each request to all hosts, and retries until one replies. In the
+ * paper, clients instead use one network address, which moves to whichever host is live.
  */
 export function makeClient(env: Env, hosts: readonly string[]): Required<Omit<TextClerk, 'put'>> {
   let number = 0;
@@ -42,8 +42,9 @@ interface Operation {
 }
 
 /**
- * Models a string that is labelled with a random token. The first reply may contain any token, and
- * all later replies must contain the same one.
+ * The sequential specification of one key. A reply has the form "TOKEN TEXT", where TEXT is the
+ * key's string, and TOKEN is a random value that the guest picks when the key is first used. The
+ * first reply may contain any token, and all later replies must contain the same one.
  */
 const tokenModel: Model<{ token: string; text: string }, Operation, { value: string }> = {
   name: 'texts with tokens',
@@ -61,7 +62,10 @@ const tokenModel: Model<{ token: string; text: string }, Operation, { value: str
     `${op}(${key}${value === '' ? '' : `, ${value}`}) -> ${output?.value ?? '?'}`,
 };
 
-/** The string workload, with a check that a key's token never changes. */
+/**
+ * A workload of reads and appends. It checks that they are linearizable, and that the random token
+ * in a key's replies never changes. A changed token shows that the backup diverged.
+ */
 export const tokenWorkload: Workload<ClientLoad, TextClerk> = {
   ...stringWorkload(),
   checks: [linearizable(tokenModel)],
@@ -72,7 +76,7 @@ export const tokenWorkload: Workload<ClientLoad, TextClerk> = {
       source: 'VMware FT §2.2, the Output Requirement',
       tests: [],
       questions: [
-        'Has the backup replayed the step that produced the last output before it goes live?',
+        "Before the backup goes live, does it replay up to the primary's last output?",
         'Can a primary that was only paused still write to the shared disk?',
       ],
     },

@@ -16,7 +16,7 @@ class LogMeter {
   readonly delaysMs: number[] = [];
   private lastOutputEntryMs = 0;
 
-  /** Returns an `env` whose sends are measured. */
+  /** Returns a wrapper of `env` that records each message that the host sends in this meter. */
   wrap(env: Env): Env {
     const send: Env['send'] = (to, type, message) => {
       const { entry } = message as { readonly entry?: Entry };
@@ -35,12 +35,33 @@ export const logging: Scenario = defineScenario({
   description: 'measures how long outputs wait, and how much data crosses the logging channel',
   params: z.object({
     hosts: z.int().min(2).max(2).default(2).describe('number of hosts'),
-    extraMs: z.int().min(0).max(50).default(0).describe('extra one-way delay of the log, in ms'),
-    bytes: z.int().min(1).max(100_000).default(1).describe('length of the strings'),
-    sends: z.boolean().default(false).describe('the guest sends strings instead of receiving them'),
-    timeoutMs: z.int().min(1).default(1000).describe('failure timeout, in ms'),
-    buffer: z.int().min(1).default(1000).describe('maximum number of unacknowledged entries'),
-    replaySteps: z.int().min(1).default(8).describe("backup's steps per four of the primary"),
+    extraMs: z
+      .int()
+      .min(0)
+      .max(50)
+      .default(0)
+      .describe('extra one-way delay between the primary and the backup, in ms'),
+    bytes: z
+      .int()
+      .min(1)
+      .max(100_000)
+      .default(1)
+      .describe('length of the string that each request appends or reads'),
+    sends: z
+      .boolean()
+      .default(false)
+      .describe('if true, the client reads strings from the guest; if false, it appends strings'),
+    timeoutMs: z
+      .int()
+      .min(1)
+      .default(1000)
+      .describe('time without a message after which a host suspects its peer, in ms'),
+    buffer: z.int().min(1).default(1000).describe('maximum number of unacknowledged log entries'),
+    replaySteps: z
+      .int()
+      .min(1)
+      .default(8)
+      .describe('number of instructions that the backup runs for every four that the primary runs'),
   }),
   layers: hostLayers,
   plan: (_, { extraMs }) => ({
@@ -95,17 +116,18 @@ export const figures: readonly Figure[] = [
         name: 'one round trip',
         set: {},
         tolerance: 0.05,
-        // The network's own latency is half a millisecond each way.
+        // The expected delay is one round trip: twice the extra delay, plus 0.5 ms of latency each
+        // way.
         points: [0, 1, 2, 5, 10].map((extraMs) => [extraMs, 2 * extraMs + 1]),
       },
     ],
   },
   {
     name: 'table-2',
-    title: 'Data that the guest receives crosses the log, but data that it sends does not',
+    title: 'Data that the guest receives is logged, but data that it sends is not',
     source:
-      'limits chosen from Table 2 of Scales et al., 2010, in which the log takes 730 Mbit/s for ' +
-      '604 received, and 42 for 855 sent',
+      'limits chosen from Table 2 of Scales et al., 2010, where logging takes 730 Mbit/s while ' +
+      'the guest receives 604 Mbit/s, and 42 Mbit/s while it sends 855 Mbit/s',
     kind: 'bound',
     brokenBy: 'VM7',
     scenario: logging.name,
@@ -114,9 +136,9 @@ export const figures: readonly Figure[] = [
     vary: 'bytes',
     runs: 1,
     curves: [
-      { name: 'receiving: at least 1', set: {}, tolerance: [0, 0.5], points: [[10_000, 1]] },
+      { name: 'guest receives: ratio ≥ 1', set: {}, tolerance: [0, 0.5], points: [[10_000, 1]] },
       {
-        name: 'sending: at most 0.1',
+        name: 'guest sends: ratio ≤ 0.1',
         set: { sends: true },
         tolerance: [1, 0],
         points: [[10_000, 0.1]],

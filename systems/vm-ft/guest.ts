@@ -1,8 +1,11 @@
 /**
- * The virtual machine that is replicated. It serves strings by key, and labels each key with a
- * token that depends on a random number, the clock and the timing of interrupts. A backup that
- * diverges therefore returns a different token. The guest is deterministic except for its
- * interrupts and the results of its devices. It uses at most one device per step.
+ * The guest: the virtual machine that VMware FT replicates. It runs a key-value server for strings,
+ * and is deterministic except for its interrupts and the results of its devices. It uses at most
+ * one device per instruction.
+ *
+ * To make divergence visible to clients, every reply includes a token for its key. The guest
+ * derives the token from a random number, the clock and the timing of interrupts when the key is
+ * first used. A backup that has diverged therefore returns a different token.
  */
 
 /** A client's request. */
@@ -17,7 +20,10 @@ export interface Packet {
 /** The guest's reply to a {@link Packet}. */
 export interface Reply {
   readonly number: number;
-  /** The key's token, a space, and the key's string before the request. */
+  /**
+   * The string "TOKEN TEXT". TOKEN is a random value that stays the same for a key, and TEXT is the
+   * key's string before the request was executed.
+   */
   readonly value: string;
 }
 
@@ -34,7 +40,7 @@ export interface Devices {
   random(): number;
   /** Returns a disk block, or undefined if the disk is unavailable. The guest then tries again. */
   read(block: string): string | undefined;
-  /** Starts a write. The guest waits for a `written` interrupt. */
+  /** Starts writing a disk block. The guest then waits for a `written` interrupt. */
   write(block: string, content: string): void;
   send(client: string, reply: Reply): void;
 }
@@ -42,7 +48,7 @@ export interface Devices {
 /** The request that the guest is serving. */
 interface Task {
   readonly packet: Packet;
-  /** The next instruction. */
+  /** The next action that the guest takes for this request. */
   next: 'read' | 'random' | 'clock' | 'write' | 'wait' | 'answer';
   /** The instruction count at which `next` runs. Until then, the guest simulates computation. */
   until: number;
@@ -85,12 +91,15 @@ export class Guest {
     return this.state.ic;
   }
 
-  /** Returns the guest's whole state. */
+  /** Returns the guest's whole state as JSON. Pass it to the constructor to clone the guest. */
   copy(): string {
     return JSON.stringify(this.state);
   }
 
-  /** Returns the parts of the state that diverge first. This is much faster than a full copy. */
+  /**
+   * Returns a short fingerprint of the guest's state, for comparing the primary with the backup. It
+   * covers the fields that show a divergence first, and is much cheaper than `copy`.
+   */
   summary(): string {
     const { ic, ticks, task, block, packets, replies } = this.state;
     const at = `${task?.packet.client} ${task?.next} ${task?.token}`;
@@ -109,7 +118,10 @@ export class Guest {
     }
   }
 
-  /** Issues the pending disk write again, because it may not have completed (§3.4). */
+  /**
+   * Issues the pending disk write again, if there is one. Call it after a failover, because the old
+   * primary may not have completed the write (§3.4).
+   */
   repeatWrite(): void {
     if (this.state.task?.next === 'wait') this.write(this.state.task);
   }

@@ -11,13 +11,17 @@ import { type Entry, type HostRules, RETRY_MS, type RoleContext } from './log.ts
 import { Primary } from './primary.ts';
 import { fence, testAndSet } from './shared-disk.ts';
 
-/** A message between a primary and its backup. Messages from earlier generations are ignored. */
+/**
+ * A message between a primary and its backup. `generation` is the number of their primary-backup
+ * pair, so that a host can ignore messages from earlier pairs.
+ */
 export interface InGeneration {
   readonly generation: number;
 }
 
 /**
- * A copy of the guest for a new backup. Only the incarnation that requested it (`life`) may use it.
+ * A copy of the guest for a new backup. `life` is the incarnation of the host that asked to join. A
+ * host that has restarted since then must ignore the copy.
  */
 interface GuestCopy extends InGeneration {
   readonly life: number;
@@ -26,7 +30,7 @@ interface GuestCopy extends InGeneration {
 
 const SLICE_MS = 2;
 
-/** One incarnation of a host. */
+/** A host that acts as the primary, the backup or a spare. A restart creates a new `Host`. */
 export class Host implements FtHost {
   protected readonly env: Env;
   private readonly config: HostConfig;
@@ -127,7 +131,7 @@ export class Host implements FtHost {
     return { env, config, rules, guest, generation, sendToPeer };
   }
 
-  /** Returns true if a message is from the current peer, and then restarts the failure timeout. */
+  /** If a message is from the current peer, restarts the failure timeout and returns true. */
   private hearFromPeer({ generation }: InGeneration): boolean {
     const isCurrent = generation === this.generation && this.peer !== undefined;
     if (isCurrent) this.heardAt = this.env.monotonic();
@@ -145,7 +149,8 @@ export class Host implements FtHost {
     if (this.hasWon && this.rules.hasReplayed(this.backup?.backlog ?? 0)) this.goLive();
   }
 
-  // --- §2.3: the peer is silent -----------------------------------------------------------------
+  // --- Failover when the peer stops responding (§2.3)
+  // -----------------------------------------------
 
   /**
    * Tries to go live. Both hosts may be running and suspect each other, so they do a test-and-set
@@ -183,7 +188,8 @@ export class Host implements FtHost {
     this.show();
   }
 
-  // --- §3.1: a new backup -----------------------------------------------------------------------
+  // --- Starting a new backup (§3.1)
+  // -----------------------------------------------------------------
 
   private requestToJoin(): void {
     const { env, config } = this;
@@ -208,8 +214,8 @@ export class Host implements FtHost {
   private onCopy({ generation, life, guest }: GuestCopy, from: string): void {
     if (this.role !== 'spare' || generation <= this.generation) return;
     if (life !== this.env.incarnation) return;
-    // Adopt the epoch with which the primary fenced the disk. Otherwise the disk would reject this
-    // host's test-and-set.
+    // When the primary went live, it fenced the shared disk with the previous generation's number.
+    // Adopt that number, or the disk would reject this host's test-and-set.
     if (!fence(this.env, generation - 1)) return;
     this.guest = new Guest(this.devices(), guest);
     this.backup = this.createBackup(this.enterGeneration(generation, from));

@@ -16,13 +16,14 @@ export class HostObserver {
   }
 
   /**
-   * Returns the host with this role in the newest primary-backup pair. Returns undefined unless
-   * both hosts of the pair are running, because a crash could then destroy the last guest.
+   * Returns the host that has this role in the newest primary-backup pair, as a target for a fault.
+   * Returns undefined unless both hosts of the pair are running, because crashing the only running
+   * host would destroy the last copy of the guest.
    */
   expendable(role: HostRole): string | undefined {
     const paired = [...this.hosts.values()]
-      // Skip outdated entries. A host that restarts while it is paused has lost its guest, but its
-      // new incarnation has not registered yet.
+      // Skip hosts that have crashed since they registered. A host that restarts during a pause has
+      // lost its guest, but does not register its new incarnation until the pause ends.
       .filter(({ env }) => this.world.machine(env.id).life?.incarnation === env.incarnation)
       .map(({ env, host }) => ({ id: env.id, ...host.status() }))
       .filter(({ isPaired }) => isPaired);
@@ -42,12 +43,13 @@ const sameState: HostInvariant = {
     return (event, { node }) => {
       if (event.type !== 'entry') return undefined;
       const entry = `entry ${event.sn} of generation ${event.generation}`;
-      const first = states.get(entry);
-      if (first === undefined) states.set(entry, event.guest);
-      if (first === undefined || first === event.guest) return undefined;
-      const difference = `is in state "${event.guest}", but the primary's was in "${first}"`;
+      const primaryState = states.get(entry);
+      if (primaryState === undefined) states.set(entry, event.guest);
+      if (primaryState === undefined || primaryState === event.guest) return undefined;
       return {
-        message: `at ${entry}, the guest on ${node} ${difference}`,
+        message:
+          `at log ${entry}, the guest on ${node} is in state "${event.guest}", but the ` +
+          `primary's guest was in state "${primaryState}"`,
         kind: 'the guests differ',
       };
     };
@@ -64,12 +66,15 @@ const boundedBuffer: HostInvariant = {
       const { type, generation } = event;
       const upTo = acknowledged.get(generation) ?? 0;
       if (type === 'acknowledged') acknowledged.set(generation, Math.max(upTo, event.sn));
-      // The first report of a log entry comes from the primary, so skip repeated reports.
+      // Count each log entry only once. The primary reports it first, and the backup reports it
+      // again during replay.
       if (type !== 'entry' || event.sn <= (logged.get(generation) ?? 0)) return undefined;
       logged.set(generation, event.sn);
-      // Allow one extra entry, because one guest step can log an interrupt and an input or output.
-      if (event.sn - upTo <= buffer + 1) return undefined;
-      return `${node} has ${event.sn - upTo} unacknowledged entries, but the limit is ${buffer}`;
+      // Allow one entry more than `buffer`. The primary checks the limit before each instruction,
+      // and one instruction can log two entries: an interrupt, and an input or output.
+      const count = event.sn - upTo;
+      if (count <= buffer + 1) return undefined;
+      return `${node} has ${count} unacknowledged entries, but the limit is ${buffer}`;
     };
   },
 };
@@ -81,10 +86,10 @@ const oneLiveHost: HostInvariant = {
     const live = new Map<number, string>();
     return ({ type, generation }, { node }) => {
       if (type !== 'live') return undefined;
-      const first = live.get(generation) ?? node;
-      live.set(generation, first);
-      if (first === node) return undefined;
-      return `${first} and ${node} both went live in generation ${generation}`;
+      const firstHost = live.get(generation) ?? node;
+      live.set(generation, firstHost);
+      if (firstHost === node) return undefined;
+      return `${firstHost} and ${node} both went live in generation ${generation}`;
     };
   },
 };
@@ -96,19 +101,19 @@ const outputRule: HostInvariant = {
     const received = new Map<number, number>();
     return (event, { node }) => {
       if (event.type === 'received') received.set(event.generation, event.ic);
-      const reach = received.get(event.generation) ?? 0;
-      if (event.type !== 'output' || reach >= event.ic) return undefined;
+      const lastReceivedStep = received.get(event.generation) ?? 0;
+      if (event.type !== 'output' || lastReceivedStep >= event.ic) return undefined;
       return (
         `${node} released the output of step ${event.ic}, ` +
-        `but the backup can reach only ${reach}`
+        `but the backup can reach only ${lastReceivedStep}`
       );
     };
   },
 };
 
 /**
- * All invariants except the Output Rule. Without the Output Rule check, a run with a bug continues
- * until a client sees the effect.
+ * All invariants except the Output Rule. A scenario uses this list to let a bug that breaks the
+ * Output Rule continue until a client sees its effect.
  */
 export const stateInvariants: readonly HostInvariant[] = [sameState, boundedBuffer, oneLiveHost];
 

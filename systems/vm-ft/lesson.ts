@@ -16,7 +16,9 @@ const cutApart: Move = { do: 'partition', sides: [['h0'], ['h1']], atMs: 100 };
 
 const challenge: Challenge = {
   title: 'Run two live copies of the guest',
-  text: 'These hosts ignore the result of the test-and-set. Make both of them go live.',
+  text:
+    'The hosts have a bug: they ignore the result of the test-and-set on the shared disk. Make ' +
+    'both the primary and the backup go live.',
   run,
   bug: 'VM4',
   goal: { check: 'one host goes live in a generation' },
@@ -33,9 +35,8 @@ const challenge: Challenge = {
   },
   solution: [cutApart],
   debrief:
-    'Neither host can tell a failed peer from a failed ' +
-    'network, so both went live. This is called ' +
-    'split brain. The test-and-set on the shared disk lets only one of them continue.',
+    'Neither host can tell a failed peer from a failed network, so both went live. This is ' +
+    'called split brain. The test-and-set on the shared disk lets only one of them continue.',
 };
 
 export const twoAlive: Lesson = {
@@ -44,21 +45,26 @@ export const twoAlive: Lesson = {
   source: 'VMware FT §2.2, §2.3',
   text:
     'The primary and the backup run the same virtual machine, and either can continue alone. The ' +
-    'outside world must never see anything that could be lost with the primary.',
+    'outside world must never see state that a crash of the primary would lose.',
   run,
   steps: [
     {
       act: 'Send a request',
       change: { moves: [append(100)] },
       ask: {
-        question: 'The guest on h0 has computed its reply. When does h0 send it?',
-        options: ['At once', 'When h1 has received the log', 'When h1 has computed it too'],
-        answer: 'When h1 has received the log',
+        question:
+          'The guest on the primary, h0, has computed a reply. When does h0 send the reply?',
+        options: [
+          'At once',
+          'When the backup has received the log',
+          'When the backup has computed the reply too',
+        ],
+        answer: 'When the backup has received the log',
       },
       windowMs: [99, 112],
       say:
-        'h0 logs every input, and an entry for each output. It sends the reply when h1 has ' +
-        'acknowledged that entry, because h1 could then reproduce the reply by replaying the log.',
+        'h0 logs every input and output. It sends the reply once the backup, h1, has ' +
+        "acknowledged the reply's log entry. From then on, h1 can reproduce the reply by replay.",
       highlight: [
         { message: 'packet', to: 'h0' },
         { message: 'entry', note: 'log entry 29: output' },
@@ -71,14 +77,15 @@ export const twoAlive: Lesson = {
       act: 'Cut the hosts off from each other',
       change: { moves: [cutApart, append(110)] },
       ask: {
-        question: 'The client reaches both hosts, but they cannot reach each other. Who replies?',
+        question:
+          'The client can reach both hosts, but the hosts cannot reach each other. Which replies?',
         options: ['h0', 'h1', 'Neither, for now'],
         answer: 'Neither, for now',
       },
       windowMs: [99, 160],
       say:
         'The guest on h0 keeps running, but its write to the shared disk is an output. h0 must ' +
-        'hold it, because h1 may take over without knowing about the request.',
+        'delay the write, because the backup, h1, may take over without knowing of the request.',
       highlight: [
         { panel: 'Outputs', ids: ['h0'], note: 'waiting for an acknowledgement' },
         { message: 'packet', to: 'h0' },
@@ -87,12 +94,12 @@ export const twoAlive: Lesson = {
       ],
     },
     {
-      act: 'Let the timeout expire',
+      act: 'Let the failure timeout expire',
       change: { moves: [cutApart, append(110)] },
       ask: {
         question: 'After 100 ms, each host suspects that the other has failed. Which goes live?',
-        options: ['Both', 'Always the primary', 'The first to reach the shared disk'],
-        answer: 'The first to reach the shared disk',
+        options: ['Both', 'Always the primary', 'The first host to reach the shared disk'],
+        answer: 'The first host to reach the shared disk',
       },
       windowMs: [160, 250],
       say:

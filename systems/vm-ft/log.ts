@@ -1,4 +1,4 @@
-/** The logging channel (§2.1), and what the primary and the backup have in common. */
+/** The entries of the logging channel (§2.1), and other definitions that both roles use. */
 import type { Env } from '../../sim/index.ts';
 import type { HostConfig } from './contract.ts';
 import type { Guest } from './guest.ts';
@@ -8,7 +8,7 @@ export type EntryKind = 'interrupt' | 'clock' | 'random' | 'read' | 'output';
 
 /** An entry of the log. */
 export interface Entry {
-  /** The entry's position in the log of its generation, from 1. */
+  /** The entry's sequence number. It starts at 1 for each new primary-backup pair. */
   readonly sn: number;
   /** The guest's instruction count when the event happened. */
   readonly ic: number;
@@ -16,9 +16,12 @@ export interface Entry {
   readonly data?: unknown;
 }
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/** The protocol's key decisions, one method each. Tests override a method to inject a bug. */
 export interface HostRules {
-  /** The Output Rule (§2.2). Returns true if the output with entry `sn` may be released. */
+  /**
+   * The Output Rule (§2.2). Returns true if the output whose log entry has the number `sn` may be
+   * released, given that the backup has acknowledged the entries up to `acknowledged`.
+   */
   mayLeave(sn: number, acknowledged: number): boolean;
   /** Returns true if a backup with `left` entries still to replay may go live (§2.3). */
   hasReplayed(left: number): boolean;
@@ -39,7 +42,9 @@ export interface RoleContext {
   readonly rules: HostRules;
   readonly guest: Guest;
   readonly generation: number;
-  /** Sends a message of this generation to the peer. */
+  /**
+   * Sends a message to the other host of the pair, tagged with the pair's number (`generation`).
+   */
   readonly sendToPeer: (type: string, message?: object) => void;
 }
 

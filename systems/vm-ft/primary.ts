@@ -17,7 +17,7 @@ interface HeldOutput {
 const STEPS_PER_SLICE = 4;
 const TIMER_INTERRUPT_MS = 6;
 
-/** A host's primary role. It can outlast several backups, and opens a logging channel for each. */
+/** A host's primary role. It lasts across backup failures, with a new log for each new backup. */
 export class Primary implements Devices {
   protected context: RoleContext;
   /** The logging channel. Undefined while the primary runs without a backup. */
@@ -34,7 +34,9 @@ export class Primary implements Devices {
     this.context = context;
   }
 
-  /** Starts the log of a new generation. All outputs wait for the backup from now on (§3.1). */
+  /**
+   * Starts an empty log for a new backup. From now on, every output waits for that backup (§3.1).
+   */
   startLogging(context: RoleContext, backupHasGuest: boolean): void {
     this.context = context;
     this.logged = 0;
@@ -98,7 +100,7 @@ export class Primary implements Devices {
     return this.channel?.unacknowledged.length ?? 0;
   }
 
-  /** Sends an entry to the backup, if there is one. Returns `data`. */
+  /** Sends a log entry to the backup, if there is a backup. Returns `data` unchanged. */
   protected log<T>(kind: EntryKind, data: T): T {
     if (this.channel === undefined) return data;
     const { env, config, guest, generation } = this.context;
@@ -131,7 +133,8 @@ export class Primary implements Devices {
   }
 
   /**
-   * Holds a disk write under the Output Rule, because the backup can read the shared disk (§4.1).
+   * Writes a disk block once the backup has acknowledged the write's log entry. A write counts as
+   * an output under the Output Rule, because the backup uses the same disk after a failover (§4.1).
    */
   write(block: string, content: string): void {
     this.holdOutput(() => this.writeToDisk(block, content));

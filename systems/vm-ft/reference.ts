@@ -3,10 +3,11 @@ import type { FtHost, HostConfig } from './contract.ts';
 import { Host } from './host.ts';
 import { type HostRules, hostRules } from './log.ts';
 
-/** The replaceable parts of VMware FT. */
+/** The parts of VMware FT that a user's implementation or an injected bug can replace. */
 export interface HostLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation uses `rules`.
+   * Starts a host. A user's implementation exports this function and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makeFtHost: (env: Env, config: HostConfig, rules: HostRules) => FtHost;
   readonly rules: HostRules;

@@ -1,4 +1,4 @@
-/** The scenarios that VMware FT has in addition to the standard ones. */
+/** VMware FT's own scenarios, which add to those that `defineSystem` generates for every system. */
 import {
   type ClientLoad,
   drawTextClients,
@@ -25,7 +25,10 @@ export type HostParams = SystemParams<
 
 type HostScenario = SystemScenario<HostParams, HostLayers, HostObserver, HostEvent>;
 
-/** A key count that is high enough for many replies to reveal a key's token for the first time. */
+/**
+ * A large number of keys, so that many requests are the first for their key. Only the first request
+ * for a key generates a random value, which a diverged backup would get wrong.
+ */
 const MANY_KEYS = 40;
 
 const chaos: HostScenario = {
@@ -43,8 +46,8 @@ const chaos: HostScenario = {
         { ...aimed, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
       ],
     });
-    // Drop the crash that accompanies a disk error, because it could hit the only copy of the
-    // guest.
+    // `planChaos` can pair a disk error with a crash. Remove those crashes, because they could hit
+    // the only host that has a copy of the guest.
     const isTolerated = ({ id }: FaultAction): boolean =>
       !id.startsWith('disk-error') || !id.endsWith('crash');
     return { ...decisions, faults: faults.filter(isTolerated) };
@@ -53,8 +56,8 @@ const chaos: HostScenario = {
 };
 
 /**
- * Crashes the primary around an output. In half of the runs, the logging channel is cut just before
- * the crash, so the primary must not release any further output.
+ * Crashes the primary just before or after it releases an output. In half of the runs, the link to
+ * the backup is cut shortly before, so that the Output Rule must hold back all further outputs.
  */
 const takeover: HostScenario = {
   name: 'vm-ft/takeover',
@@ -77,20 +80,22 @@ const takeover: HostScenario = {
   async run(t) {
     const { timeoutMs, replaySteps } = t.params;
     await t.clientsDone();
-    // A backup that is slower than the primary's four steps per slice has more left to replay.
+    // Allow more time if the backup is slower than the primary (`replaySteps` below 4), because it
+    // then has more of the log to replay before it can go live.
     const limitMs = timeoutMs + 600 * Math.max(1, 4 / replaySteps);
     expectPrompt(t, 'clients are served again in time', limitMs);
   },
 };
 
 /**
- * Crashes the backup at the test-and-set, after the primary has won it. If the backup won and then
- * crashed, the guest would be lost.
+ * Crashes the backup just before or after its test-and-set. The primary must already have won the
+ * test-and-set. If the backup won and then crashed, no host would be left to run the guest.
  */
 const backupFails: HostScenario = {
   name: 'vm-ft/backup-fails',
-  description: 'the backup is cut off, and crashes at the test-and-set',
-  // Not graded, because which host reaches the disk first depends on the implementation's timing.
+  description: 'the backup is cut off from the primary, and crashes while it tries to go live',
+  // Do not use this scenario to grade a user's implementation. Whether the primary reaches the disk
+  // first depends on the implementation's timing.
   isGraded: false,
   atLeast: { operations: 110, crashes: 1 },
   plan(stream) {
@@ -107,7 +112,8 @@ const backupFails: HostScenario = {
 
 const shortLives: HostScenario = {
   name: 'vm-ft/short-lives',
-  description: 'two hosts keep restarting, and receive late messages of earlier generations',
+  description:
+    'two hosts keep restarting, and receive late messages from earlier primary-backup pairs',
   defaults: { hosts: 2, timeoutMs: 40 },
   atLeast: { operations: 110, crashes: 3 },
   plan: (stream) => ({
@@ -131,7 +137,8 @@ const cutOff: HostScenario = {
   defaults: { buffer: 10 },
   atLeast: { operations: 110 },
   plan: () => ({
-    // Both hosts may reach the disk at the same instant, and then either may win.
+    // Order simultaneous events randomly, so that either host can win the test-and-set when both
+    // reach the disk at the same instant.
     ties: 'random',
     faults: [200, 700, 1200].map((atMs, i) => ({
       id: `cut${i}`,
@@ -146,7 +153,8 @@ const cutOff: HostScenario = {
 
 const paused: HostScenario = {
   name: 'vm-ft/paused',
-  description: 'the primary pauses for longer than the timeout, and then performs an old write',
+  description:
+    'the primary pauses until its backup has gone live, and then attempts a stale disk write',
   atLeast: { operations: 110 },
   plan: (stream, params) => ({
     clients: drawTextClients(stream, { ...params, thinkMs: 5 }),

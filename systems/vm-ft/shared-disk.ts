@@ -12,8 +12,9 @@ export function tryDisk<T>(operation: () => T): T | undefined {
 }
 
 /**
- * The atomic test-and-set of §2.3. It is atomic because no other node runs during one event.
- * @returns true if this host is the generation's winner, or undefined if the disk failed
+ * The atomic test-and-set of §2.3, which decides which host of a pair may go live. Its read and
+ * write are atomic because the simulator runs no other node during an event handler.
+ * @returns true if this host won, false if its peer won, or undefined if the disk failed
  */
 export function testAndSet({ disk, id }: Env, generation: number): boolean | undefined {
   return tryDisk(() => {
@@ -25,8 +26,9 @@ export function testAndSet({ disk, id }: Env, generation: number): boolean | und
 }
 
 /**
- * Makes the disk reject writes from hosts of earlier generations. A primary that was only paused
- * may still have an acknowledged write to perform (not in the paper).
+ * Makes the shared disk reject writes from hosts of earlier generations (primary-backup pairs). The
+ * paper has no fencing. It is needed because an old primary that was only paused could resume and
+ * perform a write that the backup had acknowledged before the pause.
  * @returns false if the disk failed
  */
 export function fence({ disk }: Env, generation: number): boolean {

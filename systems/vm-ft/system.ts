@@ -10,7 +10,7 @@ import { hostLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 
-/** The time that a spare host gets to become a backup. */
+/** The time within which a spare host must become the new backup once the faults have ended. */
 const REJOIN_MS = 500;
 
 export const vmFt: Pack = defineSystem({
@@ -19,9 +19,13 @@ export const vmFt: Pack = defineSystem({
   title: 'VMware FT',
   params: {
     hosts: z.int().min(2).max(5).default(3).describe('number of hosts, including spares'),
-    timeoutMs: settableMs(20, 100, 'silence after which a host suspects that its peer has failed'),
+    timeoutMs: settableMs(20, 100, 'time without a message after which a host suspects its peer'),
     buffer: z.int().min(1).default(50).describe('maximum number of unacknowledged log entries'),
-    replaySteps: z.int().min(1).default(8).describe("backup's steps per four of the primary"),
+    replaySteps: z
+      .int()
+      .min(1)
+      .default(8)
+      .describe('number of instructions that the backup runs for every four that the primary runs'),
   },
   defaults: { operations: 30 },
   layers: hostLayers,
@@ -63,7 +67,11 @@ export const vmFt: Pack = defineSystem({
   measurements: [logging],
   bugs,
   checkTitles: {
-    'one host goes live in a generation': 'at most one host goes live per generation',
+    'one host goes live in a generation': 'at most one host of a primary-backup pair goes live',
+    'both guests are in the same state at each entry':
+      "the backup's guest is in the same state as the primary's at each log entry",
+    'the guest stops when the buffer is full':
+      'the primary pauses its guest while too many log entries are unacknowledged',
     'no output leaves before the backup can follow':
       'the primary sends output only after the backup has its log entry',
     'there is a backup again': 'a new backup is started after a failure',
@@ -75,9 +83,9 @@ export const vmFt: Pack = defineSystem({
       source: 'VMware FT §2',
       tests: [],
       questions: [
-        'Is every input in the log, and is every interrupt delivered at its exact step?',
-        'Which entry must the backup acknowledge before an output is released?',
-        'What does a host do if its peer is only cut off?',
+        'Is every input in the log, and is every interrupt delivered at its exact instruction?',
+        'Which log entry must the backup acknowledge before an output is released?',
+        'What does a host do if its peer is unreachable but still running?',
       ],
     },
     {
@@ -85,7 +93,10 @@ export const vmFt: Pack = defineSystem({
       guarantee: 'a host that runs alone gets a new backup',
       source: 'VMware FT §3.1',
       tests: [],
-      questions: ['What happens if the copy of the guest, or the request for it, is lost?'],
+      questions: [
+        "What happens if a spare host's request to join is lost, or the copy of the guest sent " +
+          'to it?',
+      ],
     },
   ],
   figures,

@@ -54,8 +54,8 @@ function testAndSetOf({ updates, fields }: NodeState<ShownHost>): DataCell {
     return { text: 'won', tone: 'good' };
   }
   if (fields.role !== 'spare') return '-';
-  // A host becomes a spare when it loses the test-and-set, but also when it starts. Only the update
-  // at the start includes `generation`, which distinguishes the two cases.
+  // A host's role changes to `spare` when it loses the test-and-set, but also when it boots. The
+  // two cases differ in that only booting changes the published `generation` as well.
   const change = updates.findLast(({ changed }) => changed.role !== undefined)?.changed;
   const hasLost = change?.role === 'spare' && change.generation === undefined;
   return hasLost ? { text: 'lost', tone: 'bad' } : '-';
@@ -159,7 +159,7 @@ const messageLabels: MessagesView = {
     join: () => 'offer to back up',
     copy: (_: InGeneration, { to }: Sent) => ({
       short: 'copy of the guest',
-      told: `sends ${to} a copy of the guest, and holds all outputs for it from now on`,
+      told: `sends a copy of the guest to ${to}, which becomes its new backup`,
     }),
   },
 };
