@@ -19,8 +19,9 @@ class LocalSyncServer extends Server {
 }
 
 /**
- * A server that inserts a sync before each read. The sync gets a fractional request ID, which keeps
- * the requests in order and shows that the client must not see its reply.
+ * A server that inserts a `sync` before each read. The `sync` gets the read's request ID minus 0.5,
+ * so that IDs still increase. The server drops replies with a fractional ID, which hides the `sync`
+ * from the client.
  */
 class SyncingServer extends Server {
   override onRequest(connection: ClientConnection, request: Request): void {
@@ -36,11 +37,11 @@ class SyncingServer extends Server {
 export const bugs: readonly Bug<ZooKeeperLayers>[] = [
   {
     id: 'ZK1',
-    title: 'A server accepts a client that has seen more than it has',
+    title: "A server accepts a client that has seen a newer state than the server's own",
     guarantee: 'a session never sees an older state after a newer one',
     lesson:
-      'Servers lag by different amounts. A client that moves sends the last zxid it saw, and ' +
-      'a server that has not reached that zxid must reject it.',
+      'Servers lag by different amounts. A client that switches servers sends the last zxid that ' +
+      'it saw. A server that has not reached that zxid must reject the client.',
     scenarios: ['zookeeper/cut-off'],
     layers: { rules: { mayConnect: () => true } },
   },
@@ -49,8 +50,8 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     title: 'A reply overtakes the watch event for the same change',
     guarantee: 'a client is notified of a change before it sees the changed state',
     lesson:
-      'A client relies on what it has read until its watch triggers. If new state arrives first, ' +
-      'the client mixes it with the old state.',
+      'A client assumes that a value it has read is current until its watch triggers. If a reply ' +
+      'shows newer state before the watch event arrives, the client mixes old and new data.',
     scenarios: ['zookeeper/chaos'],
     layers: {
       rules: {
@@ -77,14 +78,15 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     title: 'A write is applied even if an earlier one was lost',
     guarantee: 'if a write takes effect, so have all earlier writes on its connection',
     lesson:
-      "Some of a client's writes can be lost with a leader, while later ones reach the next " +
-      'leader. A configuration is then marked as ready although a part of it is missing.',
+      "A leader crash can lose some of a client's pipelined writes, while later ones reach the " +
+      'next leader. A client that writes a configuration and then creates a "ready" znode can ' +
+      'thus mark an incomplete configuration as ready.',
     scenarios: ['zookeeper/configuration'],
     layers: { rules: { isNext: (write, session) => write.connection === session.connection } },
   },
   {
     id: 'ZK5',
-    title: 'A follower replies to sync by itself',
+    title: 'A server replies to sync without going through the leader',
     guarantee: 'a read after sync sees all writes that completed earlier',
     lesson:
       'A follower cannot tell how far behind it is. Only when its sync returns through the log ' +
@@ -98,8 +100,8 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     title: 'A sequential znode is numbered by the count of its siblings',
     guarantee: 'a later sequential znode has a higher number',
     lesson:
-      'The count falls when a child is deleted. A number is then reused, and a new client jumps ' +
-      'ahead in the queue for a lock.',
+      'The number of siblings falls when one is deleted. A new znode can then get a lower ' +
+      'sequence number than an existing one, so its client jumps the queue for a lock.',
     scenarios: ['zookeeper/locks'],
     layers: { rules: { nextSequence: (_parent, children) => children.length } },
   },

@@ -24,7 +24,10 @@ interface Call {
 /** Receives a client's traffic in order, so that a test can check it. */
 export interface ClientListener {
   onSend(request: Request): void;
-  /** @param request undefined if no pending request has the reply's ID */
+  /**
+   * Called for each reply that the client receives.
+   * @param request the request that the reply belongs to, or undefined if none has the reply's ID
+   */
   onReply(reply: Reply, request: Request | undefined): void;
   onEvent(event: WatchEvent): void;
   onConnectionLost(): void;
@@ -46,7 +49,7 @@ export class ZooKeeper {
   private sentAt = 0;
   private lastId = 0;
   private readonly waiting: Call[] = [];
-  /** The requests that wait for a connection. */
+  /** The requests that are queued until the client is connected to a server. */
   private readonly unsent: Call[] = [];
   private readonly watches = new Map<string, (() => void)[]>();
 
@@ -98,7 +101,8 @@ export class ZooKeeper {
       done: (result) => {
         if (result.error === 'connection lost') return;
         this.session = result.session ?? 0;
-        // The session has expired. The next connection starts a new one.
+        // A reply without a session ID means that the session has expired. Reconnect to start a new
+        // session.
         if (this.session === 0) return this.reconnect();
         this.isConnected = true;
         for (const call of this.unsent.splice(0)) this.send(call);

@@ -12,7 +12,7 @@ export type { ClientEntry, Entry, Outcome, Session, Write, Znode } from './tree.
 
 /** The server's end of an ordered connection to a client. */
 export interface ClientConnection {
-  /** A name that no other connection has. */
+  /** A unique ID for this connection. */
   readonly id: string;
   /** The time of the last message from the client, on the clock of `env.monotonic`. */
   readonly heardAt: number;
@@ -27,22 +27,27 @@ export interface ZooKeeperServer {
   onRequest(connection: ClientConnection, request: Request): void;
   /** Called when a client has closed its connection. */
   onClosed(connection: ClientConnection): void;
-  /** Called just after the tree has applied the log entry number `zxid`, on every server. */
+  /** Called on every server just after its tree of znodes has applied log entry number `zxid`. */
   onApplied(entry: Entry, outcome: Outcome, zxid: number): void;
-  /** Called when a snapshot has replaced the tree, which skips some calls of `onApplied`. */
+  /**
+   * Called when the server has caught up by installing a snapshot of the tree. `onApplied` is not
+   * called for the log entries that the snapshot covers.
+   */
   onRestored(): void;
   /**
-   * Called every `sessionMs / 6`. Closes the connections that are stuck or silent.
-   * @returns the sessions whose clients were heard from since the last call, which keeps them alive
+   * Closes the connections whose client has gone silent, or whose oldest request has waited too
+   * long. Faultlab calls it every `sessionMs / 6` ms.
+   * @returns the IDs of the sessions whose clients sent a message since the last call. The leader
+   *   renews these sessions
    */
   checkConnections(): readonly number[];
 }
 
 /** The settings of a server. */
 export interface ZooKeeperConfig {
-  /** This server's copy of the tree. It may be arbitrarily far behind. */
+  /** This server's copy of the tree of znodes. It may lag arbitrarily far behind the leader's. */
   readonly tree: Pick<Tree, 'zxid' | 'node' | 'children' | 'session'>;
-  /** Sends an entry to the leader, for the log. It may be lost without notice. */
+  /** Asks the leader to append an entry to the replicated log. The entry may be silently lost. */
   readonly submit: (entry: ClientEntry) => void;
   /** The time after which the leader ends the session of a silent client, in ms. */
   readonly sessionMs: number;
@@ -51,7 +56,10 @@ export interface ZooKeeperConfig {
 /** Creates a server with no open connections. Called when a node starts, and after each crash. */
 export type MakeZooKeeperServer = (env: Env, config: ZooKeeperConfig) => ZooKeeperServer;
 
-/** The crash points of a server. Faultlab itself triggers the first one, before `onApplied`. */
+/**
+ * The names of the steps at which scenarios can crash a server. Faultlab marks the first step
+ * itself, just before it calls `onApplied`. A server marks the second by calling `env.point`.
+ */
 export const crashPoints: readonly string[] = [
   'server:applied-before-reply',
   'server:event-before-reply',

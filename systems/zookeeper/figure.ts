@@ -15,9 +15,9 @@ import { Replica } from './replica.ts';
 import { Tree } from './tree.ts';
 
 /**
- * Operations per second with only reads or only writes, from Table 1. A read costs CPU time on its
- * server, and a write on every server. The simulation runs `SLOWER` times slower, which keeps the
- * ratios.
+ * The ensemble's operations per second with only reads and with only writes, by number of servers.
+ * The values are those of the paper's Table 1 divided by `SLOWER`, which makes the simulation
+ * cheaper. They determine the CPU time of a read (on one server) and of a write (on every server).
  */
 const RATES: Readonly<Record<number, { readonly reads: number; readonly writes: number }>> = {
   3: { reads: 870, writes: 210 },
@@ -30,13 +30,18 @@ const SLOWER = 100;
 /** The number of outstanding requests per client. */
 const WINDOW = 10;
 const CLIENTS_PER_SERVER = 2;
-/** A session timeout that never expires, because nothing fails. */
+/**
+ * A session timeout that is longer than any run, so that no session expires during a measurement.
+ */
 const FOREVER_MS = 10_000_000;
 
 /** The time allowed for the first leader election. */
 const ELECTION_MS = 2000;
 
-/** Wraps a server so that one CPU handles each applied entry and each reply to a read in turn. */
+/**
+ * Wraps a server so that applying a log entry and replying to a read each take CPU time. The server
+ * has a single CPU, so this work queues up.
+ */
 function withCpuCosts(
   env: Env,
   server: ZooKeeperServer,
@@ -75,7 +80,12 @@ export const throughput: Scenario = defineScenario({
   params: z.object({
     servers: z.literal([3, 5, 7, 9, 13]).default(3).describe('number of servers: 3, 5, 7, 9 or 13'),
     reads: z.int().min(0).max(100).default(50).describe('percentage of reads'),
-    seconds: z.int().min(1).max(1000).default(10).describe('how long requests are counted'),
+    seconds: z
+      .int()
+      .min(1)
+      .max(1000)
+      .default(10)
+      .describe('duration of the measurement, in seconds'),
   }),
   plan: () => ({ profile: 'steady' }),
   setup(t) {
@@ -100,8 +110,8 @@ export const throughput: Scenario = defineScenario({
       const zk = new ZooKeeper(env, [ids[Number(env.id.slice(1)) % servers]!], FOREVER_MS);
       let deck: boolean[] = [];
       const next = (): void => {
-        // Draw from a shuffled deck with an exact share of reads per 100 requests. This gives a
-        // stable mean with fewer requests.
+        // Pick each operation from a shuffled list of 100 that has exactly `reads` reads. The
+        // measured throughput then converges faster than with independent random choices.
         if (deck.length === 0) {
           deck = env.random.shuffle(Array.from({ length: 100 }, (_, i) => i < reads));
         }
@@ -118,7 +128,7 @@ export const throughput: Scenario = defineScenario({
     return completed;
   },
   async run(t, completed) {
-    // Wait until the queues are full.
+    // Warm up until a leader has been elected and the servers' request queues are full.
     await t.sleep(ELECTION_MS + 5000);
     const before = completed.count;
     await t.sleep(1000 * t.params.seconds);
@@ -127,13 +137,13 @@ export const throughput: Scenario = defineScenario({
 });
 
 /**
- * Figure 5 of the paper. The CPU costs are fitted to both ends of each curve, so only the points in
- * between test the model.
+ * Figure 5 of the paper. The CPU costs are calibrated to the throughput at 0% and at 100% reads, so
+ * the points for mixed workloads are predictions.
  */
 export const figure5: Figure = {
   name: '5',
   title: 'Throughput of a saturated ensemble, by the share of reads',
-  source: 'Hunt and others, USENIX ATC 2010, Figure 5 (digitised); costs from its Table 1',
+  source: 'Hunt et al., USENIX ATC 2010, Figure 5 (digitised), with CPU costs from Table 1',
   kind: 'calibrated',
   calibratedOn: 'the throughput with only reads and with only writes, from Table 1',
   brokenBy: 'ZK7',

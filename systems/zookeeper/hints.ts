@@ -34,7 +34,7 @@ export const hints: readonly Hint[] = [
     source: 'ZooKeeper §2.1 to §2.3',
     tests: [],
     questions: [
-      'In onApplied, do you send the events of all connections before any reply?',
+      'In onApplied, do you send the watch events to all clients before you send any reply?',
       'Do you set a watch when the read executes, and remove it when it triggers?',
       'What happens to the watches when a snapshot replaces the tree?',
     ],
@@ -52,7 +52,7 @@ export const hints: readonly Hint[] = [
     tests: [],
     questions: [
       'Do you submit each write and each sync once, numbered from 0 on each connection?',
-      'Do you close the connection, without replying, if the outcome of a write is not valid?',
+      "If a write's outcome has isValid: false, do you close the connection without replying?",
     ],
   },
   {
@@ -61,12 +61,12 @@ export const hints: readonly Hint[] = [
       'an idle client keeps its session',
       'reads are local',
     ],
-    guarantee: 'a connected client keeps its session, and can read from its server alone',
+    guarantee: 'a connected client keeps its session, and its reads need no other server',
     source: 'ZooKeeper §4.4',
     tests: [],
     questions: [
       'Does checkConnections() return the sessions of clients that only send pings?',
-      "Do you reply 'session expired' only if the outcome of a connect entry is not valid?",
+      "Do you reply 'session expired' only if a connect entry's outcome has isValid: false?",
       'Does a read need the log or another server?',
     ],
   },

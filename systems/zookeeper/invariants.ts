@@ -19,18 +19,30 @@ function differences(before: Nodes, after: Nodes): string[] {
   });
 }
 
-/** The state that the checks and selectors of one run share: the tree after every log entry. */
+/**
+ * Records the tree of znodes after every log entry of one run. The checks compare replies with
+ * these states, and faults use the other fields to find their targets.
+ */
 export class ZooKeeperObserver {
   readonly replicas: Map<string, Replica> = new Map();
-  /** The client that is about to write under its lock, if any. */
+  /**
+   * The client that is between its read and its write while holding the lock, if any. The scenario
+   * `zookeeper/paused-holder` pauses this client.
+   */
   holder: string | undefined;
   /** The sequential znodes that clients have created. */
   readonly sequentialNodes: { readonly zxid: number; readonly path: string }[] = [];
-  /** True if the latest `applied` event was the first one for its log entry. */
+  /**
+   * True if the latest `applied` event came from the first server to apply its log entry.
+   * Invariants use it to check each state only once.
+   */
   isNewEntry = false;
   private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
   private readonly states = new Map<number, Nodes>();
-  /** The zxids of the entries that trigger each watch. */
+  /**
+   * Maps each watch name (a path, or "children of PATH") to the zxids of the entries that trigger
+   * it.
+   */
   private readonly changes = new Map<string, number[]>();
 
   constructor(t: Pick<Tester<unknown, unknown>, 'reveal'>) {
@@ -58,7 +70,7 @@ export class ZooKeeperObserver {
     return childrenIn(this.nodesAt(this.states.size), path);
   }
 
-  /** Returns true if an entry after `after`, up to and including `upTo`, triggers the watch. */
+  /** Returns true if a log entry with a zxid in the range (`after`, `upTo`] triggers the watch. */
   hasChanged(watch: string, after: number, upTo: number): boolean {
     return this.changes.get(watch)?.some((zxid) => zxid > after && zxid <= upTo) ?? false;
   }
@@ -79,19 +91,23 @@ const sameEntries: Invariant = {
     return (event, { node }) => {
       const { zxid, nodes } = event.state;
       const { outcome } = event;
-      const text = JSON.stringify([outcome, outcome.changed.map((path) => nodes[path])]);
-      const first = outcomes.get(zxid);
-      if (first === text) return undefined;
-      if (first !== undefined) {
-        const message = `entry ${zxid} results in ${text} on ${node}, but in ${first} elsewhere`;
-        return { message, kind: `entry ${zxid} comes to ${text} on ${node}, not ${first}` };
+      const result = JSON.stringify([outcome, outcome.changed.map((path) => nodes[path])]);
+      const firstResult = outcomes.get(zxid);
+      if (firstResult === result) return undefined;
+      if (firstResult !== undefined) {
+        return {
+          message:
+            `log entry ${zxid} had the result ${result} on ${node}, but the result ` +
+            `${firstResult} on the first server that applied it`,
+          kind: `entry ${zxid} comes to ${result} on ${node}, not ${firstResult}`,
+        };
       }
-      outcomes.set(zxid, text);
+      outcomes.set(zxid, result);
       const before = observer.nodesAt(zxid - 1);
-      const taken = Object.keys(before).find(
+      const znodePath = Object.keys(before).find(
         (path) => nodes[path] !== undefined && nodes[path].owner !== before[path]!.owner,
       );
-      if (taken !== undefined) return `entry ${zxid} changes the owner of ${taken}`;
+      if (znodePath !== undefined) return `entry ${zxid} changes the owner of ${znodePath}`;
       return outcome.isValid ? checkSession(event) : undefined;
     };
   },
@@ -114,7 +130,9 @@ function sessionOrderCheck(): (event: AppliedEvent) => Problem | undefined {
     lastWrites.set(session, id);
     if (id > previous) return undefined;
     return {
-      message: `request ${id} of session ${session} was applied after its request ${previous}`,
+      message:
+        `request ${id} of session ${session} was applied after request ${previous} of the same ` +
+        'session, which violates FIFO order',
       kind: `request ${id} of session ${session} is carried out after its request ${previous}`,
     };
   };
@@ -127,8 +145,13 @@ const ephemeralNodesHaveSessions: Invariant = {
     (observer) =>
     ({ state: { nodes, sessions } }) => {
       if (!observer.isNewEntry) return undefined;
-      const orphan = Object.entries(nodes).find(([, { owner }]) => owner !== 0 && !sessions[owner]);
-      return orphan && `the session of ${orphan[0]} has ended`;
+      const [path] =
+        Object.entries(nodes).find(([, { owner }]) => owner !== 0 && !sessions[owner]) ?? [];
+      if (path === undefined) return undefined;
+      return {
+        message: `the ephemeral znode ${path} still exists although its session has ended`,
+        kind: `the session of ${path} has ended`,
+      };
     },
 };
 
@@ -140,7 +163,11 @@ const parentsAreRegular: Invariant = {
     ({ state: { nodes } }) => {
       if (!observer.isNewEntry) return undefined;
       const orphan = Object.keys(nodes).find((path) => nodes[parentOf(path)]?.owner !== 0);
-      return orphan && `${orphan} is there, and ${parentOf(orphan)} is ephemeral or gone`;
+      if (orphan === undefined) return undefined;
+      return {
+        message: `znode ${orphan} exists, but its parent ${parentOf(orphan)} is ephemeral or missing`,
+        kind: `${orphan} is there, and ${parentOf(orphan)} is ephemeral or gone`,
+      };
     },
 };
 

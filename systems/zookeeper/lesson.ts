@@ -30,8 +30,8 @@ const challenge: Challenge = {
   },
   solution: [cutOffS0, crashS1],
   debrief:
-    'A stale server is allowed to reply to reads, but not to a client that has seen newer state. ' +
-    'The zxid that the client carries is the only way for the server to know.',
+    'A server that lags may serve reads, but not to a client that has already seen newer state. ' +
+    "The server can detect that case only by comparing its own zxid with the client's.",
 };
 
 export const neverBack: Lesson = {
@@ -65,8 +65,8 @@ export const neverBack: Lesson = {
       change: { moves: [cutOffS0, crashS1] },
       ask: {
         question: 'c0 times out and connects to s0, which is behind. What does s0 do?',
-        options: ['It serves its older state', 'It closes the connection'],
-        answer: 'It closes the connection',
+        options: ['s0 serves its older state', 's0 closes the connection'],
+        answer: 's0 closes the connection',
       },
       windowMs: [1990, 2830],
       say:
@@ -86,14 +86,18 @@ export const neverBack: Lesson = {
       act: 'Let s0 accept any client',
       change: { moves: [cutOffS0, crashS1], specimen: 'ZK1' },
       ask: {
-        question: 'Without that check, what can c0 read from s0?',
-        options: ['Only what it has already seen', 'A state without its own completed writes'],
-        answer: 'A state without its own completed writes',
+        question:
+          "This time s0 is behind, but ignores the client's zxid. What can client c0 read from s0?",
+        options: [
+          'Only the state that c0 has already seen',
+          "A state that lacks c0's own completed writes",
+        ],
+        answer: "A state that lacks c0's own completed writes",
       },
       windowMs: [1990, 2830],
       say:
-        's0 replies with a lower zxid than c0 has seen, so the writes that c0 made in between ' +
-        'have vanished from its point of view.',
+        "s0 replies with a lower zxid than c0 has already seen. From c0's point of view, its own " +
+        'latest writes have vanished.',
       highlight: [
         { node: 's0', note: 'behind' },
         { message: 'segment', from: 'c0', to: 's0' },

@@ -5,7 +5,9 @@ import type { ZooKeeper } from './client.ts';
 import { ensureNode, leaderOf, type Lock, lock, unlock } from './recipes.ts';
 import { type ClientContext, connect } from './session-checker.ts';
 
-/** The znode whose children hold the lock or wait for it. */
+/**
+ * The lock's parent znode. Each client that holds the lock or waits for it has a child znode here.
+ */
 export const LOCK = '/lock';
 
 /** The name of a node that takes the lock and never releases it. The scenario crashes this node. */
@@ -22,7 +24,10 @@ interface Access {
 }
 
 interface StoreService {
-  /** Returns the key's previous value, or false if the token is outdated. */
+  /**
+   * Reads or replaces a key's value. Returns the previous value, or false if the store rejects the
+   * request because it has seen a newer fencing token.
+   */
   access(request: Access): string | false;
 }
 
@@ -52,13 +57,17 @@ export function addLockNodes(context: ClientContext, isFenced: boolean): void {
     const { path } = await lock(zk, LOCK, env.id);
     const leader = (await leaderOf(zk, LOCK)) ?? env.id;
     const hasLost = !observer.newestChildren(LOCK).includes(path);
-    t.expect('who holds the lock leads', hasLost || leader === env.id, () => {
-      return `${env.id} holds ${path}, and ${leader} is said to lead`;
-    });
+    t.expect('who holds the lock leads', hasLost || leader === env.id, () => ({
+      message: `${env.id} holds the lock (${path}), but leaderOf() returned ${leader}`,
+      kind: `${env.id} holds ${path}, and ${leader} is said to lead`,
+    }));
   });
 }
 
-/** A client that appends by reading and replacing a value, which only the lock makes atomic. */
+/**
+ * A client that appends to a value in the external store by reading it and writing it back. It
+ * holds the ZooKeeper lock meanwhile, because the store itself has no atomic append.
+ */
 export class LockingClient implements TextClerk {
   private readonly env: Env;
   private readonly context: ClientContext;
@@ -93,17 +102,24 @@ export class LockingClient implements TextClerk {
     const { t, observer } = this.context;
     const queue = observer.newestChildren(LOCK);
     const own = queue.filter((path) => path.startsWith(`${LOCK}/${this.name}-`));
-    t.expect('a client has one place in line', own.length <= 1, () => own.join(' and '));
-    // Check only that no earlier client is still in the queue. This client may already have lost
-    // the lock again, which is legal.
+    t.expect('a client has one place in line', own.length <= 1, () => ({
+      message: `${this.name} has several znodes in the lock's queue: ${own.join(', ')}`,
+      kind: own.join(' and '),
+    }));
+    // Check that no client with a lower sequence number is still in the lock's queue. Do not check
+    // that this client still holds the lock, because its session may have expired already.
     const ahead = queue.filter((path) => path.slice(-10) < held.path.slice(-10));
     const isFirst = ahead.length === 0 || !queue.includes(held.path);
-    t.expect('a lock goes to the first in line', isFirst, () => {
-      return `${held.path} gets the lock before ${ahead.join(', ')}`;
-    });
+    t.expect('a lock goes to the first in line', isFirst, () => ({
+      message: `${held.path} got the lock although ${ahead.join(', ')} came earlier in the queue`,
+      kind: `${held.path} gets the lock before ${ahead.join(', ')}`,
+    }));
   }
 
-  /** Returns the previous value, or false if the store has seen a later lock holder. */
+  /**
+   * Appends `text` to a key in the external store, and returns the previous value. Returns false if
+   * the store rejects `token` because another client has acquired the lock since.
+   */
   private async appendUnderLock(token: number, key: string, text: string): Promise<string | false> {
     const { observer } = this.context;
     const before = await this.access({ token, key });

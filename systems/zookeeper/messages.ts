@@ -24,7 +24,7 @@ export type Request = { readonly id: number } & (Connect | Read | Write | { read
 
 export interface Reply {
   readonly id: number;
-  /** The number of log entries whose effects the reply reflects. */
+  /** The zxid of the state that the reply is based on: the number of log entries applied to it. */
   readonly zxid: number;
   readonly error?: WriteError | 'session expired' | undefined;
   readonly session?: number | undefined;
@@ -34,7 +34,10 @@ export interface Reply {
   readonly children?: readonly string[] | undefined;
 }
 
-/** The notification that a watch has triggered. `event` is the result of {@link watchedBy}. */
+/**
+ * The notification that a watch has triggered. `event` names the watch: a znode's path, or
+ * "children of PATH" (see {@link watchedBy}).
+ */
 export interface WatchEvent {
   readonly event: string;
   readonly zxid: number;

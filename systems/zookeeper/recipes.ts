@@ -1,4 +1,4 @@
-/** Recipes (§2.4). They run on clients, and the servers know nothing about locks or leaders. */
+/** Locks and leader election, built on the client API as in §2.4. They run entirely on clients. */
 import type { ZooKeeper } from './client.ts';
 
 /** A held lock. Its znode is ephemeral, so the lock is released when the session ends. */
@@ -30,7 +30,8 @@ const numberOf = (path: string): number => Number(path.slice(-10));
 export async function lock(zk: ZooKeeper, root: string, name: string): Promise<Lock> {
   for (;;) {
     const children = await list(zk, root);
-    // After a lost connection, an earlier create may or may not have taken effect.
+    // Look for this client's own znode first. A `create` whose connection was lost may have
+    // succeeded, and must not be repeated in that case.
     const position = children.findIndex((child) => child.startsWith(`${root}/${name}-`));
     const mine = children[position];
     if (mine === undefined) {
@@ -52,8 +53,8 @@ export async function unlock(zk: ZooKeeper, { path }: Lock): Promise<void> {
 }
 
 /**
- * Returns the lock's holder, which is the leader in an election. The result may be stale by the
- * time it arrives.
+ * Returns the name of the client that holds the lock. If the lock is used for leader election, that
+ * client is the leader. The result may be stale by the time it arrives.
  */
 export async function leaderOf(zk: ZooKeeper, root: string): Promise<string | undefined> {
   const [first] = await list(zk, root);

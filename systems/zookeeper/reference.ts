@@ -3,11 +3,13 @@ import type { ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
 import { Server, type ServerRules, serverRules } from './server.ts';
 import { type TreeRules, treeRules } from './tree.ts';
 
-/** The replaceable parts of ZooKeeper. */
+/**
+ * The parts of ZooKeeper that a user's implementation, a scenario or an injected bug can replace.
+ */
 export interface ZooKeeperLayers {
   /**
-   * The function that an implementation exports. Only the reference implementation and the tree use
-   * `rules`.
+   * Creates a server. A user's implementation exports this function and can ignore `rules`, which
+   * exists to inject bugs into the reference implementation.
    */
   readonly makeZooKeeperServer: (
     env: Env,
@@ -15,7 +17,10 @@ export interface ZooKeeperLayers {
     rules: ServerRules,
   ) => ZooKeeperServer;
   readonly rules: ServerRules & TreeRules;
-  /** The external store that the lock recipe protects. A fenced store rejects old lock holders. */
+  /**
+   * Whether the run has an external store that clients update under a lock. A `fenced` store
+   * rejects requests from former lock holders, and an `unfenced` one accepts them.
+   */
   readonly lockedStore: 'none' | 'fenced' | 'unfenced';
 }
 

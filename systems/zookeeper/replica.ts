@@ -14,7 +14,10 @@ import type { ClientEntry, Entry, Outcome, Tree, TreeState } from './tree.ts';
 /** A message to the leader: an entry for the log, or the sessions whose clients are alive. */
 export type ToLeader = { readonly entry: ClientEntry } | { readonly heard: readonly number[] };
 
-/** The event that a replica reports for each entry. `state` is the live state, not a copy. */
+/**
+ * The event that a replica reports to the checks after it applies a log entry. `state` is the
+ * replica's own mutable state, so copy it before storing it.
+ */
 export interface AppliedEvent {
   readonly type: 'applied';
   readonly entry: Entry;
@@ -105,8 +108,9 @@ export class Replica implements StateMachine {
   }
 
   /**
-   * Handles a message for the leader. A server that no longer leads drops it, and the tree then
-   * rejects the later writes of that client connection.
+   * Handles a message addressed to the leader, or drops it if this server is no longer the leader.
+   * Dropping a write is safe: the tree detects the gap in the connection's write numbers, and
+   * rejects the writes that follow.
    */
   private onForwarded(message: ToLeader): void {
     if (!this.isLeader) return;
@@ -131,7 +135,8 @@ export class Replica implements StateMachine {
       throw new TypeError(`checkConnections() must return an array, not ${JSON.stringify(heard)}`);
     }
     this.send({ heard });
-    // A new leader needs an entry of its own to learn which earlier ones are committed (Raft, §8).
+    // A new leader appends a no-op entry. Until an entry of its own term commits, it cannot know
+    // which earlier entries are committed (Raft paper, §8).
     if (this.isLeader && !this.wasLeader) this.append({ op: 'lead' });
     this.wasLeader = this.isLeader;
     if (this.isLeader) for (const entry of sessions.expiries(config.tree)) this.append(entry);

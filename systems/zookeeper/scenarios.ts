@@ -1,4 +1,4 @@
-/** The scenarios that ZooKeeper has in addition to the standard ones. */
+/** ZooKeeper's own scenarios, which add to those that `defineSystem` generates for every system. */
 import {
   type ChaosPlan,
   type ClientLoad,
@@ -27,7 +27,9 @@ import { configurationWorkload, textClient, treeWorkload } from './workloads.ts'
 type Params = SystemParams<EnsembleParams, ClientLoad>;
 type ZooKeeperScenario = SystemScenario<Params, ZooKeeperLayers, ZooKeeperObserver, AppliedEvent>;
 
-/** The chaos settings. Some faults target the current leader. */
+/**
+ * The network profiles of the random-fault scenarios, and the faults aimed at the current leader.
+ */
 export const chaosSettings: Pick<ChaosPlan, 'profiles' | 'aimed'> = {
   profiles: ['lan', 'madsim'],
   aimed: [
@@ -41,7 +43,7 @@ export const chaosSettings: Pick<ChaosPlan, 'profiles' | 'aimed'> = {
   ],
 };
 
-/** Draws a chaos plan for these clients, with additional faults. */
+/** Generates a plan of random faults for the given clients, and adds `faults` to it. */
 function planChaosWith(
   stream: DrawStream,
   params: Params,
@@ -63,8 +65,8 @@ const lockingClients: ZooKeeperScenario['clientSide'] = {
 };
 
 /**
- * Returns a fault that crashes the node that never releases its lock. The lock is then freed only
- * when that node's session expires.
+ * Returns a fault that crashes `LOSER`, a client that takes the lock and never releases it. Other
+ * clients can then get the lock only after the crashed client's session has expired.
  */
 function crashLoser(atMs: number): FaultAction {
   return { id: 'lost client', kind: 'crash', node: LOSER, atMs };
@@ -100,7 +102,8 @@ const locks: ZooKeeperScenario = {
   isGraded: true,
   clientSide: lockingClients,
   plan(stream, params) {
-    // The session of c0 expires while c0 holds the lock or waits for it.
+    // Pause c0 for two session timeouts, so that its session expires while it holds the lock or
+    // waits for it.
     const atMs = stream('pause').between(600, 1200);
     const untilMs = atMs + 2 * params.sessionMs;
     const pause = { id: 'long pause', kind: 'pause', node: 'c0', atMs, untilMs } as const;
@@ -123,7 +126,8 @@ const locks: ZooKeeperScenario = {
 
 const configuration: ZooKeeperScenario = {
   name: 'zookeeper/configuration',
-  description: 'leaders crash while a client pipelines the writes of a configuration',
+  description:
+    'leaders crash while a client updates a multi-znode configuration with pipelined writes',
   atLeast: { operations: 100, crashes: 3 },
   clientSide: { workload: configurationWorkload, client: connect },
   plan(stream, params) {
@@ -133,7 +137,8 @@ const configuration: ZooKeeperScenario = {
       const node = { select: 'leader' };
       return { id: `leader at ${fromMs}`, kind: 'crash', node, atMs, untilMs: atMs + 200 };
     });
-    // Delay forwarded writes, so that they reach the leader after their client has changed server.
+    // Delay the writes that servers forward to the leader, so that some arrive after their client
+    // has switched to another server.
     for (const from of servers) {
       const atMs = stream(`late from ${from}`).between(500, 3000);
       const to = servers.filter((other) => other !== from);
@@ -158,13 +163,13 @@ const configuration: ZooKeeperScenario = {
 
 const cutOff: ZooKeeperScenario = {
   name: 'zookeeper/cut-off',
-  description: 'one server is cut off from the others, and clients move to it when theirs crash',
+  description: 'one server is partitioned and falls behind, and crashes make clients switch to it',
   atLeast: { operations: 150, crashes: 2 },
   clientSide: readsWithoutSync,
   checks: [],
   plan(stream, params) {
     const [alone, ...others] = fleet('s', params.servers).toReversed();
-    // By this time there is a leader, and all clients have sessions.
+    // Start the partition at 1000 ms, when a leader has been elected and all clients have sessions.
     const cut = { kind: 'cut', atMs: 1000, untilMs: 5000 } as const;
     const faults = others.flatMap((other, i): FaultAction[] => {
       const atMs = 1300 + 900 * i;
@@ -203,7 +208,8 @@ const watches: ZooKeeperScenario = {
 
 const localReads: ZooKeeperScenario = {
   name: 'zookeeper/local-reads',
-  description: 'an idle client keeps its session, and reads while all servers are cut apart',
+  description:
+    'an idle client keeps its session, and can read while no two servers can communicate',
   checks: [],
   plan(_, params) {
     const groups = fleet('s', params.servers).map((server) => [server]);
@@ -216,7 +222,7 @@ const localReads: ZooKeeperScenario = {
   },
 };
 
-/** Asserts that the scripted clients finish within `convergeMs` after `idleMs`. */
+/** Asserts that all scripted clients have finished within `idleMs + convergeMs` ms. */
 async function expectScriptsDone(
   t: Tester<Params, ZooKeeperLayers>,
   idleMs: number = 0,
@@ -231,16 +237,18 @@ const plainReads: ZooKeeperScenario = {
   name: 'zookeeper/plain-reads',
   description: 'reads without sync are not linearizable, because followers lag',
   expect: 'violation',
-  // Clients choose their servers at random, and a stale read needs two different ones.
+  // Use many clients. Each picks a server at random, and a stale read occurs only if a reader's
+  // server lags behind another client's server.
   defaults: { clients: 16, keys: 1 },
   clientSide: readsWithoutSync,
   plan: (stream, params) => ({
-    // One client writes. The others only read, so that they never wait for the log.
+    // Only one client writes. A reader that also wrote would wait for its server to catch up, and
+    // would then miss the stale state.
     clients: drawClients(stream, params.clients, (random, i) =>
       drawTexts(random, [i === 0 ? 'append' : 'get'], params),
     ),
-    // Whichever server leads, one of its followers is behind. The delay must stay below the
-    // network's RPC timeout, or no leader is ever elected.
+    // Delay the link from each server to the next one, so that one follower lags whichever server
+    // is the leader. The delay must stay below the RPC timeout, or no leader is ever elected.
     faults: fleet('s', params.servers).map((from, i, servers) => {
       const to = servers[(i + 1) % servers.length]!;
       return { id: `slow ${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [30, 30] };
@@ -251,12 +259,13 @@ const plainReads: ZooKeeperScenario = {
 const pausedHolder: ZooKeeperScenario = {
   name: 'zookeeper/paused-holder',
   description:
-    'without fencing, a lock holder that pauses beyond its session overwrites newer data',
+    'without fencing, a lock holder that pauses until its session expires overwrites newer data',
   expect: 'violation',
   layers: { lockedStore: 'unfenced' },
   clientSide: lockingClients,
   plan(stream, params) {
-    // A pause takes effect only if some client holds the lock at that moment.
+    // Schedule many pauses, because each one takes effect only if a client holds the lock at that
+    // moment.
     const pauses = Array.from({ length: 50 }, (_, i): FaultAction => {
       const atMs = 600 + 53 * i;
       const untilMs = atMs + 2 * params.sessionMs;

@@ -20,7 +20,9 @@ export function addMissingNodeWatcher(context: ClientContext): void {
       'exists alone waits for a node that is not there',
       triggered.join() === 'exists',
       () => ({
-        message: `new znodes triggered the watches of [${triggered.join(', ')}], not [exists]`,
+        message:
+          'creating a znode must trigger only a watch that was set by exists, but it triggered ' +
+          `the watches set by [${triggered.join(', ')}]`,
         kind: `of new nodes ${triggered.join(' and ') || 'nobody'} was told`,
       }),
     );
@@ -46,9 +48,12 @@ export function addLockQueue(context: ClientContext): void {
       const held = await lock(zk, LOCK, id);
       await env.sleep(100);
       await unlock(zk, held);
-      t.expect('a free lock wakes one client', waits < queue.length, () => {
-        return `${queue.length} clients in a queue have waited ${waits} times`;
-      });
+      t.expect('a free lock wakes one client', waits < queue.length, () => ({
+        message:
+          `${queue.length} clients queued for a lock and waited ${waits} times in total, but ` +
+          'each client after the first should wait only once',
+        kind: `${queue.length} clients in a queue have waited ${waits} times`,
+      }));
     });
   }
 }

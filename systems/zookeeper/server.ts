@@ -15,11 +15,11 @@ import {
 } from './messages.ts';
 import type { Entry, Origin, Outcome, Write } from './tree.ts';
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/** The server's key decisions, one function each. Tests override a function to inject a bug. */
 export const serverRules = {
   /** Returns true if the server has applied everything that a connecting client has seen (§4.4). */
   mayConnect: (seen: number, applied: number): boolean => applied >= seen,
-  /** Notifies watchers of a change before any reply can reveal it (§2.3). */
+  /** Sends the watch events for a change before the replies that could reveal the change (§2.3). */
   announce(sendEvents: () => void, sendReplies: () => void): void {
     sendEvents();
     sendReplies();
@@ -30,9 +30,11 @@ export type ServerRules = typeof serverRules;
 /** The state of one connection. It is local to this server, and a crash loses it. */
 export interface Client {
   readonly connection: ClientConnection;
-  /** The session's ID, or 0 until the log has assigned one. */
+  /**
+   * The ID of the client's session, or 0 while the client waits for a new session to be created.
+   */
   session: number;
-  /** The connection's number within the session. */
+  /** The sequence number of this connection. A client increases it each time it reconnects. */
   number: number;
   /** The requests that have no reply yet, oldest first. */
   readonly pending: { readonly request: Request; readonly since: number }[];
@@ -84,7 +86,8 @@ export class Server implements ZooKeeperServer {
   }
 
   /**
-   * Executes the reads at the head of a client's queue, which preserves FIFO client order (§2.3).
+   * Executes the reads at the head of a client's queue, and stops at the first write. A read thus
+   * never overtakes an earlier write of its client (FIFO client order, §2.3).
    */
   private executeReads(client: Client): void {
     for (;;) {
@@ -144,15 +147,16 @@ export class Server implements ZooKeeperServer {
       client.session = session ?? 0;
       this.replyToOldest(client, { zxid, session, error: isValid ? undefined : 'session expired' });
     } else if (!isValid) {
-      // The session is no longer valid. `connect` accepted it only because this server's tree was
-      // stale.
+      // The client's session has expired or moved to another connection. This server had already
+      // accepted the session, based on a stale copy of the tree, so close the connection.
       this.disconnect(client);
     }
   }
 
   private completeWrite(client: Client, { isValid, path, error }: Outcome, zxid: number): void {
     if (!isValid) return this.disconnect(client);
-    // A write that this server submitted before a crash has no pending request.
+    // Skip the reply if no request is waiting for it. That happens when this server submitted the
+    // write before it crashed.
     if (client.pending.length === 0 || isConnecting(client)) return;
     this.replyToOldest(client, { zxid, path, error });
   }
@@ -178,7 +182,8 @@ export class Server implements ZooKeeperServer {
     const alive: number[] = [];
     for (const client of this.clients.values()) {
       const silentMs = now - client.connection.heardAt;
-      // An entry that is lost with its leader produces no error, so only a timeout reveals it.
+      // Close a connection whose oldest request has waited too long. A log entry that is lost in a
+      // leader change produces no error, so its request would otherwise wait forever.
       const waitedMs = now - (client.pending[0]?.since ?? now);
       if (waitedMs > sessionMs / 3 || silentMs > sessionMs) this.disconnect(client);
       else if (silentMs <= sessionMs / 6) alive.push(client.session);

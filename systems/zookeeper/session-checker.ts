@@ -13,19 +13,19 @@ import {
 } from './messages.ts';
 import { childrenIn, parentOf } from './tree.ts';
 
-/** The parameters that ZooKeeper adds to those of the workload. */
+/** The ZooKeeper-specific parameters of a scenario: the ensemble's size and the session timeout. */
 export interface EnsembleParams {
   readonly servers: number;
   readonly sessionMs: number;
 }
 
-/** The parts of a run that a client needs. */
+/** The objects that a client's checks need: the running test, and the recorded tree states. */
 export interface ClientContext {
   readonly t: Tester<EnsembleParams, unknown>;
   readonly observer: ZooKeeperObserver;
 }
 
-/** Creates a client whose replies and watch events are all checked. */
+/** Creates a ZooKeeper client, with a `SessionChecker` that verifies each reply and watch event. */
 export function connect(env: Env, context: ClientContext): ZooKeeper {
   const { servers, sessionMs } = context.t.params;
   return new ZooKeeper(env, fleet('s', servers), sessionMs, new SessionChecker(env.id, context));
@@ -41,7 +41,7 @@ class SessionChecker implements ClientListener {
   private pending: { readonly id: number; readonly sentMs: number }[] = [];
   /** The time at which the client sent its last completed write. */
   private wroteMs = -Infinity;
-  /** The zxid of the read that set each watch. */
+  /** Maps each of the client's active watches to the zxid of the read that set it. */
   private readonly watches = new Map<string, number>();
 
   constructor(client: string, { t, observer }: ClientContext) {
@@ -75,8 +75,8 @@ class SessionChecker implements ClientListener {
       const hasChanged = this.observer.hasChanged(watch, since, reply.zxid);
       t.expect('an event comes before the change is seen', !hasChanged, () => ({
         message:
-          `${client} has watched ${watch} since zxid ${since}, ` +
-          `and got a reply with zxid ${reply.zxid} before the event for its change`,
+          `${client} set a watch on ${watch} at zxid ${since}, and got a reply that reflects a ` +
+          `change to it (zxid ${reply.zxid}) before it got the watch event`,
         kind: `${client} watches ${watch} since ${since}, and is answered from ${reply.zxid}`,
       }));
     }
@@ -84,7 +84,7 @@ class SessionChecker implements ClientListener {
     t.expect('results come in the order of requests', next?.id === reply.id, () => ({
       message:
         `${client} got the reply to request ${reply.id}, ` +
-        `but expected ${next === undefined ? 'none' : `that to request ${next.id}`}`,
+        (next === undefined ? 'but had no pending request' : `but request ${next.id} was next`),
       kind: `${client} is answered request ${reply.id} before ${next?.id}`,
     }));
     if (request === undefined || next === undefined) return;
@@ -112,9 +112,12 @@ class SessionChecker implements ClientListener {
     if (error === 'session expired') {
       const silentMs = t.world.now() - this.wroteMs;
       // Require only 75% of the session timeout, because the leader's clock may run up to 30% fast.
-      t.expect('who is there keeps its session', silentMs > 0.75 * t.params.sessionMs, () => {
-        return `${client} has lost its session ${silentMs} ms after a write`;
-      });
+      t.expect('who is there keeps its session', silentMs > 0.75 * t.params.sessionMs, () => ({
+        message:
+          `the session of ${client} expired only ${silentMs} ms after its last write, but the ` +
+          `session timeout is ${t.params.sessionMs} ms`,
+        kind: `${client} has lost its session ${silentMs} ms after a write`,
+      }));
     } else if (WRITES.includes(op)) this.wroteMs = sentMs;
   }
 
@@ -126,10 +129,12 @@ class SessionChecker implements ClientListener {
       return parentOf(node.path) === parentOf(path) && node.zxid < zxid !== hasLowerNumber;
     });
     sequentialNodes.push({ zxid, path });
-    this.t.expect('sequential nodes are numbered in order', other === undefined, () => {
-      const created = `${this.client} has created ${path} in entry ${zxid}`;
-      return `${created}, out of order with ${other!.path}`;
-    });
+    this.t.expect('sequential nodes are numbered in order', other === undefined, () => ({
+      message:
+        `${this.client} created ${path} at zxid ${zxid}, and ${other!.path} was created at ` +
+        `zxid ${other!.zxid}, but the later znode must have the higher sequence number`,
+      kind: `${this.client} has created ${path} in entry ${zxid}, out of order with ${other!.path}`,
+    }));
   }
 
   private checkRead(read: Read, reply: Reply): void {
@@ -137,7 +142,7 @@ class SessionChecker implements ClientListener {
     const { zxid, error } = reply;
     t.expect('a read answers the state that it names', this.matchesTree(read, reply), () => ({
       message:
-        `the reply to ${read.op} ${read.path} of ${client} ` +
+        `${client} called ${read.op}(${read.path}), and the reply ` +
         `does not match the tree at zxid ${zxid}: ${JSON.stringify(reply)}`,
       kind: `after entry ${zxid}, ${client} is told of ${read.path}: ${JSON.stringify(reply)}`,
     }));

@@ -1,7 +1,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { Entry, Tree } from './tree.ts';
 
-/** The leader's detection of silent clients (§4.4). */
+/** Tracks when the leader last heard from each session, and expires silent sessions (§4.4). */
 export class SessionTracker {
   private readonly env: Env;
   private readonly sessionMs: number;
@@ -25,7 +25,9 @@ export class SessionTracker {
     this.heardAt.clear();
   }
 
-  /** Returns the entries that end the sessions which have been silent for too long. */
+  /**
+   * Returns an `expire` log entry for each session that has been silent for more than `sessionMs`.
+   */
   expiries({ state }: Tree): Entry[] {
     const now = this.env.monotonic();
     return Object.entries(state.sessions).flatMap(([id, { connection }]): Entry[] => {

@@ -23,9 +23,9 @@ export const zookeeper: Pack = defineSystem({
     // At least two servers are needed. A single one would not run Raft, and would reply before an
     // entry is on its disk.
     servers: z.int().min(2).max(9).default(3).describe('number of servers'),
-    sessionMs: settableMs(600, 1200, "the time after which a silent client's session ends"),
+    sessionMs: settableMs(600, 1200, "time after which a silent client's session expires"),
   },
-  // The warm-up covers the first leader election.
+  // Faults start only after `warmUpMs`, which leaves time for the first leader election.
   defaults: { operations: 30, warmUpMs: 1000 },
   sizes: ['servers'],
   layers: zooKeeperLayers,
@@ -86,6 +86,8 @@ export const zookeeper: Pack = defineSystem({
       'a client receives events only for the znodes that it watches',
     'an event comes before the change is seen':
       'a client receives a watch event before it can read the change',
+    'a session never goes back in time': 'the zxids that a client sees never decrease',
+    'a free lock wakes one client': 'releasing a lock wakes only one waiting client',
     'who is there keeps its session': 'the session of an active client does not expire',
     'a read answers the state that it names': 'a read returns the state at the zxid in its reply',
     'a configuration that is ready is whole': 'a configuration that is marked as ready is complete',

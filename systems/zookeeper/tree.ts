@@ -8,7 +8,7 @@ import { JsonMachine } from '../parts/json-machine.ts';
 export interface Znode {
   readonly data: string;
   readonly version: number;
-  /** The session whose end deletes this ephemeral znode, or 0 for a regular znode. */
+  /** The ID of the session that owns this ephemeral znode, or 0 if the znode is not ephemeral. */
   readonly owner: number;
   /** The number of sequential children that have ever been created. */
   readonly sequence: number;
@@ -18,11 +18,14 @@ export interface Znode {
 export interface Session {
   /** The number of the session's current connection. A later connection has a higher one. */
   readonly connection: number;
-  /** The number of writes from that connection that have been applied. */
+  /** The number of writes from the session's current connection that have been applied. */
   readonly writes: number;
 }
 
-/** A request that goes through the log. The version -1 matches any version. */
+/**
+ * A request that goes through the replicated log. A `delete` or `setData` succeeds only if its
+ * `version` equals the znode's version, or is -1.
+ */
 export type Write =
   | {
       readonly op: 'create';
@@ -44,9 +47,11 @@ export type Write =
 /** The client connection from which a log entry came. */
 export interface Origin {
   readonly session: number;
-  /** The connection's number within the session. */
+  /** The sequence number of the connection. A client increases it each time it reconnects. */
   readonly connection: number;
-  /** The connection's `id`, by which its server recognizes the entry. */
+  /**
+   * The `id` of the `ClientConnection`. The server uses it to send the reply to the right client.
+   */
   readonly link: string;
 }
 
@@ -60,7 +65,10 @@ export type ClientEntry =
       readonly write: Write & { readonly id: number };
     });
 
-/** A log entry. The leader adds `expire` to end a session, and the no-op `lead` when elected. */
+/**
+ * A log entry. Besides the clients' entries, the leader appends `expire` to end a session, and the
+ * no-op `lead` when it has been elected.
+ */
 export type Entry =
   ClientEntry | (Omit<Origin, 'link'> & { readonly op: 'expire' }) | { readonly op: 'lead' };
 
@@ -80,11 +88,13 @@ export interface Outcome {
   readonly path?: string;
   /** The znodes that were created, deleted or modified. */
   readonly changed: readonly string[];
-  /** The znodes whose list of children changed, including those that were deleted. */
+  /**
+   * The paths of the znodes whose list of children changed. A deleted znode is included as well.
+   */
   readonly childrenChanged: readonly string[];
 }
 
-/** The protocol rules from the paper. Tests override one of them to inject a bug. */
+/** The tree's key decisions, one function each. Tests override a function to inject a bug. */
 export const treeRules = {
   /**
    * Returns true if all earlier writes on the connection were applied: FIFO client order (§2.3).

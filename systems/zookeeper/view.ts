@@ -45,7 +45,7 @@ const ensemble: ClusterView = clusterView<ShownServer>({
     {
       kind: 'table',
       title: 'Positions in the log',
-      caption: 'a client may use only a server whose zxid is at least its own',
+      caption: "a client may use a server only if the server's zxid is at least the client's",
       read({ servers, clients }) {
         const replicas = servers.filter(({ fields }) => fields.role !== undefined);
         const newest = Math.max(0, ...replicas.map(({ fields }) => fields.zxid ?? 0));

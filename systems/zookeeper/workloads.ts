@@ -16,7 +16,10 @@ import type { Read } from './messages.ts';
 import { ensureNode } from './recipes.ts';
 import type { Write } from './tree.ts';
 
-/** The fields of a workload that has no check on its history, and so needs no audit. */
+/**
+ * The `Workload` fields that the configuration and tree workloads share. Both check each reply as
+ * it arrives, so they need neither a history check nor final reads (`audit`).
+ */
 const withoutHistoryChecks: Omit<Workload<ClientLoad, ZooKeeper>, 'drawClients' | 'addClient'> = {
   params: workFields,
   checks: [],
@@ -71,8 +74,9 @@ const configurationIntent = z.strictObject({
 });
 
 /**
- * The first client replaces a configuration that spans several znodes, and the others read it while
- * `/ready` exists. The writer does not wait for replies, because its writes stay in order.
+ * The `ready` znode pattern of §2.3. The first client deletes `/ready`, rewrites a configuration
+ * that spans several znodes, and recreates `/ready`. It pipelines these writes, relying on FIFO
+ * order. The other clients check that the configuration is complete whenever `/ready` exists.
  */
 export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
   ...withoutHistoryChecks,
@@ -134,7 +138,12 @@ async function readConfiguration(
   const isComplete = parts.every((part) => part.data === data);
   t.expect('a configuration that is ready is whole', isComplete, () => {
     const values = parts.map((part) => part.data).join(', ');
-    return `${env.id} reads ${values} while ${READY} says ${data}`;
+    return {
+      message:
+        `${env.id} read the configuration values ${values}, but ${READY} announced that all ` +
+        `of them were ${data}`,
+      kind: `${env.id} reads ${values} while ${READY} says ${data}`,
+    };
   });
 }
 
