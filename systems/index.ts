@@ -1,6 +1,7 @@
 /**
- * @module Building blocks of the reading list's systems, for use in your own systems. The contract
- *   of each system is a separate module, such as `faultlab/systems/paxos`.
+ * @module The building blocks that Faultlab's systems share, such as locks, leases and logs, for
+ *   use in your own systems. Each system's contract is a separate module, such as
+ *   `faultlab/systems/paxos`.
  */
 export { busy, processor } from './parts/busy.ts';
 export { Connection, Connections, type Receiver } from './parts/connection.ts';

@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
 import { proveBug } from '../testing/index.ts';
 
-/** Each system's own tests leave out slow bugs, and start some at a seed that is known to fail. */
+/**
+ * The maximum number of seeds for catching a bug. It is higher than in each system's own tests,
+ * which skip slow bugs and start rare ones at a seed that is known to fail.
+ */
 const MAX_SEEDS = 500;
 
 const bugs = packs

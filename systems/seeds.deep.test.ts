@@ -2,7 +2,7 @@ import { test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
 import { overSeeds } from '../testing/index.ts';
 
-// The tests of each system run only a few seeds.
+// Run 20 seeds of every scenario that should pass, because each system's own tests run only a few.
 const scenarios = packs
   .filter(({ lab }) => lab === undefined)
   .flatMap((pack) => pack.scenarios)

@@ -3,9 +3,10 @@ import { type MeasuredCurve, measuredCurves, runsOf } from '../../report/figure/
 import { runScenario } from '../../testing/index.ts';
 
 /**
- * Measures a figure in the current thread, with the seeds that `faultlab figure` uses.
- * @param layers the layers of a known bug. Default: the reference implementation
- * @throws Error if a run fails, because a failed run measures nothing
+ * Runs a figure's scenario in the current thread, with the seeds that `faultlab figure` uses, and
+ * returns the measured curves.
+ * @param layers the replacements that inject a known bug. Default: the reference implementation
+ * @throws Error if a run does not end as expected, or does not report the figure's measurement
  */
 export async function measureFigure(
   { scenarios }: Pack,

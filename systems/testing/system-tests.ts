@@ -1,4 +1,4 @@
-/** The tests that every system has. */
+/** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../harness/index.ts';
 import { overSeeds, proveBug } from '../../testing/index.ts';
@@ -10,16 +10,23 @@ export interface SystemTestOptions {
   readonly seeds?: number;
   /** The first seed to try for each known bug, by the bug's ID. Default: 1. */
   readonly firstSeeds?: Readonly<Record<string, number>>;
-  /** Scenarios, bugs and figures that are slow, by name or ID. Only the deep tests run them. */
+  /**
+   * The names or IDs of scenarios, bugs and figures to skip because they are slow. The
+   * `*.deep.test.ts` files still run them.
+   */
   readonly slow?: readonly string[];
 }
 
-/** Each scenario that a known bug lists must catch that bug within this many seeds. */
+/**
+ * The maximum number of seeds that a scenario may need to catch a known bug that it should catch.
+ */
 export const MAX_BUG_SEEDS = 60;
 
 /**
- * Tests that every scenario ends as expected, that every known bug is caught with a plan that the
- * correct code passes, and that every figure is broken by the bug that it names.
+ * Defines three kinds of tests for a system:
+ * - Each scenario ends with its expected verdict.
+ * - Each known bug fails a run that the correct implementation passes.
+ * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
  */
 export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
   const { seeds = 2, firstSeeds = {}, slow = [] } = options;
@@ -45,13 +52,13 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
 }
 
 /**
- * Tests that each figure has a curve that matches the paper with the correct code, but not with the
- * figure's known bug.
+ * Tests that each figure can detect a bug. Some part of the figure must match the paper with the
+ * correct implementation, but not when the bug in the figure's `brokenBy` field is injected.
  */
 export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void {
   const figures = (pack.figures ?? []).filter(({ name }) => !slow.includes(name));
   test.each(figures.map((figure) => [figure.name, figure.brokenBy, figure] as const))(
-    'figure %s is out of tolerance with %s',
+    'figure %s deviates from its reference values when bug %s is injected',
     async (_, id, figure) => {
       const bug = pack.specimens.find((one) => one.id === id);
       expect(figure.kind).toBeDefined();
@@ -62,7 +69,7 @@ export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void
         expect(await measureFigure(pack, part)).toMatchObject([{ isWithin: true }]);
         return;
       }
-      expect.unreachable(`every curve is within its tolerance with ${id}`);
+      expect.unreachable(`every curve still matches its reference values with bug ${id} injected`);
     },
   );
 }

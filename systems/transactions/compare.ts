@@ -25,7 +25,9 @@ import type { SpannerObserver } from '../spanner/observer.ts';
 import { spanner } from '../spanner/system.ts';
 import { twoPhaseCommit } from '../two-phase-commit/system.ts';
 
-/** A system in the comparison. It is built like its chaos scenario, including its invariants. */
+/**
+ * A system in the comparison. Its nodes and invariants are set up by its own chaos scenario.
+ */
 interface ComparedSystem {
   readonly name: string;
   readonly pack: Pack;
@@ -76,7 +78,10 @@ const systems: Readonly<Record<string, ComparedSystem>> = {
   },
 };
 
-/** The parameters of two-phase commit for each value of the parameter `commit`. */
+/**
+ * Maps each value of this scenario's `commit` parameter to the parameters that configure the
+ * two-phase commit system for that variant.
+ */
 const COMMIT_VARIANTS = {
   'one node': {},
   raft: { replicas: 3 },
@@ -103,7 +108,10 @@ function countingMessages(env: Env, onSend: () => void): Env {
   return Object.create(env, { send: { value: send }, request: { value: request } }) as Env;
 }
 
-/** Adds a system's servers, and those of the plan's clients whose names start with `prefix`. */
+/**
+ * Adds one system's servers and clients to the simulated world. The system's clients are those
+ * whose names start with `prefix`.
+ */
 function addSystem(t: Tester<unknown, unknown>, prefix: string, variant: object): RunningSystem {
   const { pack, params } = systems[prefix]!;
   const scenario = pack.scenarios.find(({ name }) => name.endsWith('/chaos'))!;
@@ -130,17 +138,25 @@ export const compare: Scenario = defineScenario({
   once: true,
   params: z.object({
     clients: z.int().min(1).max(20).default(4).describe('number of clients per system'),
-    keys: z.int().min(2).max(16).default(5).describe('number of accounts; fewer means contention'),
+    keys: z
+      .int()
+      .min(2)
+      .max(16)
+      .default(5)
+      .describe('number of accounts; fewer accounts cause more contention'),
     operations: z.int().min(1).max(1000).default(50).describe('number of transactions per client'),
-    thinkMs: settableMs(0, 20, 'longest pause between two transactions'),
+    thinkMs: settableMs(0, 20, "maximum pause between a client's transactions"),
     commit: z
       .enum(['one node', 'raft', 'paxos'])
       .default('one node')
-      .describe('the coordinator of two-phase commit: one node, a Raft group, or Paxos Commit'),
+      .describe(
+        'how two-phase commit runs its coordinator: on one node, on Raft, or with Paxos Commit',
+      ),
   }),
   checks: Object.entries(systems).map(([prefix, { name }]) => ({
     ...judgedOn(transactionsAreSerializable, (line) => {
-      // DynamoDB does not order reads of a single item with its transactions.
+      // Leave single-item reads out of the check, because DynamoDB does not guarantee that they are
+      // strictly serializable with its transactions.
       const { steps } = line.input as { readonly steps: readonly Step[] };
       return line.client.startsWith(prefix) && !isGet(steps) ? [line] : [];
     }),
