@@ -126,7 +126,7 @@ export const commitWait: Lesson = {
       windowMs: [499, 507],
       say:
         'The transfer raised k1 from 157 to 158 at timestamp s. Client c2 starts afterwards, but ' +
-        'its read timestamp t, its own TT.now().latest, is still before s. The read misses a ' +
+        'reads at t = TT.now().latest, which on its clock is still before s. The read misses a ' +
         'finished transfer, which violates external consistency.',
       highlight: [
         {

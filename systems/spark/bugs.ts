@@ -110,8 +110,8 @@ export const bugs: readonly Bug<SparkLayers>[] = [
     title: 'Map outputs are stored by partition number only',
     guarantee: 'a task reads the map outputs of its own shuffle',
     lesson:
-      'Different shuffles use the same partition numbers, so they overwrite the map outputs of ' +
-      "each other. A worker must store each output under the shuffle's ID as well.",
+      "Different shuffles use the same partition numbers, so they overwrite each other's map " +
+      "outputs. A worker must include the shuffle's ID in the name of each output.",
     scenarios: ['spark/chaos'],
     seam: 'contract',
     layers: { makeSparkWorker: (...args) => new OverwritingWorker(...args) },

@@ -75,7 +75,7 @@ const FORK = ['fork u1', 'modify u0', 'fetch u1'];
 
 const swallowScript = scripted(
   'swallow',
-  "the server rejects a commit of u0 but shows it to u1, and then shows u1 u0's next commit",
+  'the server shows u1 a commit of u0 that it rejected, and later the next commit of u0 too',
   ['swallow u0', 'modify u0', 'modify u0', 'fetch u1', 'reveal u1', 'fetch u1'],
   ['u1'],
 );

@@ -28,7 +28,8 @@ const serversOf = (params: Params): string[] => [
 ];
 
 /**
- * A transfer that involves two workers: with the default of three, `w0` stores `k1` and `w1` `k2`.
+ * A transfer that involves two workers. With the default parameters, `w0` stores `k1` and `w1`
+ * stores `k2`.
  */
 const TRANSFER = transfer('k1', 'k2');
 
@@ -45,8 +46,8 @@ const plain: readonly CommitScenario[] = [
       { name: 'a message was lost', within: 5, seen: seen.lost },
     ],
   },
-  // Use more clients than the default to keep the system busy. This scenario delays messages until
-  // just before a timeout, which leaves each affected client waiting for a long time.
+  // Use more clients than the default to keep the system busy. This scenario holds messages for
+  // about as long as a timeout, which leaves each affected client waiting for a long time.
   { name: '2pc/near-timeouts', defaults: { clients: 8, operations: 60 } },
   {
     name: '2pc/crash-points',

@@ -78,7 +78,8 @@ export const twoAlive: Lesson = {
       change: { moves: [cutApart, append(110)] },
       ask: {
         question:
-          'The client can reach both hosts, but the hosts cannot reach each other. Which replies?',
+          'The client can reach both hosts, but the hosts cannot reach each other. Which host ' +
+          'replies?',
         options: ['h0', 'h1', 'Neither, for now'],
         answer: 'Neither, for now',
       },

@@ -94,8 +94,7 @@ export const vmFt: Pack = defineSystem({
       source: 'VMware FT §3.1',
       tests: [],
       questions: [
-        "What happens if a spare host's request to join is lost, or the copy of the guest sent " +
-          'to it?',
+        'What happens if a join request, or the copy of the guest for a new backup, is lost?',
       ],
     },
   ],

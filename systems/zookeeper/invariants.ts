@@ -165,7 +165,9 @@ const parentsAreRegular: Invariant = {
       const orphan = Object.keys(nodes).find((path) => nodes[parentOf(path)]?.owner !== 0);
       if (orphan === undefined) return undefined;
       return {
-        message: `znode ${orphan} exists, but its parent ${parentOf(orphan)} is ephemeral or missing`,
+        message:
+          `znode ${orphan} exists, but its parent ${parentOf(orphan)} is ephemeral or does not ` +
+          'exist',
         kind: `${orphan} is there, and ${parentOf(orphan)} is ephemeral or gone`,
       };
     },

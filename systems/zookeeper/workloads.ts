@@ -140,8 +140,8 @@ async function readConfiguration(
     const values = parts.map((part) => part.data).join(', ');
     return {
       message:
-        `${env.id} read the configuration values ${values}, but ${READY} announced that all ` +
-        `of them were ${data}`,
+        `${READY} marked the configuration ${data} as complete, but ${env.id} read parts of the ` +
+        `configurations ${values}`,
       kind: `${env.id} reads ${values} while ${READY} says ${data}`,
     };
   });
