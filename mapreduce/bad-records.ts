@@ -3,9 +3,12 @@ import type { BadRecord, GaspArgs, TaskKind } from './contract.ts';
 /** Number of attempts that must fail on a record before it is skipped: "more than one" (§4.6). */
 const FAILURES_BEFORE_SKIP = 2;
 
-/** Tracks the records on which attempts have reported failures (§4.6). */
+/** Tracks the input records that made map or reduce throw, so that retries skip them (§4.6). */
 export class BadRecords {
-  /** The numbers of the failed attempts, by task and record. A set ignores duplicate reports. */
+  /**
+   * For each task and record, the ids of the task attempts that failed on that record. The ids are
+   * stored in a set, so that a duplicate report does not count as a second failure.
+   */
   private readonly failed = new Map<string, Map<BadRecord, Set<number>>>();
 
   report({ kind, task, attempt, records: reported }: GaspArgs): void {

@@ -30,8 +30,8 @@ export interface Application {
 }
 
 /**
- * Creates the application for each incarnation of a worker. Only applications that sleep or measure
- * parallelism need the env.
+ * Creates the user's map and reduce functions each time a worker starts or restarts. Most
+ * applications ignore `env`. It is for those that sleep or measure how many tasks run in parallel.
  */
 export type MakeApplication = (env: Env) => Application;
 
@@ -57,7 +57,7 @@ export interface Job {
   /** Number of reduce tasks. */
   readonly reduces: number;
   readonly intermediate: Intermediate;
-  /** A task that is not completed within this many ms of its assignment goes to another worker. */
+  /** The task timeout in ms. A task that is not completed by then goes to another worker. */
   readonly expiryMs: number;
   /** Whether idle workers run backup copies of the last slow tasks (§3.6). */
   readonly backups: boolean;
@@ -102,7 +102,9 @@ export type AssignReply =
       /** The keys to skip. Absent if the job does not allow skipping. */
       readonly skip?: readonly BadRecord[] | undefined;
       /**
-       * The version of the coordinator's list of map outputs that this reduce attempt must read.
+       * The coordinator's list of map outputs changes when an output is completed or lost, and each
+       * change creates a new version. This reduce attempt must read the outputs listed in version
+       * `asOf`.
        */
       readonly asOf: number;
       /** The nodes that store the map outputs which this reduce attempt must fetch. */
@@ -125,9 +127,9 @@ export interface CompleteReply {
 }
 
 /**
- * An entry in the coordinator's log of map outputs. It records that an output became valid
- * (`counts` is true) or invalid. Entries are numbered from 1, and each number is a version of the
- * list of valid outputs.
+ * An entry in the coordinator's log of map outputs. `counts` is true if `output` became valid,
+ * which means that reduce tasks must read it, and false if it was lost or replaced. `at` is the
+ * entry's position in the log, from 1, and serves as the version of the list of valid outputs.
  */
 export interface OutputChange {
   readonly at: number;
@@ -136,16 +138,23 @@ export interface OutputChange {
 }
 
 /**
- * The request with which a node that stores map outputs asks the coordinator which ones are valid.
+ * A request to the coordinator from a node that stores map outputs. It asks which of those outputs
+ * are valid, meaning that reduce tasks must read them.
  */
 export interface ChangesArgs {
   readonly holder: string;
-  /** The number of log entries about this node's outputs that the node has already received. */
+  /**
+   * How many entries about its own outputs the requesting node has already received from the
+   * coordinator's log of map outputs. The reply leaves those entries out.
+   */
   readonly known: number;
 }
 
 export interface ChangesReply {
-  /** The log entries about the requesting node's outputs that it has not received yet, in order. */
+  /**
+   * The entries of the coordinator's log of map outputs that are about the requesting node, and
+   * that the node has not received yet, in order.
+   */
   readonly changes: readonly OutputChange[];
   /** The current version of the coordinator's list of map outputs. */
   readonly asOf: number;
@@ -193,7 +202,7 @@ export interface JobCounts {
 /** A running coordinator: its RPC handlers, and the methods that the test harness calls. */
 export interface Coordinator {
   readonly handlers: Readonly<Record<string, CallHandler>>;
-  /** Returns true once all output is written. Polled periodically, as by the lab's main program. */
+  /** Returns true once the job's output is complete. The test harness polls this method. */
   done(): boolean;
   /** Returns the job's statistics. They are reported but not checked. */
   counts?(): JobCounts;
@@ -231,7 +240,10 @@ export interface WorkerHost {
    * @throws Error if the input cannot be read
    */
   readonly input: (split: Split) => Promise<string>;
-  /** All splits of the job, for workers whose coordinator only sends file names. */
+  /**
+   * All input splits of the job. A worker needs them if its coordinator identifies a map task's
+   * input only by file name.
+   */
   readonly splits?: readonly Split[] | undefined;
   /** The shared file system for final outputs, which plays the role of GFS. */
   readonly files: Files;
@@ -244,9 +256,9 @@ export interface WorkerHost {
  * do.
  */
 export interface WorkerEvents {
-  /** The worker has given an output file its final name. */
+  /** Reports that the worker has renamed an output file to its final name. */
   outputRenamed(name: string): void;
-  /** The process is about to exit because of a panic, or with a nonzero exit code. */
+  /** Reports that the worker's process is exiting with a panic or a nonzero exit code. */
   failed(reason: string, isPanic: boolean): void;
 }
 
@@ -260,7 +272,7 @@ export interface MakeWorker {
   readonly outputPattern?: RegExp;
 }
 
-/** The replaceable layers of lab 1. A user's file may export any subset of these names. */
+/** The factories of lab 1 that a user can replace. A user's file may export any of them. */
 export interface MapReduceLayers {
   readonly makeCoordinator: MakeCoordinator;
   readonly makeWorker: MakeWorker;

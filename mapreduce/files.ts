@@ -77,7 +77,8 @@ function commitOn(disk: Env['disk'], from: string, to: string): boolean {
     disk.save(to, content);
   }
   disk.remove(from);
-  // An earlier copy of this request may already have committed the file.
+  // Report success if `from` is the file that became `to`, whether this call committed it or an
+  // earlier copy of a retransmitted request did.
   return disk.exists(to) && disk.read(ownerOf(to)) === from;
 }
 

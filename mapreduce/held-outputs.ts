@@ -9,7 +9,8 @@ export interface FetchArgs {
 }
 
 /**
- * The reply to a fetch. Neither field is set if the storing node could not reach the coordinator.
+ * The reply to a reduce task's request for map outputs. It is empty if the replying node could not
+ * reach the coordinator to learn which of its outputs are valid.
  */
 export interface FetchReply {
   /** The reduce task's intermediate files, one per map output that the replying node stores. */
@@ -19,7 +20,8 @@ export interface FetchReply {
 }
 
 /**
- * A node's cached list of which of its map outputs are valid. It is updated from the coordinator.
+ * A node's cache of which of the map outputs on its disk are valid, meaning that reduce tasks must
+ * read them. The cache fetches updates from the coordinator.
  */
 export class HeldOutputs {
   private readonly coordinator: Peer;
@@ -37,8 +39,8 @@ export class HeldOutputs {
   }
 
   /**
-   * Returns this node's valid outputs in version `asOf` of the coordinator's list. Returns
-   * undefined if the coordinator did not reply.
+   * Returns the map outputs on this node that are valid in version `asOf` of the coordinator's list
+   * of outputs. Returns undefined if the coordinator had to be asked and did not reply.
    */
   async asOf(asOf: number): Promise<readonly MapOutput[] | undefined> {
     if (this.version < asOf) {

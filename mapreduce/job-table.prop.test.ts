@@ -13,7 +13,10 @@ const jobOf = (maps: number, reduces: number, backups = false): Job => ({
   backups,
 });
 
-/** An event at the coordinator. Numbers select among the choices available at that point. */
+/**
+ * One randomly generated event at the coordinator. `which` selects the attempt that sends a report,
+ * and `ms` is the time to wait.
+ */
 type Step =
   | { readonly do: 'assign' }
   | { readonly do: 'wait'; readonly ms: number }
@@ -37,7 +40,7 @@ class TestRun {
   nowMs = 0;
   /** All assigned attempts. Each may report at any time, even long after its timeout. */
   readonly attempts: (Attempt & { sinceMs: number })[] = [];
-  /** The winning attempt of each task. */
+  /** For each completed task, the number of the attempt whose output is used. */
   readonly counted = new Map<string, number>();
 
   constructor({ splits, reduces, ...rest }: Job) {
@@ -78,7 +81,8 @@ class TestRun {
   complete(attempt: Attempt): void {
     const before = this.counted.get(key(attempt));
     const isFirst = this.table.complete(by('w', attempt), this.nowMs);
-    // Only the first attempt to complete wins, and it gets the same reply every time.
+    // `complete` must return true only for the first attempt that completes a task, including when
+    // that attempt repeats its report.
     same(isFirst, before === undefined || before === attempt.attempt);
     if (before === undefined) this.counted.set(key(attempt), attempt.attempt);
   }
@@ -120,7 +124,7 @@ function by(worker: string, attempt: Attempt): CompleteArgs {
   return { ...attempt, worker, holder: worker };
 }
 
-/** Returns a holder's valid outputs, as pairs of map task and attempt. */
+/** Returns the valid map outputs that a node stores, as [map task, attempt] pairs. */
 function outputsOf(table: JobTable, holder: string): [number, number][] {
   const { changes, asOf } = table.changes({ holder, known: 0 });
   return outputsAsOf(changes, asOf)
@@ -283,7 +287,7 @@ describe('a lost map output', () => {
 });
 
 describe('a backup', () => {
-  /** Two maps that took the usual 10 ms, and a third that is still running. */
+  /** Returns a job in which two map tasks have finished in 10 ms, and a third is still running. */
   const withStraggler = (backups: boolean): JobTable => {
     const tasks = new JobTable(jobOf(3, 1, backups), coordinatorRules);
     const [first, second] = [tasks.assign('a', 0)!, tasks.assign('b', 0)!];

@@ -98,12 +98,15 @@ export class JobTable {
     return this.tasks[kind].rows[number];
   }
 
-  /** The current version of the valid map outputs, and the nodes that store them. */
+  /**
+   * Tells a reduce task where its input is: `asOf` is the current version of the list of valid map
+   * outputs, and `holders` are the nodes that store those outputs.
+   */
   get sources(): { readonly asOf: number; readonly holders: readonly string[] } {
     return { asOf: this.locations.version, holders: this.locations.holders };
   }
 
-  /** Returns the log entries about a node's map outputs that the node has not received yet. */
+  /** Returns the changes to a node's valid map outputs that the node has not received yet. */
   changes({ holder, known }: ChangesArgs): ChangesReply {
     const { locations } = this;
     return { changes: locations.changesOf(holder, known), asOf: locations.version };
@@ -134,7 +137,8 @@ export class JobTable {
     if (row === undefined) return false;
     const running = this.end(attempt);
     if (!this.rules.counts(row, attempt)) {
-      // The winning attempt may report again if the coordinator's first reply was lost.
+      // The task is already complete. If this very attempt completed it, the worker is repeating
+      // its report because the reply was lost, so return true again.
       const isFirst = row.completed?.attempt === attempt;
       if (!isFirst) this.count.refused++;
       return isFirst;
@@ -164,7 +168,8 @@ export class JobTable {
   private loseOne(map: number, attempt: number): void {
     const tasks = this.tasks.map;
     const row = tasks.rows[map];
-    // The loss may already have been reported, and the task may even have been redone.
+    // Ignore a stale loss report: the map task is already waiting to run again, or a newer attempt
+    // has completed it.
     if (row?.completed?.attempt !== attempt) return;
     row.completed = undefined;
     this.locations.remove(map);

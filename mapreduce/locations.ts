@@ -25,7 +25,7 @@ interface Placed {
  * position in the log, and each storing node fetches the log entries about its own outputs once.
  */
 export class Locations {
-  /** The number of entries in the log of changes. */
+  /** The version of the list of valid map outputs. It increases by one with each change. */
   version = 0;
   private readonly changes = new Map<string, OutputChange[]>();
   private readonly byMap = new Map<number, Placed>();
@@ -57,7 +57,7 @@ export class Locations {
     this.change(holder, output, false);
   }
 
-  /** Returns the log entries about one node's outputs, skipping the first `known` entries. */
+  /** Returns the changes to one node's map outputs, in order, without the first `known` ones. */
   changesOf(holder: string, known: number): readonly OutputChange[] {
     return this.changes.get(holder)?.slice(known) ?? [];
   }

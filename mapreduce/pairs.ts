@@ -18,7 +18,10 @@ function addAll(groups: Groups, key: string, more: string[]): void {
   else for (const value of more) values.push(value);
 }
 
-/** Groups by reduce task number. Tasks without any keys are omitted. */
+/**
+ * A map task's output, by the number of the reduce task that receives each part. A reduce task that
+ * receives no keys has no entry.
+ */
 export type Buckets = ReadonlyMap<number, Groups>;
 
 /** Groups the pairs of one map task by key, applies the combiner, and partitions them. */

@@ -36,9 +36,7 @@ export interface BackupQuestion {
   readonly job: Job;
 }
 
-/**
- * The coordinator's protocol rules, as pure functions. Tests override one of them to inject a bug.
- */
+/** The coordinator's protocol decisions, as pure functions. Tests override one to inject a bug. */
 export interface CoordinatorRules {
   /** Returns true if reduce tasks may start. They need every map task's output (§3.1, step 5). */
   mayReduce(maps: Progress): boolean;
@@ -47,19 +45,20 @@ export interface CoordinatorRules {
    */
   hasExpired(running: Running, nowMs: number, expiryMs: number): boolean;
   /**
-   * Returns true if an attempt's output should be used, which holds for the first to finish (§3.3).
+   * Returns true if the output of an attempt that has just finished should be used. Only the first
+   * attempt to finish a task is used (§3.3).
    */
   counts(task: Task, attempt: number): boolean;
   /**
-   * Returns true if a task with one running attempt should get a backup (§3.6). After a false
-   * result, attempts that started later are not considered.
+   * Returns true if a task with one running attempt should get a backup attempt (§3.6). The
+   * coordinator checks the running attempts oldest first, and stops at the first false result.
    */
   wantsBackup(question: BackupQuestion): boolean;
   /** Returns true if the job is done, which is when every reduce task is (§3.1, step 7). */
   isDone(maps: Progress, reduces: Progress): boolean;
 }
 
-/** An attempt gets a backup once it has taken this many times the median duration. */
+/** A task gets a backup attempt once it has run this many times as long as the median task. */
 const STRAGGLER_FACTOR = 1.5;
 
 export const coordinatorRules: CoordinatorRules = {

@@ -12,7 +12,10 @@ import type { Application, KeyValue, Split } from './contract.ts';
 export class RecordError extends Error {
   /** The input split, if the error comes from a map task. */
   readonly split: Split | undefined;
-  /** The zero-based line that causes the error. Undefined for reduce, or if no single line does. */
+  /**
+   * The zero-based line of the input split on which map failed. Undefined if reduce failed, or if
+   * no single line causes the error.
+   */
   readonly line: number | undefined;
   /** The message of the original error. */
   readonly reason: string;
@@ -48,8 +51,8 @@ export async function mapOf(
 }
 
 /**
- * Runs post-processing of a split's map output, such as combining and partitioning.
- * @throws RecordError if the application throws
+ * Calls `work`, which combines or partitions the map output of a split, and returns its result.
+ * @throws RecordError that names the split, if the application throws
  */
 export function afterMap<T>(split: Split, work: () => T): T {
   try {
@@ -83,8 +86,8 @@ export async function reduceOf(
 }
 
 /**
- * Calls map and validates its pairs. A generator is fully consumed here, so its errors surface
- * here.
+ * Calls the application's map function, and validates the pairs that it returns. If map is a
+ * generator, it is run to the end, so that any error is thrown by this call.
  * @throws TypeError if the result is not a list of pairs; also anything that the application throws
  */
 export async function pairsOf(

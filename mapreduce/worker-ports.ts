@@ -4,7 +4,7 @@ import type { FetchArgs, FetchReply } from './held-outputs.ts';
 import { intermediateName } from './names.ts';
 import { encode, type Buckets } from './pairs.ts';
 
-/** Identifies a map attempt's output, and the number of reduce tasks that it is split for. */
+/** Identifies one attempt of a map task. `reduces` is the number of partitions of its output. */
 export interface MapOutputSpec {
   readonly task: number;
   readonly attempt: number;
@@ -16,7 +16,8 @@ export interface WorkerPorts {
   /** Returns how long to wait before asking the coordinator again, in ms. */
   waitMs(env: Env): number;
   /**
-   * Maximum number of tries to report a completion. After that, another worker repeats the task.
+   * The maximum number of times that a worker sends the report that it has completed a task. If no
+   * report arrives, the task times out and the coordinator assigns it again.
    */
   readonly patience: number;
   /** Durably stores a map attempt's output on this worker's disk (§3.1, step 4). */

@@ -10,12 +10,12 @@ interface Script {
   readonly complete?: readonly (object | undefined)[];
   /** Replies to `changes` requests. The last one is repeated. */
   readonly changes?: readonly (object | undefined)[];
-  /** The node that serves this worker's disk. By default, one that serves a shared disk. */
+  /** The name of the node that serves this worker's map outputs. Default: `all`, a shared disk. */
   readonly holder?: string;
   readonly app?: Application;
   /** Files that exist at the start. */
   readonly files?: Readonly<Record<string, string>>;
-  /** Returns another holder's reply to a fetch. */
+  /** Returns the reply of the node `holder` when the worker fetches map outputs from it. */
   readonly fetch?: (holder: string, args: unknown) => unknown;
 }
 
@@ -84,7 +84,7 @@ const map = { kind: 'map', task: 3, attempt: 7, split: { file: 'f' }, reduces: 2
 const reduce = (...holders: string[]): object => {
   return { kind: 'reduce', task: 1, attempt: 9, asOf: 2, holders };
 };
-/** Two map tasks are done. */
+/** A reply from the coordinator that lists the valid outputs of two map tasks. */
 const changes = {
   asOf: 2,
   changes: [
@@ -92,7 +92,7 @@ const changes = {
     { at: 2, output: { map: 1, attempt: 5, worker: 'v' }, counts: true },
   ],
 };
-/** Throws on every line. */
+/** An application whose map function throws on any non-empty input. */
 const failing: Application = {
   ...wordCount,
   map(_file, content) {

@@ -91,7 +91,7 @@ class Worker {
     const { env, host, ports } = this;
     const groups: Groups = new Map();
     const losses: Loss[] = [];
-    // Start with a random node, so that the reduce tasks do not all queue at the same one.
+    // Start fetching at a random node, so that the reduce tasks do not all queue at the same one.
     const first = env.random.below(Math.max(1, holders.length));
     for (const holder of [...holders.slice(first), ...holders.slice(0, first)]) {
       const args = { reduce: task, asOf };
@@ -102,7 +102,8 @@ class Worker {
       // expire.
       if (isHere && found?.contents === undefined && found?.gone === undefined) return undefined;
       if (found?.contents === undefined) losses.push({ holder, gone: found?.gone });
-      // The attempt has already failed. Continue fetching only to report all lost outputs at once.
+      // Once a map output is lost, this reduce attempt cannot finish, so skip the decoding. Still
+      // ask the remaining nodes, in order to report all lost outputs in one message.
       if (losses.length > 0) continue;
       for (const content of found?.contents ?? []) decodeInto(groups, content);
     }
@@ -137,7 +138,7 @@ function contentToString(content: string | Uint8Array | undefined): string | und
   return content === undefined ? undefined : String(content);
 }
 
-/** Builds a worker from the given ports. */
+/** Builds a worker that uses the disk, network and file operations in `ports`. */
 export function workerOf(ports: WorkerPorts): MakeWorker {
   return (env, host, app) => new Worker(env, host, app, ports).work();
 }

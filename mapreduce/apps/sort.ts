@@ -1,6 +1,9 @@
 import type { Application } from '../contract.ts';
 
-/** The split points between reduce tasks. Keys below boundary i go to task i or earlier (§5.3). */
+/**
+ * The sorted keys that divide the key space among the reduce tasks (§5.3). A key that sorts before
+ * boundary i goes to reduce task i or to an earlier one.
+ */
 type Boundaries = readonly string[];
 
 /**
