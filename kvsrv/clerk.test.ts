@@ -52,7 +52,7 @@ describe('a put', () => {
     [0, 'OK', 'OK'],
     [0, 'ErrVersion', 'ErrVersion'],
     [0, 'ErrNoKey', 'ErrNoKey'],
-    // After a loss, an earlier request may have been executed.
+    // If a request got no reply, the server may have executed it, so a later error means ErrMaybe.
     [1, 'OK', 'OK'],
     [1, 'ErrVersion', 'ErrMaybe'],
     [1, 'ErrNoKey', 'ErrMaybe'],
@@ -82,7 +82,8 @@ describe('a put', () => {
     const script = { losses: Infinity, reply: undefined };
     const { result, requests, endMs } = await runScript(script, put, { patienceMs: 250 });
     expect(result).toBe('ErrMaybe');
-    // Losses at 2, 104, 206 and 308 ms. The clerk stops at the first loss after 250 ms.
+    // Requests fail at 2, 104, 206 and 308 ms. The clerk stops at the first failure after its
+    // timeout of 250 ms, so it has sent 4 requests and returns at 308 ms.
     expect([requests.length, endMs]).toEqual([4, 308]);
   });
 

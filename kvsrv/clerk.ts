@@ -2,7 +2,7 @@ import type { Env, Peer } from '../sim/index.ts';
 import { clerkRules, type ClerkRules } from './clerk-rules.ts';
 import type { GetReply, MakeKvClerk, PutArgs, PutReply } from './contract.ts';
 
-/** The pause between two attempts that the course suggests, in ms. */
+/** How long the clerk waits before it resends a request, in ms. The course suggests this value. */
 const RETRY_PAUSE_MS = 100;
 
 /** How the clerk sends requests and waits. */

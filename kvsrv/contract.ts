@@ -13,9 +13,9 @@ export interface GetArgs {
 }
 
 export interface GetReply {
-  /** Empty if there is no such key. */
+  /** The key's value, or an empty string if the key does not exist. */
   readonly value: string;
-  /** 0 if there is no such key. */
+  /** The key's version, or 0 if the key does not exist. */
   readonly version: Version;
   readonly err: 'OK' | 'ErrNoKey';
 }
@@ -87,16 +87,14 @@ export interface Lock {
 
 export type MakeLock = (env: Env, clerk: KvClerk, name: string) => Lock;
 
-/** The replaceable layers of lab 2. A user's file may export any subset of these names. */
+/** The factories of lab 2 that a user can replace. A user's file may export any of them. */
 export interface KvLayers {
   readonly makeKvServer: MakeKvServer;
   readonly makeKvClerk: MakeKvClerk;
   readonly makeLock: MakeLock;
 }
 
-/**
- * Returns a server's handlers, including any extra ones, in the form that {@link Env.serve} takes.
- */
+/** Returns all RPC handlers of a key/value server, in the form that {@link Env.serve} takes. */
 export function handlersOf({ handlers }: KvServer): Readonly<Record<string, CallHandler>> {
   return { ...handlers, get: handlers.get, put: handlers.put };
 }

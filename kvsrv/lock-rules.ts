@@ -1,21 +1,22 @@
 import type { GetReply, PutOutcome } from './contract.ts';
 
-/** The lock's protocol rules. Tests override one of them to inject a bug. */
+/** The lock's protocol decisions. Tests override one of them to inject a bug. */
 export interface LockRules {
   /** Returns the key that stores the lock with this name. */
   keyOf(name: string): string;
   /**
-   * Returns the value that a holder writes, which must be unique. `token` is unique to the client.
+   * Returns the id that a client writes to the lock's key to acquire the lock. No two clients may
+   * get the same id. `token` is a string that is unique to the client.
    */
   holderId(token: string): string;
   /**
-   * Returns true if this outcome proves that the lock was acquired. Otherwise the client rereads
-   * it.
+   * Returns true if the outcome of the client's put proves that it has acquired the lock. If not,
+   * the client reads the lock's key again to find out.
    */
   hasAcquired(outcome: PutOutcome): boolean;
   /**
-   * Returns true if this outcome proves that the lock was released. Otherwise the client rereads
-   * it.
+   * Returns true if the outcome of the client's put proves that it has released the lock. If not,
+   * the client reads the lock's key again to find out.
    */
   hasReleased(outcome: PutOutcome): boolean;
   isFree(reply: GetReply): boolean;

@@ -80,7 +80,7 @@ describe('acquiring', () => {
     ['ErrMaybe', true, 1],
     ['ErrMaybe', false, 2],
     ['ErrVersion', false, 2],
-    // An earlier, abandoned request may have been executed after all.
+    // The put returns ErrVersion although it took effect, through an earlier, abandoned request.
     ['ErrVersion', true, 1],
     ['ErrNoKey', false, 2],
   ];
@@ -101,7 +101,8 @@ describe('acquiring', () => {
       expect(env.now()).toBeGreaterThan(1000);
       expect(env.now()).toBeLessThan(1000 + 64 + 5);
       expect(key.puts).toHaveLength(1);
-      // The backoff starts small and is at most 64 ms.
+      // The client waits about 1000 ms. Its backoff is at most 64 ms, so it must read the lock at
+      // least once per 66 ms.
       expect(key.gets).toBeGreaterThan(1000 / 66);
       expect(key.gets).toBeLessThan(80);
     });

@@ -2,7 +2,7 @@ import type { Env } from '../sim/index.ts';
 import type { KvClerk, MakeLock } from './contract.ts';
 import { FREE, lockRules, type LockRules } from './lock-rules.ts';
 
-/** How many times the maximum backoff doubles while the lock is held: from 2 ms up to 64 ms. */
+/** While a client waits for the lock, its maximum backoff doubles this many times: 2 to 64 ms. */
 const DOUBLINGS = 5;
 
 /** How a client waits for a lock that is held. */

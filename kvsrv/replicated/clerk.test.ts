@@ -200,7 +200,8 @@ describe('the put timeout', () => {
   test('makes a put that keeps failing return ErrMaybe', async () => {
     const { result, atMs } = await runScript(2, () => wrongLeader(), put, { patienceMs: 100 });
     expect(result).toBe('ErrMaybe');
-    // Rounds start at 0, 54 and 158 ms. The put gives up at the first failure of the third round.
+    // The clerk tries both servers in rounds that start at 0, 54 and 158 ms. It gives up at the
+    // first failure after its timeout of 100 ms, which is the first request of the third round.
     expect(atMs).toEqual([0, 2, 54, 56, 158]);
   });
 

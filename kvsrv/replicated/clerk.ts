@@ -5,14 +5,14 @@ import type { GetReply, PutArgs, PutReply } from '../contract.ts';
 import type { MakeReplicatedKvClerk, TooLarge, WrongLeader } from './contract.ts';
 
 /**
- * The clerk tries another server after this many ms, because a slow one may be partitioned. The
- * timeout is long enough for an election.
+ * The timeout for one request, in ms, after which the clerk tries another server. A server that
+ * does not reply may be partitioned. The timeout is long enough for the others to elect a leader.
  */
 const CALL_TIMEOUT_MS = 1000;
 
 /**
- * The pauses after each round in which no server was the leader, in ms. Later rounds reuse the last
- * value. A few pauses add up to the length of an election.
+ * How long the clerk pauses, in ms, after it has tried every server without finding the leader: the
+ * first time, the second time, and every later time. A few pauses last as long as an election.
  */
 const ROUND_PAUSES_MS = [50, 100, 200] as const;
 
@@ -32,7 +32,7 @@ export const replicatedClerkPorts: ReplicatedClerkPorts = {
   pause: (env, rounds) => env.sleep(ROUND_PAUSES_MS[rounds - 1] ?? ROUND_PAUSES_MS.at(-1)!),
 };
 
-/** The replicated clerk's protocol rules. Tests override one of them to inject a bug. */
+/** The replicated clerk's protocol decisions. Tests override one of them to inject a bug. */
 export interface ReplicatedClerkRules extends ClerkRules {
   /** Returns true if a failed attempt may have been executed, or may still be executed later. */
   mayHaveHappened(reply: WrongLeader | undefined): boolean;
@@ -50,11 +50,11 @@ export interface ReplicatedClerkRules extends ClerkRules {
 
 export const replicatedClerkRules: ReplicatedClerkRules = {
   ...clerkRules,
-  // Only a reply can prove that the server did not start the request.
+  // A request may have been executed if it got no reply, or if the server's reply says so.
   mayHaveHappened: (reply) => reply === undefined || reply.isMaybe === true,
 
-  // A server's leader field is only a hint: two servers may name each other, or one that has
-  // crashed. Each round therefore tries every server once.
+  // The leader that a reply names is only a hint: two servers may name each other, or a server that
+  // has crashed. So follow a hint only to a server that has not been tried in this round.
   nextServer(asked, servers, reply, tried) {
     const hint = reply?.leader;
     const isOther = hint !== undefined && hint !== asked && !tried.has(hint);
@@ -78,7 +78,9 @@ export function replicatedKvClerk(
     let leader = 0;
 
     /**
-     * Retries until a leader replies. `failed` counts earlier attempts that may have been executed.
+     * Sends a request to one server after another until the leader replies or the deadline passes.
+     * In the result, `sent` counts all attempts, and `failed` the failed ones that may have been
+     * executed.
      */
     async function ask<R>(
       method: 'get' | 'put',

@@ -45,14 +45,17 @@ export interface ReplicatedKvServer {
   getState(): ServerState;
 }
 
-/** The lower layers that a server is built on. */
+/** A server's settings, and the factories for its Raft and its replicated state machine. */
 export interface ReplicatedKvHost extends RsmHost {
   readonly makeRsm: MakeRsm;
 }
 
 export interface MakeReplicatedKvServer {
   (env: Env, host: ReplicatedKvHost): ReplicatedKvServer;
-  /** True if the server creates no promises, provided that its lower layers create none. */
+  /**
+   * True if the server creates no promises as long as its Raft and its replicated state machine
+   * create none. The simulator can run such a server many times faster.
+   */
   readonly isSynchronous?: boolean;
 }
 
@@ -63,8 +66,9 @@ export interface MakeReplicatedKvServer {
 export interface MakeReplicatedKvClerk {
   (env: Env, servers: readonly Peer[], options?: ClerkOptions): KvClerk;
   /**
-   * The average number of operations that the service executes for one put, if the clerk emulates
-   * versioned puts. The time limits of the official tests are multiplied by it. Default: 1.
+   * For a clerk that emulates each versioned put with several operations, such as an Append and a
+   * Get: the average number of operations per put. The scenarios that port the course's tests
+   * multiply their time limits by this number. Default: 1.
    */
   readonly requestsPerPut?: number;
 }
@@ -73,7 +77,7 @@ export interface MakeReplicatedKvClerk {
 export type ReplicatedGetReply = GetReply | WrongLeader | TooLarge;
 export type ReplicatedPutReply = PutReply | WrongLeader | TooLarge;
 
-/** The replaceable layers of lab 4. A user's file may export any subset of these names. */
+/** The factories of lab 4 that a user can replace. A user's file may export any of them. */
 export interface ReplicatedKvLayers extends RaftLayers, RsmLayers, Pick<KvLayers, 'makeLock'> {
   readonly makeReplicatedKvServer: MakeReplicatedKvServer;
   readonly makeReplicatedKvClerk: MakeReplicatedKvClerk;

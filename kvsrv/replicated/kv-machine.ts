@@ -6,9 +6,9 @@ import { serverRules, type Entry, type ServerRules } from '../server-rules.ts';
 /** A request as it is stored in the Raft log. */
 export type KvRequest = ({ readonly op: 'get' } & GetArgs) | ({ readonly op: 'put' } & PutArgs);
 
-/** The server's rules, plus the snapshot format of the state machine. */
+/** The functions that decide the result of a put, and that write and read snapshots. */
 export interface KvMachineRules extends ServerRules {
-  /** Serialises the entries for a snapshot. */
+  /** Serialises all keys with their values and versions for a snapshot. */
   snapshotOf(entries: ReadonlyMap<string, Entry>): string;
   entriesOf(snapshot: string): Map<string, Entry>;
 }

@@ -8,7 +8,7 @@ import { LaterReply } from '../../sim/index.ts';
 import type { MakeReplicatedKvServer, TooLarge, WrongLeader } from './contract.ts';
 import { kvMachine, type KvRequest, kvMachineRules } from './kv-machine.ts';
 
-/** How the server uses the layers below it. */
+/** The functions with which the server creates its state machine and submits requests to Raft. */
 export interface ReplicatedServerPorts {
   /** Creates the service's state machine. */
   machine(): StateMachine;
