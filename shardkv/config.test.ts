@@ -38,7 +38,7 @@ test('equal configurations serialise equally, whatever the group order', () => {
 test.each([
   ['a', 0xe40c292c],
   ['foobar', 0xbf9cf968],
-  // Characters of two and four UTF-8 bytes.
+  // Keys whose single character takes two bytes and four bytes in UTF-8.
   ['\u{e9}', 0x1e9de8c1],
   ['\u{1f600}', 0x33a29608],
 ])('the shard of %s is its FNV-1a hash modulo the number of shards', (key, hash) => {

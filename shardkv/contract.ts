@@ -24,7 +24,10 @@ export interface WrongGroup {
   readonly err: 'ErrWrongGroup';
 }
 
-/** The request belongs to an older configuration than the newest that this shard has seen. */
+/**
+ * A group's reply to a stale request to move a shard: the group has already seen a newer
+ * configuration number for that shard.
+ */
 export interface OldConfig {
   readonly err: 'ErrOldConfig';
   /** The newest configuration number that the shard has seen. */
@@ -38,7 +41,10 @@ export interface FreezeArgs {
 }
 
 export type FreezeReply =
-  /** The shard is frozen and no longer served here. Pass `state` on in {@link InstallArgs}. */
+  /**
+   * The group has frozen the shard and stopped serving it. `state` is the shard's data, which the
+   * controller sends to the new owner in {@link InstallArgs}.
+   */
   | { readonly err: 'OK'; readonly state: string }
   /** The shard was already frozen, moved and deleted for this configuration. */
   | { readonly err: 'ErrDeleted' }
@@ -81,7 +87,10 @@ export interface ShardView {
   readonly status: 'serving' | 'frozen' | 'absent';
   /** The largest configuration number that the group has seen for this shard, or 0 if none. */
   readonly num: ConfigNum;
-  /** The shard's keys. If provided, they are used to check that no acknowledged write is lost. */
+  /**
+   * The shard's keys and their versions. If a group provides them, the test harness checks that no
+   * acknowledged write is lost.
+   */
   readonly entries?: ReadonlyMap<string, { readonly version: Version }>;
 }
 
@@ -113,7 +122,7 @@ export interface ShardGroup {
   view?(): GroupView;
 }
 
-/** The configuration and lower layers that a group's server is built on. */
+/** A group server's settings, and the factories for its Raft and its replicated state machine. */
 export interface ShardGroupHost extends ReplicatedKvHost {
   readonly gid: Gid;
   /** Total number of shards. */
@@ -126,7 +135,10 @@ export interface ShardGroupHost extends ReplicatedKvHost {
 
 export interface MakeShardGroup {
   (env: Env, host: ShardGroupHost): ShardGroup;
-  /** True if the server creates no promises, provided that its lower layers create none. */
+  /**
+   * True if the server creates no promises as long as its Raft and its replicated state machine
+   * create none. The simulator can run such a server many times faster.
+   */
   readonly isSynchronous?: boolean;
 }
 
@@ -171,10 +183,11 @@ export type ChangeResult =
        */
       readonly isUntold?: boolean;
     }
-  /** Nothing was changed, because a different configuration has this number. */
+  /** Nothing was changed, because the requested configuration's number is not available. */
   | { readonly err: 'ErrTaken'; readonly reason: string }
   /**
-   * Later configurations are already current, so it is unknown whether this one ever took effect.
+   * It is unknown whether the requested configuration ever took effect, because a later
+   * configuration is already current.
    */
   | {
       readonly err: 'ErrMaybe';
@@ -185,7 +198,10 @@ export type ChangeResult =
       readonly isUntold?: boolean;
     };
 
-/** The shard controller. It keeps all its state in the store, so it can crash at any time. */
+/**
+ * The shard controller, which moves shards between groups. It keeps all its state in a separate
+ * key/value service, so it can crash at any time.
+ */
 export interface ShardCtrler {
   /** Installs the first configuration, unless one already exists. */
   initConfig(config: ShardConfig): Promise<void>;
@@ -215,9 +231,9 @@ export interface ShardCtrler {
 export interface MakeShardCtrler {
   (env: Env, store: KvClerk, groups: GroupClerks): ShardCtrler;
   /**
-   * True if the controller follows the lab's design up to 2024, in which clients only name the
-   * groups and the controller assigns the shards. Such requests carry no configuration number, so
-   * the controller cannot reject a delayed one.
+   * True if the controller decides which group owns each shard, as in the lab up to 2024. Clients
+   * then only ask for groups to join or leave. Those requests carry no configuration number, so the
+   * controller cannot reject a delayed one.
    */
   readonly choosesOwners?: boolean;
   /** True if clerks and controllers must not be used before `initConfig` has returned. */
@@ -235,7 +251,7 @@ export type MakeShardClerk = (
   options?: ClerkOptions,
 ) => KvClerk;
 
-/** The replaceable layers of lab 5. A user's file may export any subset of these names. */
+/** The factories of lab 5 that a user can replace. A user's file may export any of them. */
 export interface ShardLayers extends RaftLayers, RsmLayers {
   readonly makeShardGroup: MakeShardGroup;
   readonly makeGroupClerk: MakeGroupClerk;

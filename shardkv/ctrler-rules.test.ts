@@ -20,21 +20,21 @@ describe('a configuration that a controller wants to install', () => {
   const wanted = config(3);
 
   test.each([
-    { what: 'may be posted', store: both(config(2), config(2)), claim: 'free' },
-    { what: 'is the one that is posted', store: both(config(2), wanted), claim: 'posted' },
-    { what: 'is the one in force', store: both(wanted, wanted), claim: 'in force' },
+    { what: 'may be stored as the next one', store: both(config(2), config(2)), claim: 'free' },
+    { what: 'is already the next one', store: both(config(2), wanted), claim: 'posted' },
+    { what: 'is already the current one', store: both(wanted, wanted), claim: 'in force' },
     // The controller reads `next` before `current`, so `next` can be the older of the two.
-    { what: 'is in force, and read late', store: both(wanted, config(2)), claim: 'in force' },
+    { what: 'became current between two reads', store: both(wanted, config(2)), claim: 'in force' },
   ])('$what', ({ store, claim }) => {
     expect(ctrlerRules.claim(wanted, store, false)).toBe(claim);
   });
 
   test.each([
-    { what: 'has a number that another one has in force', store: both(config(3, 2), config(3, 2)) },
-    { what: 'has a number that another one is posted with', store: both(config(2), config(3, 2)) },
-    { what: 'comes too late', store: both(config(5), config(5)) },
-    { what: 'comes too early', store: both(config(1), config(1)) },
-  ])('$what: taken, with a reason', ({ store }) => {
+    { what: 'has the number of a different current one', store: both(config(3, 2), config(3, 2)) },
+    { what: 'has the number of a different next one', store: both(config(2), config(3, 2)) },
+    { what: 'has an outdated number', store: both(config(5), config(5)) },
+    { what: 'skips a number', store: both(config(1), config(1)) },
+  ])('$what: ErrTaken, with a reason', ({ store }) => {
     expect(ctrlerRules.claim(wanted, store, false)).toEqual({
       err: 'ErrTaken',
       reason: expect.stringMatching(/configuration \d/) as string,
@@ -45,7 +45,7 @@ describe('a configuration that a controller wants to install', () => {
     const later = both(config(5), config(5));
 
     expect(ctrlerRules.claim(wanted, later, true)).toEqual({ err: 'ErrMaybe' });
-    // If another configuration with the same number is current, the put has certainly failed.
+    // A different configuration 3 is current, so the put of `wanted` has certainly failed.
     const other = both(config(3, 2), config(3, 2));
     expect(ctrlerRules.claim(wanted, other, true)).toMatchObject({ err: 'ErrTaken' });
   });

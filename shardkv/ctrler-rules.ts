@@ -20,16 +20,14 @@ export interface StoredConfigs {
 export type Claim =
   /** The number is free, so the controller should store its configuration as the next one. */
   | 'free'
-  /** This configuration is already stored as the next one. */
+  /** The configuration that the controller wants to install is already stored as the next one. */
   | 'posted'
-  /** This configuration is already the current one. */
+  /** The configuration that the controller wants to install is already the current one. */
   | 'in force'
-  /** The number is not available for this configuration. */
+  /** The controller cannot use the configuration's number, and returns this error. */
   | Exclude<ChangeResult, { readonly err: 'OK' }>;
 
-/**
- * The controller's protocol rules, as pure functions. Tests override one of them to inject a bug.
- */
+/** The controller's protocol decisions, as pure functions. Tests override one to inject a bug. */
 export interface CtrlerRules {
   /**
    * Decides whether the controller may store `config` under its configuration number. `isMaybe` is
@@ -39,7 +37,8 @@ export interface CtrlerRules {
   /** Returns the configuration of an incomplete change that must be finished, if any. */
   unfinished(both: StoredConfigs): ShardConfig | undefined;
   /**
-   * Returns true if a group has seen a later configuration than `num`, so the change is complete.
+   * Returns true if another controller has already completed the change to configuration `num`.
+   * `seen` is the newest configuration number that a group has reported.
    */
   isSuperseded(num: number, seen: number): boolean;
   /**
@@ -49,8 +48,9 @@ export interface CtrlerRules {
 }
 
 export const ctrlerRules: CtrlerRules = {
-  // Storing `next` is a versioned put, so only one configuration can get each number. Two
-  // controllers may work on the same configuration, because moves are idempotent.
+  // A controller claims a configuration number by writing the key `next` with a versioned put, so
+  // only one configuration can get each number. Two controllers may both work on the same
+  // configuration, because shard moves are idempotent.
   claim(config, { current, next }, isMaybe) {
     const now = current.config?.num ?? 0;
     if (config.num === now && isSame(config, current.config)) return 'in force';
@@ -71,7 +71,8 @@ export const ctrlerRules: CtrlerRules = {
     );
   },
 
-  // Always finish the stored configuration, because some of its moves may already have happened.
+  // A `next` configuration that is newer than `current` must be finished and never abandoned,
+  // because some of its shards may already have moved.
   unfinished: ({ current, next }) =>
     (next.config?.num ?? 0) > (current.config?.num ?? 0) ? next.config : undefined,
 

@@ -26,11 +26,12 @@ const CURRENT = 'config/current';
 const NEXT = 'config/next';
 
 /**
- * Number of times to try all servers of a group before checking if another controller has finished.
+ * If a group does not reply, the controller tries each of its servers this many times. It then
+ * checks whether another controller has finished the configuration change, before it retries.
  */
 const ROUNDS = 4;
 
-/** Pause between checks for the first configuration, in ms. */
+/** How often `query` polls the store while no configuration exists yet, in ms. */
 const WAIT_MS = 50;
 
 /**
@@ -107,7 +108,8 @@ class Controller implements ShardCtrler {
       );
     }
     await this.store.put(NEXT, configText(config), 0);
-    // Only the first put of the initial configuration succeeds, so finish whichever one was stored.
+    // Several controllers may call `initConfig` at once, and only the first put succeeds. Install
+    // whichever configuration that put has stored, even if it is another controller's.
     await this.initController();
   }
 
@@ -143,7 +145,8 @@ class Controller implements ShardCtrler {
         await this.complete(both.current.config, config);
         return { err: 'OK' };
       }
-      // Loop and reread to find out which configuration got the number.
+      // The put failed or its outcome is unknown. The next iteration reads the store again, to find
+      // out whose configuration was stored under this number.
       isMaybe ||= outcome === 'ErrMaybe';
     }
   }
@@ -259,8 +262,9 @@ class Controller implements ShardCtrler {
   }
 
   /**
-   * Reads the next and the current configuration. It reads `next` first, because otherwise a whole
-   * change could complete between the two reads.
+   * Reads the next and the current configuration from the store, in that order. In the opposite
+   * order, another controller could complete a change between the two reads, and the stale
+   * `current` would make that change look unfinished.
    */
   private async readBoth(): Promise<StoredConfigs> {
     const next = await this.read(NEXT);
@@ -279,7 +283,7 @@ class Controller implements ShardCtrler {
   }
 }
 
-/** Builds the lab 5 controller from the given rules and ports. */
+/** Builds the lab 5 controller. `rules` makes its decisions, and `ports` orders its shard moves. */
 export function shardCtrler(rules: CtrlerRules, ports: CtrlerPorts): MakeShardCtrler {
   return (env, store, groups) => new Controller(env, store, groups, { rules, ports });
 }

@@ -138,7 +138,7 @@ export class GroupMachine implements StateMachine, GroupView {
   }
 }
 
-/** Returns the pieces of a shard's state received so far, including this one. */
+/** Returns the pieces of a shard's state received so far, including the piece in this request. */
 function piecesWith({ arriving }: Shard, { state, num, part }: InstallArgs): readonly string[] {
   const before = arriving?.num === num ? arriving.pieces : [];
   const { index } = part ?? { index: 0 };
@@ -148,6 +148,7 @@ function piecesWith({ arriving }: Shard, { state, num, part }: InstallArgs): rea
       `expected piece ${before.length} of a shard, got ${index}`,
     );
   }
-  // Ignore a repeated piece from another controller. The frozen state cannot have changed.
+  // Ignore a piece that has already arrived, for example from another controller. Both copies are
+  // equal, because the source group has frozen the shard.
   return index < before.length ? before : [...before, state];
 }

@@ -19,14 +19,14 @@ export interface Arriving {
 /** The whole state of a group, read-only. */
 export type Shards = readonly Shard[];
 
-/** A group's protocol rules, as pure functions. Tests override one of them to inject a bug. */
+/** A group's protocol decisions, as pure functions. Tests override one to inject a bug. */
 export interface GroupRules extends ServerRules {
   /** Returns true if the group may serve gets and puts for this shard. */
   mayServe(shard: Shard): boolean;
   judgeFreeze(shard: Shard, num: ConfigNum, all: Shards): FreezeReply['err'];
   /**
-   * Decides whether to install a shard. `done` means it was already installed for this
-   * configuration.
+   * Decides whether to install a shard for configuration `num`. Returns `OK` to install it, `done`
+   * if it was already installed for that configuration, and otherwise the error to reply with.
    */
   judgeInstall(shard: Shard, num: ConfigNum, all: Shards): InstallReply['err'] | 'done';
   judgeDelete(shard: Shard, num: ConfigNum, all: Shards): DeleteReply['err'];
@@ -57,8 +57,9 @@ export const groupRules: GroupRules = {
   // A frozen shard is moving. A write accepted here would be missing at its destination.
   mayServe: ({ status }) => status === 'serving',
 
-  // Each shard has its own configuration number, because a change moves a group's shards one at a
-  // time. A repeated freeze succeeds, because replies can be lost and controllers can crash.
+  // Compare `num` with the shard's own configuration number, and not with one for the whole group,
+  // because a group's shards move independently. A repeated freeze succeeds, because a controller
+  // retries after a lost reply or a crash.
   judgeFreeze({ status, num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     if (status !== 'absent') return 'OK';

@@ -16,7 +16,10 @@ export const groupPorts: GroupPorts = {
   submit: (rsm, request) => throughTheLog(rsm, request),
 };
 
-/** Builds a server for a lab 5 replica group from the given rules and ports. */
+/**
+ * Builds a server for a lab 5 replica group. `rules` decides how it handles each request, and
+ * `ports` submits the requests to Raft.
+ */
 export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup {
   const make: MakeShardGroup = (env, host: ShardGroupHost) => {
     const { makeRsm, gid, shards, owned, ...below } = host;
@@ -65,8 +68,9 @@ function withPublishedShards(env: Env, gid: number, machine: GroupMachine): Stat
 }
 
 /**
- * Returns the served shards, the frozen shards and the latest configuration number. It uses a
- * single pass, because separate passes took a fifth of the run time with a thousand shards.
+ * Summarizes a group's state for display: the shards that it serves, its frozen shards and its
+ * latest configuration number. All three are computed in one loop, because with a thousand shards,
+ * separate loops took a fifth of the run time.
  */
 function ownership({ shards }: GroupView): Readonly<Record<string, unknown>> {
   let serves = '';

@@ -14,7 +14,7 @@ const ROUNDS = 2;
 /** Pause before retrying groups that do not serve the shard, in ms. Moves are usually quick. */
 const PAUSE_MS = 30;
 
-/** The shard clerk's protocol rules. Tests override one of them to inject a bug. */
+/** The shard clerk's protocol decisions. Tests override one of them to inject a bug. */
 export interface ShardClerkRules extends ClerkRules {
   /**
    * Returns how many attempts of the current put may have been executed by any group so far. Called
@@ -39,8 +39,8 @@ export interface ShardClerkPorts {
 }
 
 export const shardClerkPorts: ShardClerkPorts = {
-  // Do not wait after the first round. The usual cause is a stale configuration, which a reread
-  // fixes.
+  // Retry without a pause the first time. The first failure usually means that the clerk's
+  // configuration is stale, and reading the configuration again fixes that.
   pause: async (env, rounds) => {
     if (rounds > 1) await env.sleep(PAUSE_MS);
   },
@@ -64,7 +64,8 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
       const next = rounds === 0 ? undefined : await directory.queryNext?.();
       const now = findOwner(config, key);
       const then = next === undefined ? now : findOwner(next, key);
-      // Try both: the current owner may have frozen the shard, and the next may not have it yet.
+      // During a move, try both the key's current owner and its next owner. The current owner may
+      // have frozen the shard already, or the next owner may not have installed it yet.
       return then.gid === now.gid ? [now] : [now, then];
     };
 
