@@ -77,5 +77,8 @@ function bugSentence({ specimens }: Pack, { brokenBy }: Figure, up: string): Mar
   const bug = specimens.find(({ id }) => id === brokenBy);
   if (bug === undefined) return undefined;
   const name = isSwitch(bug) ? html`<a href="${up}${PLAY}#bug=${bug.id}">${bug.id}</a>` : bug.id;
-  return html`<p>Known bug ${name} (“${bug.title}”) pushes this figure out of tolerance.</p>`;
+  return html`<p>
+    With the known bug ${name} (“${bug.title}”) enabled, the measurements differ from the reference
+    values by more than the tolerance.
+  </p>`;
 }

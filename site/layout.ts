@@ -8,7 +8,7 @@ export const PLAY = 'play.html';
 /** The file name of the page that checks a history. */
 export const CHECK = 'check.html';
 
-/** The name of the pack that the home page and the playground show first. */
+/** The name of the simulated system that the home page and the playground show first. */
 export const FIRST_SYSTEM = 'lab3-raft';
 
 const SITE_STYLE = `
@@ -83,7 +83,8 @@ export interface Page {
 
 /** Renders a page of the site. The page runs no script, and loads only other files of the site. */
 export function layout({ title, body, up }: Page): string {
-  // A page on disk has no origin that 'self' could match, so `file:` is allowed too.
+  // The Content Security Policy also allows `file:`, because a page that is opened from disk has no
+  // origin that 'self' could match.
   const policy =
     "default-src 'none'; style-src 'unsafe-inline'; frame-src 'self' file:; img-src 'self' file:";
   return html`<!doctype html>

@@ -5,7 +5,7 @@ import { packs } from '../scenarios/catalogue.ts';
 import type { MeasuredFigure } from './figures.ts';
 
 /**
- * Returns the figures of all packs with the measurements that are saved in `docs/figures/`.
+ * Returns the figures of all systems with the measurements that are saved in `docs/figures/`.
  * @throws Error if a figure has no saved measurements. The message says how to create them.
  */
 export function measuredFigures(): MeasuredFigure[] {

@@ -58,7 +58,7 @@ function readSource(file: string): Source {
   return { file, text: readFileSync(packageFile(file), 'utf8') };
 }
 
-/** Renders the README in a pack's folder, without its title. */
+/** Renders the README in a system's folder, without its title. */
 function readmeOf(pack: Pack, sources: readonly Source[]): Markup | undefined {
   const file = `${path.dirname(pack.file ?? '')}/README.md`;
   if (!existsSync(packageFile(file))) return undefined;

@@ -46,8 +46,8 @@ function lessonCards({ name, title, source, challenge }: Lesson): Markup {
 }
 
 /**
- * Lists the known bugs. A bug that edits a source file has no link, because a browser cannot
- * compile it.
+ * Renders the table of a system's known bugs, with links that run each bug in the playground. A bug
+ * that is injected by editing a source file has no link, because a browser cannot compile the edit.
  */
 function bugTable(bugs: readonly Specimen[]): Markup {
   const rows = bugs.map((bug) => {
