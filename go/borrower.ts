@@ -24,23 +24,24 @@ interface MissingName {
   readonly name: string;
   /** The file that uses the name. */
   readonly user: string;
-  /** The package name or quoted import path. Undefined if the name is in the user's package. */
+  /** The package name or quoted import path. Undefined if the name is not qualified. */
   readonly qualifier: string | undefined;
 }
 
 /**
- * Copies declarations out of the course's test files, which the build hides.
+ * Copies ("borrows") declarations from the course's test files into a student's build.
  *
- * Solutions use constants and helpers from those files, and so does the skeleton of 2026. Students
- * also add methods to `Persister`. The build compiles, borrows exactly the names that the compiler
- * reports as missing, and repeats until nothing more can be borrowed.
+ * Faultlab compiles a solution without the course's test files. However, solutions use constants
+ * and helpers from those files, and so does the course's 2026 skeleton. Students also add methods
+ * to `Persister`. The build therefore compiles, copies exactly the declarations that the compiler
+ * reports as missing, and repeats until there is nothing more to copy.
  */
 export class Borrower {
   private readonly testerFiles: ReadonlyMap<string, string>;
-  /** The borrowed names, by the file that declares them. */
+  /** The names of the declarations to copy, by the course's test file that declares them. */
   private readonly borrowed = new Map<string, Set<string>>();
 
-  /** @param testerFiles the contents of the hidden files, by path relative to the module root */
+  /** @param testerFiles the contents of the course's test files, by path from the module root */
   constructor(testerFiles: ReadonlyMap<string, string>) {
     this.testerFiles = testerFiles;
   }
@@ -62,12 +63,15 @@ export class Borrower {
     return hasNewName;
   }
 
-  /** Returns new Go files with the borrowed declarations, by path relative to the module root. */
+  /**
+   * Returns new Go files that hold the declarations copied from the course's test files, by path
+   * relative to the module root.
+   */
   files(): [file: string, source: string][] {
     return [...this.borrowed].map(([file, names]) => [
       file.replace(/\.go$/, '_borrowed.go'),
-      // Make each borrowed method of Persister save the fields when it returns. Normally Unlock
-      // saves them, but the student's method may not take the lock.
+      // Make each copied method of Persister write the Persister's fields to the simulated disk
+      // when it returns. Unlock normally does that, but a student's method may not take the lock.
       extractDeclarations(this.testerFiles.get(file)!, names).replace(
         PERSISTER_METHOD,
         '$& defer $1.faultlabSync();',
@@ -75,7 +79,10 @@ export class Borrower {
     ]);
   }
 
-  /** Finds a missing struct field that a hidden file declares. Fields cannot be borrowed. */
+  /**
+   * Searches the compiler's errors for a missing struct field that one of the course's test files
+   * declares. Unlike a function or a type, a single field cannot be copied into the build.
+   */
   findIgnoredField(errors: string): { file: string; name: string } | undefined {
     for (const missing of missingNames(errors)) {
       const [type = '', member] = missing.name.split('.');

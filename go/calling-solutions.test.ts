@@ -63,7 +63,8 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
     const poll = 'kv.config = next\n\t\ttime.Sleep(';
     const slow = edited(labsOf2024, 'shardkv/server.go', `${poll}20`, `${poll}8000`);
     const { check, simMs } = await run(slow, 'shardkv/join-leave', { params: { rules: 'course' } });
-    // The fixture loses its data in a crash, which the test notices only after the change.
+    // The stub servers lose their data in a crash, so the scenario fails in the end. Reaching this
+    // check shows that the slow shard transfer before it did not time out.
     expect(check).toBe('data is intact');
     expect(simMs).toBeGreaterThan(8000);
   });

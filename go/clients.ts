@@ -19,8 +19,9 @@ export const SINGLE_STORE_ONLY =
   'controllers in Go store their configurations on a single server. Use --set store=single';
 
 /**
- * Starts the result of a put if the Go program has found that the clerk's own Put does not replace
- * the value. Only clerks of the editions up to 2024 are checked; see shims/versions/clerk.go.
+ * A prefix that marks the result of a put as an error: the Go program has found that the `Put` of
+ * the student's clerk does not overwrite a key's value. Only solutions for the course years up to
+ * 2024 are checked for this; see shims/versions/clerk.go.
  */
 const PUT_FAILED = 'failed: ';
 
@@ -38,7 +39,7 @@ class Client {
     this.process = new GoProcess(env, start);
   }
 
-  /** Ends the run if this client keeps calling only one of these servers without a reply. */
+  /** Fails the run if this client keeps retrying one unresponsive server and tries no other. */
   watch(servers: readonly Peer[]): void {
     this.process.usePeers(
       watchRetries(
@@ -48,7 +49,10 @@ class Client {
     );
   }
 
-  /** Creates a clerk. @param servers the names of its servers, separated by spaces */
+  /**
+   * Creates a clerk in the Go program.
+   * @param servers the names of the clerk's servers, separated by spaces
+   */
   clerk(servers: string): KvClerk {
     const id = this.make('clerk', servers);
     return {
@@ -66,7 +70,10 @@ class Client {
     };
   }
 
-  /** Creates a lock that uses one of Faultlab's clerks, so that its requests can be observed. */
+  /**
+   * Creates one of the solution's locks. The lock sends its gets and puts through `clerk`, which
+   * runs in the simulator, so that the scenario can observe them.
+   */
   lock(clerk: KvClerk, name: string): ReturnType<KvLayers['makeLock']> {
     this.process.provide(
       `clerk ${this.made + 1}`,
@@ -86,14 +93,15 @@ class Client {
   /**
    * Creates a shard controller.
    * @param store the names of the servers that store the configurations
-   * @param choosesOwners see {@link MakeShardCtrler}
+   * @param choosesOwners true if the controller assigns shards to groups itself, as up to 2024
    */
   ctrler(store: string, choosesOwners: boolean): ShardCtrler {
     const id = this.make('ctrler', store);
     const query = async (): Promise<ShardConfig> =>
       JSON.parse(await this.ask('query', id)) as ShardConfig;
-    // The course calls InitConfig or InitController on every controller before it makes a change,
-    // and solutions rely on that. Scenarios do not, because the reference controller has no state.
+    // The course's tests call InitConfig or InitController on every controller before it makes a
+    // change, and solutions rely on that. Faultlab's scenarios do not, because the reference
+    // controller has no state. So this adapter makes the call if the scenario has not.
     let isInitialized = false;
     const initialize = async (request: string, ...parts: string[]): Promise<void> => {
       await this.ask(request, id, ...parts);
@@ -113,8 +121,8 @@ class Client {
         await this.ask('changeConfigTo', id, JSON.stringify(config));
         if (choosesOwners) return { err: 'OK' };
         const outcome = inferOutcome(config, await query());
-        // Initialize the controller again after a failed change. A controller that has lost against
-        // another one may stay passive, and the course's tests would replace it.
+        // After a failed change, call InitController again before the next one. A controller that
+        // has lost a race with another may stay passive, and the course's tests would replace it.
         if (outcome.err !== 'OK') isInitialized = false;
         return outcome;
       },
@@ -153,19 +161,23 @@ export function inferOutcome(requested: ShardConfig, current: ShardConfig): Chan
   return { err: 'ErrTaken', reason: `a different configuration has number ${current.num}` };
 }
 
-/** Factories for the client layers. Go clerks retry forever, so they take no options. */
+/** Factories for client-side objects. Go clerks retry forever, so they take no options. */
 export interface ClientLayers {
   clerk(env: Env, servers: Peer | readonly Peer[]): KvClerk;
   lock(env: Env, clerk: KvClerk, name: string): ReturnType<KvLayers['makeLock']>;
-  /** Records the servers of lab 5's store for this client's controllers and clerks. */
+  /**
+   * Records which servers store lab 5's shard configurations, so that the controllers and clerks
+   * that this node creates later can reach them.
+   */
   store(env: Env, servers: Peer | readonly Peer[]): KvClerk;
   ctrler(env: Env): ShardCtrler;
   shardClerk(env: Env): KvClerk;
 }
 
 /**
- * Returns the client layers of a Go program. All layers of one node share one process.
- * @param choosesOwners see {@link MakeShardCtrler}
+ * Returns the factories for a Go program's clerks, locks and controllers. All objects that are
+ * created on one node share one Go process.
+ * @param choosesOwners true if the controller assigns shards to groups itself, as up to 2024
  */
 export function clientsOf(start: Start, choosesOwners: boolean = false): ClientLayers {
   const clients = new WeakMap<Env, Client>();
@@ -201,12 +213,15 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
   };
 }
 
-/** The delay of {@link silentClerk}. Without it, a retry loop would stop virtual time. */
+/**
+ * How long each call of {@link silentClerk} takes to time out, in ms. If calls failed at once, a
+ * retry loop would never let virtual time advance.
+ */
 const SILENT_MS = 50;
 
 /**
- * A stand-in for Faultlab's group clerk whose calls all time out. It is used for the editions up to
- * 2024, whose groups do not implement the RPCs that Faultlab's clerk sends.
+ * A stand-in for Faultlab's group clerk, in which every call times out. It is used for solutions
+ * from the course years up to 2024, whose groups lack the RPCs that Faultlab's clerk sends.
  */
 export const silentClerk: MakeGroupClerk = (env) => {
   const ask = async (): Promise<Tried<never>> => {
@@ -217,8 +232,9 @@ export const silentClerk: MakeGroupClerk = (env) => {
 };
 
 /**
- * Defers the creation of a clerk. The course creates clerks after InitConfig, so MakeClerk may
- * query the configuration. Scenarios create their client nodes earlier.
+ * Returns a clerk that is created when it is first used. The course's tests create clerks after
+ * InitConfig, so a solution's MakeClerk may query the configuration. Faultlab's scenarios create
+ * their clients before a configuration exists.
  */
 function createdOnFirstUse(create: () => KvClerk): KvClerk {
   let clerk: KvClerk | undefined;

@@ -8,7 +8,7 @@ interface Declaration {
   readonly names: readonly string[];
   /** The source text, up to the next declaration. */
   readonly text: string;
-  /** The source text with its comments and literals masked. */
+  /** The declaration's source, with comments and the contents of literals replaced by spaces. */
   readonly code: string;
 }
 
@@ -46,7 +46,10 @@ export function removeDeclarations(source: string, names: ReadonlySet<string>): 
     .reduce((rest, { text }) => rest.replace(text, ''), source);
 }
 
-/** Lists the names by which a file may refer to an import. The folder raft1 holds package raft. */
+/**
+ * Lists the package names by which a file may refer to an import. The course drops a trailing 1
+ * from the folder's name: for example, the folder raft1 holds package raft.
+ */
 function possibleNames({ alias, path }: GoImport): string[] {
   const folder = path.split('/').at(-1)!;
   return alias === undefined ? [folder, folder.replace(/1$/, '')] : [alias];
@@ -78,7 +81,10 @@ function declarationsIn(source: string): Declaration[] {
   });
 }
 
-/** @param outerLines the lines of a declaration that are inside at most one bracket */
+/**
+ * Returns the names that one top-level declaration defines.
+ * @param outerLines the lines of the declaration that are inside at most one bracket
+ */
 function namesIn(keyword: string, outerLines: readonly string[]): string[] {
   const [first = '', ...others] = outerLines;
   const head = first.replace(KEYWORD, '').trim();

@@ -18,7 +18,10 @@ func (m *Mutex) Lock()   { m.mu.Lock() }
 func (m *Mutex) Unlock() { m.mu.Unlock() }
 `;
 
-/** Returns the server with a race, changed to use only the locks of a third-party module. */
+/**
+ * Returns a copy of the stub key/value server that has a race, changed to take its mutex from a
+ * third-party module instead of package sync.
+ */
 function withDependency(files: Readonly<Record<string, string>> = {}): string {
   const server = readFileSync(path.join(unlockedServer, SERVER), 'utf8');
   return withFiles(unlockedServer, {
@@ -33,7 +36,7 @@ function withDependency(files: Readonly<Record<string, string>> = {}): string {
   });
 }
 
-/** Each fault is active in one run out of four. */
+/** Eight faults that enable extra goroutine switches. Each is active in one run out of four. */
 const faults = Array.from({ length: 8 }, (_, i): FaultAction => {
   return { id: `u${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };
 });

@@ -19,7 +19,10 @@ const MAX_SOURCE_LINES = 4;
 /** A call counts as repeated if one operation has made it at least this often. */
 const MIN_REPEATS = 10;
 
-/** The kinds of trace record at which the search for a failure's causes stops. */
+/**
+ * The kinds of trace record that start a chain of events: a client's operation, and a node's start
+ * or restart. The backward search for a failure's causes stops at them.
+ */
 const ORIGINS: readonly string[] = ['invocation', 'start', 'restart'];
 
 /** A controller counts as stuck if it repeats a call within this many µs before the run ends. */
@@ -28,7 +31,10 @@ const RECENT_US = 10_000_000;
 /** Matches the names of servers, such as `s0` and `g1.s0`. */
 const SERVER = /(^|\.)s\d+$/;
 
-/** Checks on Raft itself, which a service's Snapshot and Restore cannot cause to fail. */
+/**
+ * Matches the names of the checks on Raft itself. A bug in the Snapshot or Restore method of the
+ * service above Raft cannot make these checks fail.
+ */
 const RAFT_CHECK = /^(Election|Leader|Log|State Machine|Commit|Monotone|one leader|apply order)/;
 
 /** Matches a finished RPC: its target, method, reply (if any) and call site. */
@@ -62,7 +68,8 @@ export function diagnose(run: FailedRun): string[] {
   const involved = new Set([...named, ...chain.map(({ node }) => node)]);
   const blocked = lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text));
   const repeated = isTimeout || isClientCrash(run) ? repeatedCalls(run, lines) : [];
-  // After a timeout there may be no chain of causes, so fall back to the last state changes.
+  // If a run timed out without a blocked or repeated call, no single event is to blame. Show the
+  // servers' last state changes instead.
   const needsFallback = isTimeout && blocked.length + repeated.length === 0;
   const causes = needsFallback
     ? lastChanges(lines, named)
@@ -95,7 +102,7 @@ function failingEvent({ result, history }: FailedRun): number {
   return operation?.event ?? result.event ?? 0;
 }
 
-/** Returns the lines of an event and of its causes, oldest first. */
+/** Returns the trace lines of an event and of the events that caused it, oldest first. */
 function causalLines(trace: Trace, event: number): Line[] {
   const chain: TraceRecord[][] = [];
   // Follow at most 12 causes, because earlier events are rarely related to the failure.
@@ -109,7 +116,10 @@ function causalLines(trace: Trace, event: number): Line[] {
   return chain.toReversed().flat().flatMap(lineOf);
 }
 
-/** Returns the nodes that the failure names, by themselves (`s1`) or by their group (`group 2`). */
+/**
+ * Returns the nodes that a failure's message mentions, either by name (`s1`) or through their
+ * replica group (`group 2`).
+ */
 function namedNodes({ reason = '', where = '' }: RunResult, lines: readonly Line[]): string[] {
   const words = new Set(`${reason} ${where}`.split(/[^\w.+]+/));
   const groups = [...reason.matchAll(/\bgroup (\d+)/g)].map(([, gid]) => `g${gid}`);
@@ -119,9 +129,10 @@ function namedNodes({ reason = '', where = '' }: RunResult, lines: readonly Line
 }
 
 /**
- * Selects the last state changes on the causal chain. If the failure names a server that is not on
- * the chain, also selects that server's last change of the checked state. An example is the moment
- * at which the other of two leaders was elected.
+ * Selects the trace lines to show for a failure: the last state changes among the events that
+ * caused it. If the failure's message names a server that has no such event, also selects that
+ * server's last relevant change. For example, if two servers lead in the same term, this shows when
+ * each of them was elected.
  */
 function sourceLines(
   { check = '' }: RunResult,
@@ -144,7 +155,10 @@ function sourceLines(
   return [...selected].toSorted((a, b) => a.event - b.event);
 }
 
-/** Returns the last change at each of the last few source lines, on the named servers if any. */
+/**
+ * Returns the most recent state changes in the trace, at most one per line of the student's code.
+ * If any of the `named` servers has changed its state, only their changes are considered.
+ */
 function lastChanges(lines: readonly Line[], named: readonly string[]): Line[] {
   const changes = lines.filter(isChange);
   const onNamed = changes.filter(({ node }) => named.includes(node));
@@ -163,7 +177,8 @@ function repeatedCalls(run: FailedRun, lines: readonly Line[]): string[] {
       .filter(({ node, timeUs }) => node === client && timeUs >= invokedUs)
       .map(({ text }) => CALL.exec(text))
       .filter((call) => call !== null);
-    // A sharded clerk alternates between several calls. The most frequent one is its retry loop.
+    // Count the calls, in order to report the most frequent one. A sharded clerk alternates between
+    // several RPCs, and the most frequent one is the one that it keeps retrying.
     const counts = new Map<string, number>();
     for (const call of calls) counts.set(call[4]!, (counts.get(call[4]!) ?? 0) + 1);
     const [place, count = 0] = [...counts].toSorted((a, b) => b[1] - a[1])[0] ?? [];
@@ -174,10 +189,11 @@ function repeatedCalls(run: FailedRun, lines: readonly Line[]): string[] {
     const targets = [...new Set(recent.map(([, target]) => target!))].toSorted();
     const reply = recent.findLast((call) => call[3] !== undefined)?.[3];
     const outcome = reply === undefined ? 'without a reply' : `and the last reply was ${reply}`;
+    const method = own[0]![2];
     const { op = 'current call', key } = (input ?? {}) as { op?: string; key?: string };
     return [
       `${client} is stuck in its ${op}${key === undefined ? '' : ` of "${key}"`}: at ${place} it ` +
-        `has called ${own[0]![2]} on ${targets.join(', ')} ${count} times, ${outcome}`,
+        `has called ${method} on ${targets.join(', ')} ${count} times, ${outcome}`,
     ];
   }
   return [];
@@ -238,7 +254,7 @@ function snapshotRestart(
   const restart =
     restarts.findLast(({ node }) => involved.has(node)) ??
     restarts.findLast(({ node }) => groups.has(groupOf(node))) ??
-    // After a timeout no server is known to be involved, so take the last restart of any server.
+    // A run that timed out does not point to any server, so take the last restart of any server.
     (kind === 'liveness' ? restarts.at(-1) : undefined);
   if (restart === undefined) return [];
   const gid = /^g(\d+)/.exec(restart.node)?.[1];

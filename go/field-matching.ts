@@ -34,7 +34,7 @@ export interface Observations {
   readonly initial: FieldValues;
   /** At least one sample from before the first snapshot. */
   readonly uncompacted: readonly Sample[];
-  /** Samples from after different snapshots. Empty if the run did not get that far. */
+  /** One sample after each snapshot. Empty if the trial run ended before its first snapshot. */
   readonly compacted: readonly Sample[];
   readonly usedLocks: ReadonlySet<string>;
 }
@@ -42,7 +42,10 @@ export interface Observations {
 /** Thrown if no field matches. The message is a clause that is printed after the word "because". */
 export class NoMatchingField extends Error {}
 
-/** The names that solutions commonly use, matched against the last part of a name in lower case. */
+/**
+ * For each part of Raft's state, a pattern for the field names that solutions commonly use. It is
+ * matched against the lower-case field name, without the names of enclosing structs.
+ */
 const NAMES: Readonly<Record<keyof FieldNames, RegExp>> = {
   term: /^(current|cur|curr|my)?_?term(id|num)?$/,
   votedFor: /^vote(d)?_?(for)?$/,
@@ -99,7 +102,7 @@ export class FieldMatcher {
   }
 
   /**
-   * Returns the mapping for runs without snapshots.
+   * Returns which struct fields hold Raft's state, leaving out the fields that describe snapshots.
    * @throws NoMatchingField if a required field is not found
    */
   withoutSnapshots(): RaftFields {
@@ -107,7 +110,8 @@ export class FieldMatcher {
   }
 
   /**
-   * Returns the possible mappings for runs with snapshots, the most likely one first.
+   * Returns the possible assignments of struct fields to Raft's state, including the fields that
+   * describe snapshots. The most likely assignment comes first.
    * @throws NoMatchingField if there is none
    */
   withSnapshots(): RaftFields[] {
@@ -122,7 +126,8 @@ export class FieldMatcher {
           `and Snapshot was called with index ${sample.snapshot}`,
       );
     }
-    // Accept a field such as `log[0].Index` only if the log always has a placeholder entry.
+    // A field of the log's first entry, such as `log[0].Index`, can describe the snapshot only if
+    // that entry is a placeholder that always exists.
     const isReadable = (name: string): boolean =>
       !name.includes('[0]') || (name.startsWith(`${this.log}[`) && placeholders === 1);
     const terms = this.candidates('snapshotTerm').filter(
@@ -152,7 +157,8 @@ export class FieldMatcher {
     const { first, observed } = this;
     const index = (name: string): IndexField | undefined => this.matchIndex(name, snapshot);
     const locks = this.candidates('lock');
-    // A mutex that the API never acquires, such as one around applyCh, protects something else.
+    // Prefer the mutexes that GetState, Start or Snapshot acquired in the trial run. Any other
+    // mutex, such as one around applyCh, does not protect Raft's state.
     const usedLocks = locks.filter((name) => observed.usedLocks.has(name));
     return {
       term: this.require('term', `the current term, ${first.term}`, (name) =>
@@ -211,7 +217,8 @@ export class FieldMatcher {
     if (given !== undefined) return given === false ? [] : [given];
     const isPlausible = ({ name, kind }: Field): boolean => {
       const ownName = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
-      // An integer called `leader` identifies the leader, and is not a role.
+      // Accept a field called `leader` as the server's role only if it is a boolean. An integer
+      // with that name holds the leader's id.
       return (
         NAMES[key].test(ownName) && (key !== 'role' || ownName !== 'leader' || kind === 'bool')
       );
@@ -248,7 +255,8 @@ export class FieldMatcher {
 }
 
 /**
- * Matches field names that suggest a snapshot index. They are listed if no field holds that index.
+ * Matches field names that suggest a snapshot index. If no field turns out to hold that index, the
+ * error message lists these fields with their values.
  */
 const SNAPSHOT = /(snap|includ|base|first|offset)(?!.*term)/i;
 

@@ -75,7 +75,7 @@ export class GoProcess implements LockWatcher {
   shape: Shape | undefined = undefined;
   /** Called each time the program has run and all its goroutines are blocked again. */
   afterEntry: (() => void) | undefined = undefined;
-  /** Called when the program takes a lock after the watched integer has changed. */
+  /** Called when the program takes a lock, if Raft's commit index has changed in its memory. */
   changed: LockWatcher['changed'] = undefined;
   private readonly env: Env;
   private readonly program: Instance;
@@ -95,8 +95,8 @@ export class GoProcess implements LockWatcher {
    */
   private offsetNs: number;
   /**
-   * The number of calls into the program so far. It is added to the wall clock, because programs
-   * use timestamps as unique IDs.
+   * The number of calls into the program so far. It is added to the wall clock, so that no two
+   * calls see the same time. Some programs use timestamps as unique IDs.
    */
   private entries = 0;
   /**
@@ -146,7 +146,8 @@ export class GoProcess implements LockWatcher {
     };
     this.readClocks();
     this.program = start(this.host);
-    // An `init` function that opens a file is blocked until here, and `main` has not started yet.
+    // If a Go `init` function has opened a file, it is still waiting for the result. Execute its
+    // file calls now, so that `main` can start.
     if (system !== undefined) this.executeFileCalls(system);
     this.program.enter(TO.seed, env.random.uint32() | 0, env.random.uint32() | 0, []);
     env.log(() => {
@@ -161,8 +162,9 @@ export class GoProcess implements LockWatcher {
   }
 
   /**
-   * Creates a server, which must be able to serve at once. If its constructor sleeps, the process's
-   * clocks are moved forward, as if it had been started that much earlier.
+   * Creates a server inside the Go program. The server must be ready for RPCs when this method
+   * returns. If its constructor sleeps, the process's clocks are therefore moved forward, as if the
+   * process had been started that much earlier.
    */
   makeServer(layer: string, n: number, ...parts: Bytes[]): void {
     this.make(layer, n, ...parts);
@@ -274,15 +276,16 @@ export class GoProcess implements LockWatcher {
 
   private wake(): void {
     this.timer = undefined;
-    // A real sleep always overshoots, and programs check that more than the timeout has elapsed.
+    // Advance the clock to at least 1 ns past the timer's deadline. A real sleep always overshoots,
+    // and programs check that strictly more than their timeout has elapsed.
     this.host.elapsedNs = Math.max(this.host.elapsedNs, this.timerNs + 1);
     this.timerNs = Infinity;
     this.run(() => this.program.wake());
   }
 
   /**
-   * Turns on extra goroutine switches for the next call into the program, if a `buggify` fault asks
-   * for them.
+   * Decides whether the next call into the program also switches goroutines at lock releases, which
+   * exposes races. A `buggify` fault in the run turns these extra switches on.
    */
   private drawSwitches(): void {
     const isSwitching = this.env.buggify('goroutine switches');
@@ -383,7 +386,10 @@ export class GoProcess implements LockWatcher {
   }
 }
 
-/** The RPC methods that Faultlab's TypeScript servers also have, with a lower-case first letter. */
+/**
+ * The RPC methods that both Go servers and Faultlab's TypeScript servers have. In TypeScript their
+ * names start with a lower-case letter.
+ */
 const SHARED = ['Get', 'Put', 'FreezeShard', 'InstallShard', 'DeleteShard'];
 
 /**

@@ -81,7 +81,10 @@ func note(n int) int {
 }
 `;
 
-/** Returns the fixed leader with one behavior from testing/habits. All share one build. */
+/**
+ * Returns the stub Raft with one behavior of real solutions from testing/habits enabled. An
+ * environment variable selects the behavior, so that all tests share one build.
+ */
 function withHabit(habit: string): string {
   vi.stubEnv('HABIT', habit);
   const started = edited(fixedLeader, raft, 's.last++', 's.last++; s.started()');
@@ -132,7 +135,7 @@ describe.skipIf(!hasGo)(
         '"fmt"; "log"; "sync"',
       );
       writeFileSync(path.join(printing, 'raft1/note.go'), NOTES);
-      // The prints must not move a crash point that counts calls, either.
+      // Crash the node at its 70th call. The crash would move if prints counted as calls.
       const faults: FaultAction[] = [
         { id: 'c', kind: 'crash-point', atMs: 0, node: 's0', call: 70, downMs: 10 },
       ];
@@ -145,7 +148,8 @@ describe.skipIf(!hasGo)(
 
     test('shows a race between two locks only if goroutines switch there', async () => {
       const params = { clients: 5, forMs: 60 };
-      // Each fault is active in one run out of four.
+      // Enable extra goroutine switches. Each of these faults is active in only one run out of
+      // four, so use eight.
       const faults = Array.from({ length: 8 }, (_, i): FaultAction => {
         return { id: `u${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };
       });
@@ -169,7 +173,8 @@ describe.skipIf(!hasGo)(
 
     test('reads a different time in each of several simultaneous calls', async () => {
       const naming = withHabit('names commands by the time');
-      // There is no panic. The violation comes from the fixed leader, which applies out of order.
+      // The stub would panic if two calls read the same time. The expected violation is unrelated:
+      // the stub applies concurrent commands out of order.
       expect(await run(naming, 'raft/concurrent-starts')).toMatchObject({ verdict: 'violation' });
     });
 

@@ -7,8 +7,8 @@ const RAFT: Part = ['Raft', 'makeRaft'];
 const RSM: Part = ['replicated state machine', 'makeRsm'];
 
 /**
- * The components that each kind of scenario runs. A scenario's kind is the first row whose `top`
- * factory it uses.
+ * The components that each kind of scenario runs. A scenario is matched to the first row whose
+ * `top` names a factory that the scenario uses.
  */
 const STACKS: readonly (readonly [top: string, lab: number, parts: readonly Part[]])[] = [
   [
@@ -56,16 +56,17 @@ const STACKS: readonly (readonly [top: string, lab: number, parts: readonly Part
 ];
 
 /**
- * Lists the parts that run in a scenario, and whether each is the user's or Faultlab's.
- * @param wanted the scenario's layers
- * @param provided the layers that the Go solution provides for this scenario
+ * Lists the components that run in a scenario, and whether each is the user's or Faultlab's.
+ * @param wanted the names of the factories that the scenario uses, such as `makeRaft`
+ * @param provided the factories that the Go solution provides for this scenario
  */
 export function layerOrigins(
   wanted: readonly string[],
   provided: readonly string[],
 ): LayerOrigin[] {
   const [top = '', lab = 0, parts = []] = STACKS.find(([layer]) => wanted.includes(layer)) ?? [];
-  // A server written in Go contains all layers below it, so Faultlab's state machine does not run.
+  // A server written in Go includes its own Raft and replicated state machine, so Faultlab's
+  // replicated state machine does not run.
   const isReplaced = (layer: string): boolean =>
     layer === 'makeRsm' && provided.includes(top) && !provided.includes(layer);
   return parts
@@ -73,7 +74,9 @@ export function layerOrigins(
     .map(([name, layer]) => ({ lab, name, layer, isUsers: provided.includes(layer) }));
 }
 
-/** Returns one list per lab, from lab 1 to lab 5, with the factories that its scenarios use. */
+/**
+ * Returns one list per lab, from lab 1 to lab 5, with the factories that the lab's scenarios use.
+ */
 export function layersByLab(): string[][] {
   const labs = STACKS.filter(([top]) => top !== 'makeRsm');
   return labs.map(([, , parts]) => parts.map(([, layer]) => layer)).toReversed();
@@ -84,7 +87,7 @@ export function describeOrigins(origins: readonly LayerOrigin[]): string {
   const names = (isUsers: boolean): string =>
     origins
       .filter((origin) => origin.isUsers === isUsers)
-      // Only a few scenarios of a lab use the lock.
+      // Mark the lock as "(if used)", because only a few of a lab's scenarios use it.
       .map(({ name, layer }) => (layer === 'makeLock' ? `${name} (if used)` : name))
       .join(', ');
   const reference = names(false);

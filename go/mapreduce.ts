@@ -52,9 +52,9 @@ interface Lab1 {
 }
 
 /**
- * Creates the layers of lab 1.
+ * Creates the coordinator and worker factories that run a Go solution of lab 1.
  * @param outputPattern matches the names of the files that the course's tests read as the output
- * @param address the coordinator's address, for the editions whose tests choose it
+ * @param address the coordinator's address, for the course years whose tests choose it
  */
 export function mapReduceLayers(
   start: Start,
@@ -86,7 +86,8 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
     let isDone = false;
     let isAsking = false;
     const onExit = (exit: GoExitError): void => {
-      // The test script ignores the coordinator's exit code. The Go tests of 2026 do not.
+      // Treat the coordinator's exit code as the course does: its test script ignored the code
+      // until 2025, and its Go tests of 2026 check it.
       const hasOutput = fileSystem.list(fileSystem.home).some((f) => lab.outputPattern.test(f));
       const isIgnored = lab.edition < 2026 && (isDone || (hasOutput && !exit.isPanic));
       if (exit.exitCode !== 0 && !isIgnored) throw exit;

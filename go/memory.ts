@@ -18,10 +18,13 @@ export interface Field {
 
 /** The memory layout of a program's Raft, as the program reports it. */
 export interface Shape {
-  /** The prefix of its RPC methods, usually `Raft`. */
+  /** The prefix of the Raft's RPC method names, which is the name of its struct, usually `Raft`. */
   readonly service: string;
   readonly fields: readonly Field[];
-  /** For each type of command, the first word of a Go interface that holds a value of that type. */
+  /**
+   * For each type of Raft command, the address of Go's type descriptor. A Go interface value stores
+   * this address in its first word, which identifies the type of a command in memory.
+   */
   readonly types: Readonly<Record<'int' | 'string' | 'json', number>>;
   /**
    * The fields of each struct type that can occur in a command. The key is the first word of a Go

@@ -32,7 +32,8 @@ describe.skipIf(solutions === undefined || !hasGo)(
     test.each(Object.entries(FOUND))('%s', async (id, { name, says }) => {
       const { file, from, to } = mistakesIn(solutions!).find((mistake) => mistake.id === id)!;
       expect(await tested(edited(right, file, from, to), name)).toMatch(says);
-      // This edit changes nothing. It only copies the module.
+      // The same test must pass without the bug. Replacing `from` with itself just copies the
+      // module.
       expect(await tested(edited(right, file, from, from), name)).toMatch(/^ok/);
     });
   },

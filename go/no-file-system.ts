@@ -27,6 +27,7 @@ export function callWithoutFileSystem(
     if (isForWriting) return done(null, LOG_FD);
     print(`${READ_ATTEMPT}${String(args[0])}, but ${NO_FILES}`);
   }
-  // Programs check whether their log folder exists before they create it.
+  // Fail `stat` with "no such file" instead of "not implemented", because programs check whether
+  // their log folder exists before they create it.
   done(new FileError(name === 'stat' || name === 'lstat' ? 'ENOENT' : 'ENOSYS'));
 }

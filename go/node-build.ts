@@ -33,7 +33,10 @@ export interface Program {
    * tests run all servers and clerks in one process.
    */
   readonly sharesGobTypes: boolean;
-  /** True if the program behaves the same if it starts with more memory than it asks for. */
+  /**
+   * True if the program may run in a reused WebAssembly instance, whose memory has already grown.
+   * This requires that the initial size of the memory does not affect the program's behavior.
+   */
   readonly canReuseMemory: boolean;
 }
 
@@ -57,7 +60,8 @@ export async function recipeOf(module: LabModule, lab: Lab): Promise<Recipe> {
   ]);
   const testerFiles = readTesterFiles(module);
   const hash = createHash('sha256').update(`${hashSources(module)} ${toolchain.version} ${lab}\n`);
-  // The module's location is left out, so that a copy in another folder is not built again.
+  // Leave the module's location out of the hash, so that a copy in another folder reuses the cached
+  // build.
   for (const [file, text] of [...overlay, ...testerFiles]) {
     hash.update(`${file.replace(module.modFolder ?? module.root, '')}\0${text ?? ''}\0`);
   }
@@ -139,8 +143,8 @@ async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Prom
 const UNSUPPORTED_SYSCALL = /undefined: ((?:syscall|unix)\.\w+)/;
 
 /**
- * Returns true if the student's packages that a build has rejected compile without Faultlab's
- * replacements. The replacements then lack something that the solution uses.
+ * Returns true if the student's packages that failed to build for the simulator do compile as
+ * ordinary Go. In that case, one of Faultlab's replacement packages lacks something that they use.
  * @param errors the messages of the failed build
  */
 async function compilesNatively(

@@ -57,7 +57,8 @@ export function keep(folder: string, now: Date = new Date()): void {
   try {
     fs.utimesSync(folder, now, now);
   } catch {
-    // The program belongs to another user of a shared cache. It can still be read.
+    // Ignore the error. In a shared cache the program may belong to another user, so its timestamp
+    // cannot be updated, but the program can still be used.
   }
 }
 

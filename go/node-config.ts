@@ -10,8 +10,8 @@ import type { LabModule } from './node-module.ts';
 export const CONFIG_FILE = 'faultlab.json';
 
 /**
- * Field names that the user has given, which replace the detection by name. `false` means that the
- * field must not be read.
+ * The names of the Raft struct's fields, as the user has given them in faultlab.json. A given name
+ * is used instead of a guess. `false` means that Faultlab must not read that part of Raft's state.
  */
 export interface FieldNames {
   readonly term?: string | undefined;
@@ -35,7 +35,10 @@ export interface GoConfig {
   readonly maxStallMs?: number | undefined;
 }
 
-/** Stalls must stay well below the 10 s after which a blocked call counts as a deadlock. */
+/**
+ * The largest `maxStallMs` that a user may configure. A goroutine's stall must stay well below the
+ * 10 s after which a blocked call counts as a deadlock.
+ */
 const MAX_STALL_MS = 3000;
 
 const stallError = ({ input }: { readonly input?: unknown }): string =>

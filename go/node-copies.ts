@@ -4,17 +4,18 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import type { LabModule } from './node-module.ts';
 import { SOLUTION_PACKAGES } from './node-skeleton.ts';
 
-/** A module, and the labs that are taken from it, in the current numbering. */
+/** One copy of the course's code, and the labs to test in it (numbered with Raft as lab 3). */
 export interface LabCopy {
   readonly module: LabModule;
   readonly labs: readonly number[];
 }
 
 /**
- * Chooses one module for each started lab. A copy for a later lab also contains the earlier labs,
- * so each lab is taken from the copy whose last started lab is the lowest. If there are copies for
- * the parts of one lab, such as `lab2a` and `lab2b`, the last one is used.
- * @throws UserCodeError if other copies tie, for example the solutions of two students
+ * Chooses the copy of the course's code from which to take each lab that the student has started. A
+ * copy for a later lab also contains the earlier labs, so each lab is taken from the least advanced
+ * copy that contains it. If there are copies for the parts of one lab, such as `lab2a` and `lab2b`,
+ * the last one is used.
+ * @throws UserCodeError if the choice is ambiguous, as with the solutions of two students
  */
 export function assignLabs(modules: readonly LabModule[]): LabCopy[] {
   const labs = [...new Set(modules.flatMap(startedLabs))].toSorted((a, b) => a - b);
@@ -26,7 +27,7 @@ export function assignLabs(modules: readonly LabModule[]): LabCopy[] {
     if (new Set(tied.map(withoutLabNames)).size === 1) return tied.at(-1)!;
     const folders = tied.map(({ root }) => path.relative('.', root));
     throw new UserCodeError(
-      `several folders contain the same lab. Name one: ${folders.join(', ')}`,
+      `several folders contain the same lab. Pass only one of them: ${folders.join(', ')}`,
     );
   });
   return [...new Set(chosen)].map((module) => ({

@@ -1,11 +1,11 @@
-/** Selects the variant of the ported tests of labs 1 and 2 that matches a solution's edition. */
+/** Adapts the scenarios of labs 1 and 2 to the course year that a solution was written for. */
 import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { editionName } from './edition.ts';
 import type { LabModule } from './node-module.ts';
 import { readPackage } from './node-sources.ts';
 import { functionsIn } from './source-text.ts';
 
-/** Returns the `edition` param for the scenarios that have one. */
+/** Sets the `edition` parameter, in scenarios that have one, to match the solution's year. */
 export function editionParam({ edition }: LabModule): UserCode['needs'] {
   const why = `the solution is for the ${editionName(edition)} edition of the course`;
   return { param: 'edition', value: edition, why };
@@ -13,7 +13,7 @@ export function editionParam({ edition }: LabModule): UserCode['needs'] {
 
 /** Returns a pattern for the names of the files that the tests of lab 1 read as the output. */
 export function outputPattern({ root, edition }: LabModule): RegExp {
-  // test-mr.sh reads mr-out*.
+  // Before 2026, the course's script test-mr.sh reads every file that matches mr-out*.
   if (edition < 2026) return /^mr-out[^/]*$/;
   // The Go tests of 2026 read only mr-out-[0-9], so they overlook mr-out-10.
   const readsOneDigit = readPackage(root, 'mr').some((file) => file.includes('`mr-out-[0-9]`'));

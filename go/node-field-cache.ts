@@ -1,4 +1,7 @@
-/** Caches the inference of Raft's fields on disk, next to the compiled program. */
+/**
+ * Caches on disk which struct fields of a Go Raft were inferred to hold its term, log and other
+ * state. The result is stored next to the compiled program.
+ */
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -42,8 +45,9 @@ export async function cachedInference(
 ): Promise<Inference> {
   const key = createHash('sha256').update(JSON.stringify([codeHash, config, variables]));
   const file = join(folder, `fields-${key.digest('hex').slice(0, 12)}.json`);
-  // These two markers are private to the command, so that a command that is interrupted or runs on
-  // an overloaded machine does not turn off the checks of later commands.
+  // These marker files tell other threads that the inference has started or was abandoned. Their
+  // names include the command's id, so that a command that is interrupted, or runs on an overloaded
+  // machine, does not make later commands skip the inference.
   const started = `${file}.${COMMAND_ID}.started`;
   const abandoned = `${file}.${COMMAND_ID}.abandoned`;
   if (!existsSync(file) && createExclusively(started)) {
@@ -52,7 +56,8 @@ export async function cachedInference(
   }
   const deadline = Date.now() + TIMEOUT_MS;
   while (!existsSync(file) && !existsSync(abandoned)) {
-    // The thread that started the inference was killed, usually because the solution hangs.
+    // If the wait times out, assume that the thread that started the inference was killed. That
+    // usually happens because the solution hangs.
     if (Date.now() >= deadline) createExclusively(abandoned);
     else await setTimeout(50);
   }

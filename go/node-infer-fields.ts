@@ -22,7 +22,7 @@ import type { RaftFields } from './raft-fields.ts';
 
 /** The result of {@link inferRaftFields}, as plain data that can be cached. */
 export interface Inference {
-  /** Undefined if Raft can only be checked from the outside. */
+  /** The struct fields that hold Raft's state. Undefined if they could not be identified. */
   readonly fields?: RaftFields | undefined;
   /** Tells the user which checks are off and why. Undefined if all checks are on. */
   readonly note?: string | undefined;
@@ -31,10 +31,12 @@ export interface Inference {
 const LOG_CHECKS = 'Log Matching, Leader Completeness, Leader Append-Only and the Commit Rule';
 const HOW_TO_FIX = ` You can name the fields in ${CONFIG_FILE} (see docs/go.md).`;
 
-/** The services take a snapshot at every multiple of this index. */
+/** In a trial run, each server takes a snapshot at every log index that is a multiple of this. */
 const SNAPSHOT_EVERY = 9;
 
-/** At most this many candidates for the snapshot's index are validated. */
+/**
+ * The maximum number of fields that are tried, one trial run each, as the snapshot's last index.
+ */
 const MAX_CANDIDATES = 3;
 
 /** The situations in which a trial run validates the inferred fields, in order. */
@@ -45,7 +47,7 @@ interface Rejection {
   readonly error: TrialFailure | NoMatchingField;
 }
 
-/** Returns the inference for a Raft whose fields are not read at all. */
+/** Returns a result that turns off the checks on Raft's fields, with a note that says why. */
 export function withoutFields(reason: string, advice: string = ''): Inference {
   return { note: `${LOG_CHECKS} are not checked, because ${reason}.${advice}` };
 }
@@ -91,8 +93,9 @@ export async function inferRaftFields(
       rejection = rejectionOf('snapshot', error);
     }
   }
-  // Validate the mapping without snapshot fields too. A wrong guess for those fields can make a
-  // trial run fail even before its first snapshot.
+  // Snapshots cannot be checked, so validate the remaining fields on their own. An earlier failure
+  // says nothing about them, because a wrong guess for a snapshot field can make a trial run fail
+  // even before its first snapshot.
   const earlier = await validate(start, fields, watch);
   if (earlier !== undefined) return limited(fields, earlier);
   if (rejection !== undefined) return limited(fields, { ...rejection, stage: 'snapshot' });
@@ -156,8 +159,8 @@ async function observe(
 }
 
 /**
- * Returns true if the slice of a log is longer than the log after a conflict. Some solutions store
- * the last index in a field of its own, and leave the old entries in the slice.
+ * Returns true if a Raft does not shrink its log slice when a new leader truncates the log. Some
+ * solutions store the last index in a separate field, and leave the old entries in the slice.
  */
 async function keepsOverwrittenEntries(start: Start, log: string): Promise<boolean> {
   const trial = new Trial(start);
@@ -165,14 +168,18 @@ async function keepsOverwrittenEntries(start: Start, log: string): Promise<boole
     await trial.commit(1);
     await trial.overwriteEntries();
   } catch (error) {
-    // A Raft that cannot resolve the conflict has a bug. The checks stay on to find it.
+    // If the trial run fails, the Raft has a real bug in overwriting conflicting entries. Return
+    // false, which leaves the log checks on, so that they can find that bug.
     if (error instanceof TrialFailure) return false;
     throw error;
   }
   return new Set(trial.values().map((values) => values.get(log))).size > 1;
 }
 
-/** Runs the invariants with a mapping. Returns undefined if the mapping passes all stages. */
+/**
+ * Tests a guess of Raft's fields by checking Raft's invariants on them in a trial run. Returns the
+ * stage that failed and its error, or undefined if all stages pass.
+ */
 async function validate(
   start: Start,
   fields: RaftFields,

@@ -19,8 +19,8 @@ export interface WasmInstance {
 export interface Lease {
   readonly instance: WasmInstance;
   /**
-   * Gives the instance back. The caller must not use it afterwards. Undefined if the pool does not
-   * want it back, in which case the caller should not hold on to it for longer than necessary.
+   * Returns the instance to the pool. The caller must not use the instance afterwards. Undefined if
+   * the pool will not reuse the instance; the caller should then drop it as early as possible.
    */
   readonly release: (() => void) | undefined;
 }
@@ -56,10 +56,10 @@ export class InstancePool {
   private readonly module: object;
   private readonly image: Uint8Array;
   private readonly canReuse: boolean;
-  /** Sorted by the size of the memory, smallest first. */
+  /** The instances that are available for reuse, sorted by memory size, smallest first. */
   private readonly idle: Slot[] = [];
   private idleBytes = 0;
-  /** The number of instances that each run will give back. */
+  /** The number of instances that each simulation run has taken from the pool. */
   private readonly leases = new WeakMap<object, number>();
 
   /** @param canReuse false if the program's behavior depends on the initial size of its memory */

@@ -83,7 +83,7 @@ const MAILBOX = {
   maxStallMs: 40,
 };
 
-/** The size of a frame's fields op, id, n and the number of parts, in bytes. */
+/** The size of a frame's header in bytes: four 32-bit integers (op, id, n and the part count). */
 const FRAME_HEADER_BYTES = 16;
 
 /** The Unix time at which virtual time starts: January 1, 2026. */
@@ -167,7 +167,8 @@ export class Instance {
     const { gojs } = this.go.importObject;
     const { instance, release } = template.pool.take(gojs, host.runEnd, host.isReplica === true);
     this.wasm = instance;
-    // Wait for the end of the run, because checks may still read the memory of a crashed process.
+    // Return the instance to the pool only when the run ends, and not when the process crashes,
+    // because invariant checks may still read the memory of a crashed process.
     if (release !== undefined) host.runEnd.push(() => this.detach(), release);
     this.go.run(instance);
   }
@@ -200,8 +201,8 @@ export class Instance {
     let size = FRAME_HEADER_BYTES;
     for (const part of parts) size += 4 + part.length;
     if (size > this.memory().readUInt32LE(this.mailbox + MAILBOX.inCap)) {
-      // The input buffer is too small. Given only a length above its capacity, the program grows
-      // the buffer and returns.
+      // The frame does not fit into the program's input buffer. Pass only the required size first,
+      // which makes the program grow the buffer and return.
       this.memory().writeUInt32LE(size, this.mailbox + MAILBOX.inLen);
       this.exports.resume();
     }

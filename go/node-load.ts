@@ -1,4 +1,4 @@
-/** Loads a solution written in Go as the layers that the scenarios use. */
+/** Loads a solution written in Go, and wraps it in the factories that the scenarios call. */
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import type { RunResult } from '../harness/judge/result.ts';
@@ -29,7 +29,10 @@ import {
 
 type Layers = Record<string, unknown>;
 
-/** Creates the layers of each lab's program, under the names that the scenarios use. */
+/**
+ * For each lab, a function that wraps the compiled Go program in the factories that the scenarios
+ * call, such as `makeRaft`.
+ */
 const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) => Layers>> = {
   lab1: ({ start }, module) => ({
     ...mapReduceLayers(start, module.edition, outputPattern(module), coordinatorAddress(module)),
@@ -43,7 +46,8 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
     makeKvClerk: clientsOf(start).clerk,
   }),
   lab3: ({ start, fields }, { edition }) => ({
-    // The Raft tests of 2021 never read the persisted snapshot.
+    // Up to 2021 a Raft may add its own data to the persisted snapshot, because the course's Raft
+    // tests of those years never read that snapshot.
     makeRaft: raftOf(start, {
       fields,
       mayWrapSnapshot: edition <= 2021,
@@ -63,14 +67,16 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
   'lab4-2024': (program) => ({
     makeRaft: embeddedRaft,
     makeReplicatedKvServer: replicatedKvServerOf(program),
-    // A versioned put is emulated with an Append and a Get, and two more Gets per 20 versions.
+    // Clerks up to 2024 have no versioned put. Faultlab emulates each put with an Append and a Get,
+    // plus two more Gets per 20 versions, which makes 2.1 requests on average.
     makeReplicatedKvClerk: Object.assign(clientsOf(program.start).clerk, { requestsPerPut: 2.1 }),
   }),
   lab5: (program) => {
     const { store, ctrler, shardClerk } = clientsOf(program.start);
     return {
       makeRaft: embeddedRaft,
-      // The store is Faultlab's, because the server of lab 2 loses its data in a crash.
+      // Faultlab's own key/value server stores the shard configurations, because the student's
+      // server of lab 2 loses its data in a crash.
       makeKvClerk: store,
       makeShardGroup: shardGroupOf(program),
       makeShardCtrler: Object.assign(ctrler, { needsFirstConfig: true }),
@@ -115,15 +121,18 @@ const NEVER_HIT: Partial<Readonly<Record<Lab, readonly string[]>>> = {
   'lab5-2024': [
     ...MAYBE_PROBES,
     ...CTRLER_PROBES,
-    // Join and Leave take no configuration number, and their caller does not move shards.
+    // These two probes cannot be hit up to 2024. Join and Leave take no configuration number that
+    // could be rejected, and their caller does not move shards, so it cannot leave a move half
+    // done.
     'a change was refused',
     'a half-done change was finished',
   ],
 };
 
 /**
- * In labs 4 and 5 the service is part of the Go program, so Faultlab sees snapshots and truncations
- * only in Raft's fields. If those are unknown, a sweep must not be called vacuous for lack of them.
+ * The coverage requirements to drop if Faultlab cannot read the fields of a Go Raft. In labs 4 and
+ * 5 those fields are the only way to see snapshots and overwritten log entries. A sweep must not be
+ * rejected for missing events that Faultlab cannot see.
  */
 const HIDDEN_LOG = {
   probes: ['an entry was overwritten', 'a snapshot was installed'],
@@ -141,8 +150,8 @@ const UNTESTED: Partial<Readonly<Record<Lab, string>>> = {
 };
 
 /**
- * The Go programs in order of preference. A scenario runs the first one whose factory it uses and
- * whose lab the student has started.
+ * The Go programs that Faultlab can build, each with a factory that it provides. A scenario runs
+ * the first program whose factory it uses, and whose lab the student has written code for.
  */
 const PROGRAMS: readonly (readonly [layer: string, lab: Lab])[] = [
   ['makeShardGroup', 'lab5'],
@@ -155,7 +164,7 @@ const PROGRAMS: readonly (readonly [layer: string, lab: Lab])[] = [
   ['makeCoordinator', 'lab1'],
 ];
 
-/** Starts the message of a panic in Faultlab's own Go code. See shims/program/guard.go. */
+/** The prefix that marks a panic in Faultlab's own Go code. See shims/program/guard.go. */
 const INTERNAL_PANIC = 'panic: faultlab: ';
 
 /**
@@ -174,9 +183,9 @@ type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'neverCounts' | 'origins'
 
 /**
  * Loads a Go solution from disk.
- * @param watch Raft's invariants, for {@link inferRaftFields}
- * @param wanted the layers of the scenario to run. If undefined, nothing is compiled, and the
- *   result only lists the layers that the solution has.
+ * @param watch creates the checker of Raft's invariants, for {@link inferRaftFields}
+ * @param wanted the names of the factories that the scenario uses. If undefined, nothing is
+ * compiled, and the result only lists the factories that the solution provides.
  * @throws UserCodeError if there is no solution at `path`, or it does not compile
  */
 export async function loadGo(
@@ -230,8 +239,9 @@ function hashWithConfig(module: LabModule, { file, raftFields, maxStallMs }: GoC
 function rejectUnsupported(path: string, { verdict, reason = '' }: RunResult): void {
   if (verdict === 'crash' && reason === START_BLOCKED) {
     throw new UserCodeError(
-      `${path}: there is no verdict. This scenario runs Faultlab's service on your Raft. That ` +
-        'service cannot wait while Start is blocked on a lock. Your own service can.',
+      `${path}: there is no verdict, because a call to your Raft's Start blocked on a lock. ` +
+        "This scenario runs Faultlab's own service on your Raft, and that service needs Start to " +
+        'return at once. Scenarios that run your own Go service do not have this limit.',
     );
   }
   if (verdict !== 'crash' || !reason.startsWith(INTERNAL_PANIC)) return;
@@ -303,8 +313,8 @@ function selectProgram({ labs }: LabModule, wanted: readonly string[]): Lab | un
 
 function startedLayers(module: LabModule, lab: Lab, program: ServerProgram): Layers {
   const layers = LAYERS[lab](program, module);
-  // Up to 2024, the shard controller runs under the factory names of lab 4. Keep those factories
-  // even if lab 4 is not started.
+  // Up to 2024, the shard controller is a replicated service that scenarios create through lab 4's
+  // factories, such as `makeReplicatedKvServer`. Keep those even if lab 4 is not started.
   return lab === 'lab5-2024' ? layers : withoutMissing(module, layers);
 }
 

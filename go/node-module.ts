@@ -1,4 +1,4 @@
-/** Finds the labs in a student's folder, and detects their edition. */
+/** Finds the labs in a student's folder, and detects which course year they are from. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
@@ -19,9 +19,9 @@ export interface LabModule {
   readonly edition: Edition;
   /** The folder of the Raft package: `raft1` since 2025, `raft` before. */
   readonly raft: string;
-  /** The folders of the packages that the student has started, relative to `root`. */
+  /** The folders of the packages in which the student has written code, relative to `root`. */
   readonly started: readonly string[];
-  /** The labs in which the student has started a package that the simulator can run. */
+  /** The labs for which the student has written code that the simulator can run. */
   readonly labs: readonly Lab[];
   /**
    * The factories, such as `makeLock`, whose Go package is missing or still the course's skeleton.
@@ -44,7 +44,8 @@ export function findModule(given: string): LabModule {
   if (others.length === 0) return module!;
   const folders = [module!, ...others].map(({ root }) => path.relative('.', root));
   throw new UserCodeError(
-    `${given} contains ${folders.length} copies of the labs. Name one: ${folders.join(', ')}`,
+    `${given} contains ${folders.length} copies of the labs. ` +
+      `Pass only one of them: ${folders.join(', ')}`,
   );
 }
 
@@ -113,7 +114,8 @@ function readModule(root: string): LabModule {
   const name = modFolder === undefined ? gopathName(root) : moduleName(root, modFolder);
   const packages = SOLUTION_PACKAGES.filter((one) => isStarted(root, one));
   const started = packages.map(({ folder }) => folder);
-  // Some modules have the packages of two editions, of which the student has used one.
+  // A module may contain both `raft1` (since 2025) and `raft` (earlier years). Use the one in which
+  // the student has written code.
   const rafts = ['raft1', 'raft'].filter((folder) => goFilesIn(root, folder).length > 0);
   const raft = rafts.find((folder) => started.includes(folder)) ?? rafts[0] ?? 'raft1';
   const labs = [
@@ -142,7 +144,7 @@ function gopathName(root: string): string {
   return /"(\w[^"\s]*)\/labrpc"/.exec(sources)?.[1] ?? '6.824';
 }
 
-/** Detects the edition from the packages and interfaces that changed between the years. */
+/** Detects a solution's course year from the packages and interfaces that changed over time. */
 function detectEdition(root: string, name: string, raft: string | undefined): Edition {
   const has = (folder: string): boolean => goFilesIn(root, folder).length > 0;
   const mentions = (folder: string, text: string): boolean =>

@@ -13,10 +13,10 @@ import { withModuleImports, type Overlay } from './node-overlay-build.ts';
 import { goFilesIn, readPackage } from './node-sources.ts';
 import { maskCommentsAndLiterals } from './source-text.ts';
 
-/** The course's packages that a shim replaces completely. */
+/** The course's packages that are replaced completely by Faultlab's versions in go/shims. */
 const REPLACED_PACKAGES = ['labrpc', 'labgob', 'tester1', 'kvtest1'];
 
-/** The student's packages to which a shim adds a file. They exist in the editions until 2024. */
+/** The student's packages to which Faultlab adds a file. They exist in the years up to 2024. */
 const EXTENDED_PACKAGES = ['raft', 'kvraft', 'shardkv'];
 
 /**
@@ -29,7 +29,7 @@ const TEST_SUPPORT_FILE = new RegExp(
     String.raw`|raft/persister)\.go$`,
 );
 
-/** The shims that replace packages of the standard library in the student's files. */
+/** Maps packages of Go's standard library to their replacements in go/shims. */
 const LIBRARY_SHIMS: ReadonlyMap<string, string> = new Map([
   ['sync', 'locks'],
   ['encoding/gob', 'gob'],
@@ -85,14 +85,15 @@ function toShimImport(module: LabModule, source: string, imported: GoImport): Go
   if (shim === undefined) return undefined;
   const alias = imported.alias ?? path.posix.basename(imported.path);
   if (shim === 'http') {
-    // The shim has only Serve. A file that uses anything else keeps the real package.
+    // Faultlab's replacement for net/http has only Serve. A file that uses anything else from
+    // net/http keeps the real package.
     const otherUse = new RegExp(String.raw`\b${alias}\.(?!Serve\b)`);
     if (otherUse.test(maskCommentsAndLiterals(source))) return undefined;
   }
   return { alias, path: `${module.name}/faultlab/${shim}` };
 }
 
-/** Returns the shims for a module, by their path relative to its root. */
+/** Returns the files of go/shims, adapted to a module, by their path relative to its root. */
 function readShims(module: LabModule): Map<string, string> {
   const shimFolder = packageFile('go/shims');
   const shims = new Map<string, string>();
@@ -112,7 +113,10 @@ function readShims(module: LabModule): Map<string, string> {
   return shims;
 }
 
-/** Replaces the names that the shims use with those of the module and its edition. */
+/**
+ * Rewrites the import paths and function names in one of Faultlab's Go files to match the student's
+ * module name and course year.
+ */
 function adaptShim({ root, name, raft }: LabModule, source: string): string {
   const controller = existsSync(path.join(root, 'shardmaster')) ? 'shardmaster' : 'shardctrler';
   return source
@@ -129,8 +133,8 @@ function hasMaster(root: string): boolean {
 }
 
 /**
- * Adapts `Persister` to the student's raft package. The shim has the methods of all editions, so
- * it must leave out any that the student has defined in another file of the package.
+ * Adapts Faultlab's `Persister` to the student's raft package. It has the methods of all course
+ * years, so any method that the student has defined in another file of the package is removed.
  */
 function adaptPersister({ root, edition }: LabModule, source: string): string {
   const studentNames = goFilesIn(root, 'raft')

@@ -65,7 +65,8 @@ func Heap() (used, marked uint64)
 	}
 `,
       ],
-      // Some modules, such as go-metrics, mention this signal without a variant for WebAssembly.
+      // Define SIGUSR1, which Go lacks for WebAssembly. Some modules, such as go-metrics, do not
+      // compile without it.
       ['\tSIGTERM\n', '$&\tSIGUSR1\n'],
     ],
   },
@@ -153,8 +154,9 @@ const SCHEDULER_PATCHES: readonly Patch[] = [
     ],
   },
   {
-    // Each channel counts the select statements that it was part of. The order in which a select
-    // tries its cases depends on that count, and not on any other select.
+    // Add a counter to each channel for the select statements that have used it. A select derives
+    // the order of its cases from this counter instead of a shared random generator, so that a
+    // select on other channels does not change that order.
     file: 'runtime/chan.go',
     edits: [['\telemsize uint16\n', '\telemsize uint16\n\tselects  uint16\n']],
   },
@@ -310,8 +312,9 @@ function drawFromGenerator(file: string): Patch {
 }
 
 /**
- * Grows the memory by half, up to 8 MB at a time, instead of by the amount needed. V8 counts
- * the whole memory as newly allocated after each step, and soon starts a full garbage collection.
+ * Makes Go grow its WebAssembly memory by half, up to 8 MB at a time, instead of by just the amount
+ * needed. Growing rarely is faster, because V8 counts the whole memory as newly allocated each
+ * time, and soon starts a full garbage collection.
  */
 const GROWTH_PATCH: Patch = {
   file: 'runtime/mem_wasm.go',

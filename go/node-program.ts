@@ -17,9 +17,9 @@ export interface LoadedProgram extends Inference {
 let last: { readonly key: string; readonly program: LoadedProgram } | undefined;
 
 /**
- * Returns the most recently loaded program if it has the same key, and otherwise calls `load`. A
- * grade opens dozens of scenarios with one program, and loading it again would also discard the
- * machine code that V8 has optimized.
+ * Returns the most recently loaded program if it has the same key, and otherwise calls `load`.
+ * Grading runs dozens of scenarios with the same program, and loading it again for each would also
+ * discard the machine code that V8 has optimized.
  * @param key a string that changes whenever an input of the program changes
  */
 export async function reusingLastProgram(

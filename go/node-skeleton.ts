@@ -18,7 +18,7 @@ export interface SolutionPackage {
   readonly folder: string;
   readonly lab: Lab;
   readonly stub: Stub;
-  /** The layers of Faultlab's scenarios that the package implements. */
+  /** The names of the scenario factories that the package provides, such as `makeRaft`. */
   readonly layers: readonly string[];
 }
 
@@ -26,7 +26,7 @@ const KV = ['makeKvServer', 'makeKvClerk'];
 const REPLICATED_KV = ['makeReplicatedKvServer', 'makeReplicatedKvClerk'];
 const SHARDED_KV = ['makeShardGroup', 'makeShardCtrler', 'makeShardClerk'];
 
-/** The packages that students write, in all editions. */
+/** The packages that students write, in all course years. */
 export const SOLUTION_PACKAGES: readonly SolutionPackage[] = [
   {
     folder: 'mr',

@@ -15,7 +15,7 @@ export type WatchInvariants = (
 ) => InvariantWatch;
 
 interface InvariantWatch {
-  /** False once the watch has turned off its checks on the log. */
+  /** True while the invariant checker still checks the servers' logs. */
   readonly checksLog: boolean;
   began(id: string, view: RaftView): void;
 }
@@ -32,8 +32,8 @@ export class TrialFailure extends Error {}
 const SERVERS = ['s0', 's1', 's2'];
 
 /**
- * The value of the first command. Commands differ from their indexes, so that a field cannot match
- * by coincidence.
+ * The value of the first command in a trial run. It is far above any log index of the run, so that
+ * a field that holds a command is not mistaken for one that holds an index.
  */
 const FIRST_COMMAND = 1001;
 
@@ -80,7 +80,7 @@ export class Trial {
   private isolated = -1;
   private nowMs = 0;
 
-  /** @param validation the mapping to validate, and the invariants to validate it with */
+  /** @param validation a guess of Raft's fields, and the invariant checker that tests the guess */
   constructor(start: Start, validation?: { fields: RaftFields; watch: WatchInvariants }) {
     const { world } = this;
     this.watch = validation?.watch(
@@ -135,7 +135,8 @@ export class Trial {
     await this.commit(1);
     world.lift('isolation');
     this.isolated = -1;
-    // No further command is submitted, because appending one may remove the old entries.
+    // Wait for the old leader to catch up without submitting a new command. Appending a command
+    // could remove the overwritten entries from its slice, which the caller wants to inspect.
     await this.awaitApplied(this.nextCommand - 1, []);
   }
 
@@ -182,7 +183,7 @@ export class Trial {
     );
   }
 
-  /** Checks that the views of an idle cluster agree with what the services have applied. */
+  /** Checks that the state read from each idle server's memory matches what it has applied. */
   private compareViews(watch: InvariantWatch): void {
     if (!watch.checksLog) {
       throw new TrialFailure('entries were committed and discarded before they could be read');
@@ -192,7 +193,8 @@ export class Trial {
       if (inspection?.isStale === true) continue;
       const uncompacted = commitIndex - log.snapshotIndex;
       const commands = Array.from({ length: uncompacted }, (_, i) => log.command(commitIndex - i));
-      // A leader may add entries without a command, and some logs store commands in another form.
+      // Find the last committed command that this trial submitted. Skip any other value, because a
+      // leader may add no-op entries, and some logs store commands in another form.
       const last = commands.find(
         (command) => typeof command === 'number' && command >= FIRST_COMMAND,
       );

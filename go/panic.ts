@@ -100,7 +100,10 @@ export class BlockedCallError extends Error {
    * known.
    */
   readonly line: string;
-  /** True if blocking is legal: a coordinator's `Done` may wait for the job, but not for a lock. */
+  /**
+   * True if the blocked call is not an error. A MapReduce coordinator's `Done` may block until the
+   * job ends, as long as it is not waiting for a lock.
+   */
   readonly isAllowed: boolean;
 
   constructor(call: string, ms: number, printed: readonly string[], module: string) {
@@ -132,9 +135,12 @@ export class BlockedCallError extends Error {
     }
     this.stack = [this.message, ...[...places].slice(0, 4).flat()].join('\n');
     const held = printed.flatMap((line) => /^lock taken at (.*)$/.exec(line)?.[1] ?? []);
-    const locks = held.length > 1 ? 'the locks taken there are' : 'the lock taken there is';
-    const where = `at ${held.join(' and ')}: ${name} has not returned for ${ms / 1000} s: ${locks}`;
-    this.line = held.length === 0 ? this.message : `${where} still held`;
+    const blockedCall = `${name} has not returned for ${ms / 1000} s`;
+    const description =
+      held.length > 1
+        ? `at ${held.join(' and ')}: ${blockedCall}: the locks taken there are still held`
+        : `at ${held[0]}: ${blockedCall}: the lock taken there is still held`;
+    this.line = held.length === 0 ? this.message : description;
   }
 }
 

@@ -24,7 +24,10 @@ export interface RaftFields {
   readonly isValidAfterRestart: boolean;
 }
 
-/** The field that holds a server's role, and its values for two of the three roles. */
+/**
+ * The field that holds a server's role, with its values in a leader and in a follower. Any other
+ * value means candidate.
+ */
 export interface RoleField {
   readonly name: string;
   readonly leader: number | string;
@@ -58,7 +61,8 @@ export interface SnapshotFields {
 export function entryTermField({ entry = [] }: Field): Field | undefined {
   const integers = entry.filter(({ kind }) => kind === 'int');
   const named = integers.find(({ name }) => /term/i.test(name));
-  // An entry with a command needs a term, so its only other integer is the term, whatever its name.
+  // If no field is named like a term, and the entry has a command and exactly one integer that is
+  // not an index, that integer must be the term.
   const others = integers.filter(({ name }) => !/index|idx/i.test(name));
   const hasCommand = entry.some(({ kind }) => kind === 'any');
   return named ?? (hasCommand && others.length === 1 ? others[0] : undefined);

@@ -70,8 +70,8 @@ export class GoRaftView implements RaftView {
   readonly beforeCuts = (check: () => void): void => {
     this.check = check;
     this.program.lockWatcher.changed = (lock) => {
-      // Read the state only if Raft uses a mutex. Otherwise the acquired lock is unrelated, and
-      // Raft may be in the middle of an update.
+      // Read Raft's state now only if a mutex protects it. If Raft has no mutex, the lock that was
+      // just acquired is unrelated, and Raft may be in the middle of an update.
       if (this.locks.length > 0) this.refresh(lock);
     };
   };
@@ -101,7 +101,8 @@ export class GoRaftView implements RaftView {
     const { mapping } = this;
     const term = this.int(memory, mapping.term);
     const vote = mapping.votedFor === undefined ? -1 : this.int(memory, mapping.votedFor);
-    // Only the first vote of a term is shown. Some solutions later store the leader in this field.
+    // Record only the first vote of each term, because some solutions later overwrite `votedFor`
+    // with the leader's id.
     if (term !== this.currentTerm || this.votedFor === undefined) {
       this.votedFor = vote < 0 ? undefined : vote;
     }
@@ -114,9 +115,9 @@ export class GoRaftView implements RaftView {
   private readLog(memory: Memory): void {
     const { mapping, log } = this;
     log.refresh(memory);
-    // Entries in a snapshot are committed and applied, whatever the fields say. The fields may also
-    // move backwards without harm, for example when a new leader's commit index lags behind. If
-    // that makes Raft apply an entry twice, the service notices.
+    // Never let the commit index or the applied index fall below the snapshot's index or below
+    // their previous values. A solution's fields may do so without harm, for example when a new
+    // leader's commit index lags behind. If Raft then applies an entry twice, the service notices.
     const committed = this.index(memory, mapping.commitIndex);
     this.commitIndex = Math.max(this.commitIndex, committed, log.snapshotIndex);
     const applied =
@@ -197,7 +198,8 @@ class GoLogView implements LogView {
     const value = intAt(memory, this.fields.get(snapshot.index)!);
     this.snapshotIndex = value === snapshot.initial ? 0 : Math.max(0, value + snapshot.offset);
     if (this.snapshotIndex === 0) return placeholders;
-    // If two copies of the term differ, there is no way to know which one the solution uses.
+    // Some solutions store the snapshot's term in several fields. If they disagree, treat the term
+    // as unknown, because there is no way to tell which field the solution uses.
     const terms = snapshot.terms.map((name) => intAt(memory, this.fields.get(name)!));
     this.snapshotTerm = terms[0] ?? 0;
     this.isSnapshotTermUnknown = terms.length === 0 || terms.some((term) => term !== terms[0]);

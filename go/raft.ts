@@ -25,9 +25,12 @@ export const START_BLOCKED = 'Start waits for a lock';
 export interface GoRaftOptions {
   /** False for the 2020 edition, whose Raft has no method for snapshots. Default: true. */
   readonly hasSnapshots?: boolean;
-  /** Where the Raft stores its state. If undefined, the servers have no view. */
+  /**
+   * The struct fields in which the Raft stores its state. If undefined, Faultlab does not read the
+   * servers' internal state.
+   */
   readonly fields?: RaftFields | undefined;
-  /** See {@link MakeRaft.mayWrapSnapshot}. */
+  /** True if Raft may persist data of its own around the service's snapshot. Default: false. */
   readonly mayWrapSnapshot?: boolean;
   /** Called for each server that starts, if its Raft is a struct whose fields can be read. */
   readonly onStart?: (program: RaftProgram) => void;
@@ -80,7 +83,10 @@ export function traceSnapshot(env: Env, persister: Persister): void {
   if (persister.readSnapshot() !== undefined) env.log(() => STARTS_FROM_SNAPSHOT);
 }
 
-/** Returns a function that calls GetState, or returns its last result while it is blocked. */
+/**
+ * Returns a function that calls the Go Raft's GetState. If that call blocks, the function returns
+ * the result of the last call that finished.
+ */
 export function stateOf(process: GoProcess): () => ServerState {
   let last: ServerState = { term: 0, isLeader: false };
   return () => {
@@ -94,7 +100,7 @@ export function stateOf(process: GoProcess): () => ServerState {
 
 /**
  * Returns access to the Raft struct of a running program, or undefined if it has none.
- * @param isServiceObserved see {@link RaftProgram.isServiceObserved}
+ * @param isServiceObserved true if Faultlab's own service runs above this Raft
  */
 export function raftProgramOf(
   process: GoProcess,
@@ -104,7 +110,10 @@ export function raftProgramOf(
   return shape && { shape, memory, lockWatcher: process, isServiceObserved };
 }
 
-/** Creates a view of a program's Raft that is refreshed whenever the program has run. */
+/**
+ * Creates an object that exposes a Go Raft's term, log and commit index to the invariant checks. It
+ * reads them again whenever the program has run.
+ */
 export function attachView(
   env: Env,
   process: GoProcess,

@@ -22,7 +22,8 @@ export class RerunPacer {
     this.runs.set(`${phase} ${key}`, runs);
     if (runs <= MAX_RUNS) return 0;
     if (phase !== 'reduce') return STUCK_TASK_MS;
-    // A reduce task has many keys. Delay only the first key that reaches each new count.
+    // A reduce task calls reduce once per key, but should be delayed only once per execution. So
+    // delay only the first key that has been reduced more often than any key before.
     if (runs <= this.maxReduceRuns) return 0;
     this.maxReduceRuns = runs;
     return STUCK_TASK_MS;

@@ -1,6 +1,9 @@
 import type { Env, Peer } from '../sim/index.ts';
 
-/** A clerk is stuck once it has called only one silent server this often and for this long. */
+/**
+ * A clerk counts as stuck once it has made this many calls in a row to the same server, over at
+ * least `MAX_MS` ms, without getting a reply.
+ */
 const MAX_CALLS = 100;
 const MAX_MS = 30_000;
 

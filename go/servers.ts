@@ -13,7 +13,7 @@ import { decodeCommand, encodeCommand, storable, decodeUtf8, utf8 } from './text
 /** The compiled Go program from which the servers of a lab are started. */
 export interface ServerProgram {
   readonly start: Start;
-  /** Where Raft stores its state. If undefined, Raft is only checked from the outside. */
+  /** The struct fields that hold Raft's state. If undefined, its internal state is not checked. */
   readonly fields: RaftFields | undefined;
 }
 
@@ -39,7 +39,7 @@ export function replicatedKvServerOf(
   return Object.assign(make, { isSynchronous: true });
 }
 
-/** Returns a factory for servers of a shard group that run all layers in one Go program. */
+/** Returns a factory for shard group servers that run Raft and the service in one Go program. */
 export function shardGroupOf(program: ServerProgram): MakeShardGroup {
   const make: MakeShardGroup = (env, host) => replicated(env, program, host, 'group', host.gid);
   return Object.assign(make, { isSynchronous: true });
@@ -60,7 +60,8 @@ export function fetchingGroupOf(program: ServerProgram): MakeShardGroup {
 /** Returns a factory for the solution's replicated state machine, running Faultlab's service. */
 export function rsmOf(program: ServerProgram): MakeRsm {
   const make: MakeRsm = (env, host, machine) => {
-    // DoOp receives no log index, so requests are counted instead. Snapshots include the count.
+    // The Go RSM passes no log index to DoOp, so count the applied requests and use the count as
+    // the index. Snapshots include the count.
     let index = 0;
     const prepare = (process: GoProcess): void =>
       process.provide('machine', (method, [content = ''], _n, done) => {
@@ -103,8 +104,8 @@ interface Replicated {
 const embeddedRafts = new WeakMap<Env, (peers: readonly Peer[]) => Raft>();
 
 /**
- * The Raft layer of servers that run entirely in Go. The Go server has already created its Raft, so
- * this factory only exposes that Raft to the scenario's checks.
+ * The `makeRaft` factory for servers that run entirely in Go. Such a server has already created its
+ * Raft, so this factory only exposes that Raft to the scenario's checks.
  */
 export const embeddedRaft: MakeRaft = Object.assign(
   ((env, peers) => {

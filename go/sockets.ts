@@ -138,7 +138,8 @@ export function socketService(env: Env, table: SocketTable, coordinator?: Peer):
     });
   };
   const dial = (network: string, address: string, done: (connection: Bytes) => void): void => {
-    // A coordinator that listens without calling net.Listen has no known address.
+    // If the coordinator has not called net.Listen, its address is unknown. A worker's connection
+    // to any unknown address then goes to the coordinator.
     const isHidden = coordinator !== undefined && !table.isListening(coordinator.id);
     const to = table.find(network, address) ?? (isHidden ? { node: coordinator.id } : undefined);
     if (to === undefined) return done('');

@@ -29,10 +29,10 @@ function isAscii(text: string): boolean {
   return !/[^\0-\x7f]/.test(text);
 }
 
-/** The offset that {@link storable} adds to each byte, for two UTF-16 code units at once. */
+/** Adding this to a 32-bit word adds 0x100 to both of the UTF-16 code units that it holds. */
 const SHIFT_PAIR = 0x0100_0100;
 
-/** Reused by {@link storable}, because a new typed array costs more than most conversions. */
+/** A buffer that {@link storable} reuses, because allocating one costs more than most calls. */
 const scratch = new Uint32Array(1 << 16);
 
 /**

@@ -42,7 +42,8 @@ function readImage(reader: Reader): Uint8Array {
   for (let segments = reader.unsigned(); segments > 0; segments--) {
     reader.expect(0);
     reader.expect(I32_CONST);
-    // The address is a signed integer, but the encoding of a positive one is also a valid unsigned.
+    // The segment's address is encoded as a signed LEB128 integer. It is never negative, so reading
+    // it as unsigned gives the same value.
     const address = reader.unsigned();
     reader.expect(END);
     const size = reader.unsigned();

@@ -1,4 +1,4 @@
-/** Facts about the course's test packages in each edition. */
+/** Describes the packages in which each year of the course ships its tests. */
 import { labNumberIn, type Edition } from '../edition.ts';
 import type { SourceRole } from './instrument.ts';
 
@@ -7,13 +7,16 @@ export interface TestPackage {
   readonly folder: string;
   /** The lab in the current numbering, in which Raft is lab 3. */
   readonly lab: number;
-  /** The package whose code is tested, if it is not `folder`. Its tests run once it is started. */
+  /**
+   * The folder of the code under test, if it is not `folder`. The tests run only if the student has
+   * written code in that folder.
+   */
   readonly solution?: string;
   /** The part of the lab, such as `B`, for tests whose names do not end in one. Default: none. */
   readonly letter?: string;
 }
 
-/** The test packages of all editions, in the order of the course. */
+/** The test packages of all course years, in the order of the labs. */
 export const TEST_PACKAGES: readonly TestPackage[] = [
   { folder: 'kvsrv', lab: 2 },
   { folder: 'kvsrv1', lab: 2 },
@@ -29,7 +32,7 @@ export const TEST_PACKAGES: readonly TestPackage[] = [
   { folder: 'shardkv1', lab: 5, solution: 'shardkv1/shardgrp' },
 ];
 
-/** Returns the part of the lab that a test belongs to, as its edition names it, such as `2C`. */
+/** Returns the lab part that a test belongs to, such as `2C`, as numbered in the year `edition`. */
 export function partOf(test: string, { lab, letter = '' }: TestPackage, edition: Edition): string {
   return `${labNumberIn(edition, lab)}${/\d([A-D])$/.exec(test)?.[1] ?? letter}`;
 }
@@ -59,7 +62,11 @@ export function isTesterFile(file: string): boolean {
   return TESTER_FILES.some((pattern) => pattern.test(file));
 }
 
-/** Returns the role that selects a file's scheduler hooks, or undefined if it gets no hooks. */
+/**
+ * Returns whether a file is part of the solution, the tester or the linearizability model, which
+ * determines the scheduler hooks that are inserted into it. Returns undefined for libraries, which
+ * get no hooks.
+ */
 export function roleOf(file: string): SourceRole | undefined {
   if (/^(vendor|porcupine|linearizability)\//.test(file)) return undefined;
   if (/^models1?\//.test(file)) return 'model';

@@ -18,12 +18,12 @@ const WAITS: Readonly<Record<string, string>> = {
   'sync.RWMutex.RLock': 'waiting for a read lock',
 };
 
-/** Returns the reason of an outcome, shortened if the tester printed whole values or logs. */
+/** Returns why a test did not pass, truncated because the tester may print whole values or logs. */
 export function shortReason({ reason = '' }: TestOutcome): string {
   return reason.length > MAX_REASON_LENGTH ? `${reason.slice(0, MAX_REASON_LENGTH)} ...` : reason;
 }
 
-/** Returns the lines that follow the reason: where the test failed, and the blocked goroutines. */
+/** Returns the lines that show where a test failed, and which goroutines were blocked. */
 export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
   const omitted = blocked.length - MAX_BLOCKED_GROUPS;
   return [

@@ -16,8 +16,9 @@ const RUNTIME = 'faultlabRuntime';
 const LOCK_STATEMENT = /(?<=(?:^|[{;])[ \t]*)[\w.[\]]+\.R?Lock\(\)(?=[ \t\r]*(?:$|[;}]))/gm;
 
 /**
- * The names of logging helpers, such as `DPrintf` and `debugLog`. Their bodies get no hooks, so
- * that calling them changes no run. `appendLog` and the like handle Raft's log, and do not match.
+ * Matches the names of debug logging helpers, such as `DPrintf` and `debugLog`. No scheduler hooks
+ * are inserted into these functions, so that adding a log call does not change a run. Names such as
+ * `appendLog` refer to Raft's log, and do not match.
  */
 const LOGGING_FUNCTION = /print|debug|trace|dump|logg(er|ing)|^(d?log|info|warn|error)(f|ln)?$/i;
 
@@ -34,7 +35,7 @@ const ENDPOINT_NAME = /^[ \t]*[\w.[\]]*names?\b[\w[\]]* :?= [Rr]andstring\(20\)/
 /** The start of the `Step` function of a Porcupine model. */
 const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 
-/** Returns the source with the hooks for its role, or unchanged if it needs none. */
+/** Inserts the scheduler hooks that a Go file of this role needs, and returns the new source. */
 export function instrument(source: string, role: SourceRole): string {
   const code = maskCommentsAndLiterals(source);
   const candidates =
@@ -75,8 +76,9 @@ function endpointNames(code: string): Insertion[] {
 }
 
 /**
- * Finds the lock statements that get a hook. The tester is never preempted, so that its own races
- * cannot fail a correct solution.
+ * Finds the `Lock()` statements before which to insert a scheduler hook. In the solution, the hook
+ * may preempt the goroutine. In the course's tester it only advances the clock, so that the
+ * tester's own races cannot fail a correct solution.
  */
 function lockStatements(code: string, role: SourceRole): Insertion[] {
   const hook = role === 'solution' ? 'FaultlabMaybePreempt' : 'FaultlabTick';

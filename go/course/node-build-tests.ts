@@ -45,7 +45,9 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
     signal,
   };
   let errors = await buildWithOverlay({ ...options, variables: NATIVE_TARGET });
-  // The tester of 2025 requires Porcupine. Like `go test`, download it through the user's proxy.
+  // The course's 2025 tester imports the Porcupine module. Like `go test`, download a missing
+  // module through the user's proxy, unless the missing package is part of the student's own
+  // module.
   const isOwnPackage = errors?.includes(`cannot import ${suite.module.name}/`) === true;
   if (errors?.includes('GOPROXY=off') === true && !isOwnPackage) {
     build.onDownload();

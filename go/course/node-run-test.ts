@@ -16,9 +16,10 @@ export const DEFAULT_TIMEOUT_MS = 150_000;
 const MAX_WORK_MS = 90_000;
 
 /**
- * The mean virtual time of a goroutine switch, in ns. Normally an RPC takes about as long as under
- * the race detector, which the course uses for grading. The memory tests of lab 2 make up to a
- * million RPCs in a row, which only fits into their time limit at the speed of plain Go.
+ * The mean virtual time of a goroutine switch, in ns. With `normal`, an RPC takes about as long as
+ * under Go's race detector, which the course uses for grading. `memoryTest` is the speed without
+ * the race detector. The memory tests of lab 2 need it, because they make up to a million RPCs in a
+ * row and would otherwise exceed their time limit.
  */
 const SWITCH_NS = { normal: 50_000, memoryTest: 5000 } as const;
 
@@ -71,7 +72,8 @@ export async function runTest(
       number | null,
       string,
     ];
-    // Ctrl-C in a terminal also reaches the test, which may end before this process is notified.
+    // Ctrl-C in a terminal signals both the test process and this one, and the test may exit first.
+    // Wait briefly for this process's own signal, so that the run counts as interrupted.
     if (signal === 'SIGINT') await setTimeout(200);
     if (interrupted.aborted) return undefined;
     if (isTooLong()) {

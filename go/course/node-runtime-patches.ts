@@ -21,8 +21,9 @@ const PATCHES: readonly Patch[] = [
       ['newm(sysmon, nil, -1)', ''],
       ['\tgcenable()\n', '\tgcenable(); faultlabStart()\n'],
       ['tryWakeP := findRunnable()', 'tryWakeP := faultlabFindRunnable()'],
-      // Timers fire only between turns, never during a garbage collection. The call that runs them
-      // differs between Go versions, so it moves into a function at the end of the file.
+      // Stop Go's scheduler from running timers, which could then fire during a garbage collection.
+      // Move its call that runs them into a new function, faultlabRunTimers, for Faultlab's
+      // scheduler to use. The call is copied because it differs between Go versions.
       [
         /now, pollUntil, _ := ((?:checkTimers|pp\.timers\.check)\(.*\))\n([^]*)/,
         'now, pollUntil := nanotime(), int64(0)\n$2\nfunc faultlabRunTimers(pp *p) { $1 }\n',
@@ -39,7 +40,8 @@ const PATCHES: readonly Patch[] = [
     edits: [[/^(type g struct \{[^]*?)^\}/m, '$1faultlab faultlabGoroutine }']],
   },
   {
-    // Before Go 1.24, the runtime's own semaphores have the same wait reason as sync.WaitGroup.
+    // Give the runtime's internal semaphores a different wait reason. Before Go 1.24 they share one
+    // with sync.WaitGroup, and Faultlab's scheduler must tell the two apart.
     file: 'runtime/sema.go',
     edits: [['false, 0, 0, waitReasonSemacquire)', 'false, 0, 0, waitReasonStoppingTheWorld)']],
   },

@@ -18,7 +18,7 @@ export interface SeedOutcome extends TestOutcome {
 /** The result of a test with all of its seeds. */
 export interface TestResult {
   readonly test: CourseTest;
-  /** In the order of the seeds. Empty if the test was not run. */
+  /** The outcome for each seed, in the order of the seeds. Empty if the test was not run. */
   readonly runs: readonly SeedOutcome[];
   /** The compiler's messages, if the test's package does not compile. */
   readonly compileErrors?: string | undefined;
@@ -34,9 +34,9 @@ export interface TestSession {
   readonly timeoutMs: number;
   readonly isStress: boolean;
   /**
-   * Returns false to skip the next seed of a test, given its earlier runs. It is called before a
-   * run starts, and again when results are reported in order, so that parallel runs change no
-   * result. Default: all seeds run.
+   * Returns false to skip the next seed of a test, given the outcomes of its earlier seeds. It is
+   * called before a run starts, and again once all earlier runs have finished. The second call
+   * makes the results independent of how many runs execute in parallel. Default: all seeds run.
    */
   isWanted?(test: CourseTest, earlier: readonly SeedOutcome[]): boolean;
   /** Called for each run, in order. The run's folder is deleted afterwards. */

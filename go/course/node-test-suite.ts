@@ -30,7 +30,10 @@ export interface CourseTest {
   readonly lab: number;
   /** The part of the lab, as it was named in that course year, for example `2C`. */
   readonly part: string;
-  /** False if the tested package is still the course's skeleton. */
+  /**
+   * True if the student has written code in the tested package, and false if it is still the
+   * course's skeleton.
+   */
   readonly isStarted: boolean;
   /** True if the test is in a file that the student added next to the course's test file. */
   readonly isStudentTest: boolean;
@@ -46,7 +49,8 @@ export function readTestSuite(module: LabModule, cleanTests?: LabModule): TestSu
       .filter(isWanted)
       .map((file) => [file, path.join(source.root, file)]);
   const files = new Map([
-    // If the clean copy has only test files, the student's copy provides the rest of the tester.
+    // Start with the student's files other than tests, then overwrite the tester's files. The
+    // student's copy thus provides any part of the tester that `cleanTests` lacks.
     ...filesFrom(module, (file) => !file.endsWith('_test.go')),
     ...filesFrom(cleanTests ?? module, isTesterFile),
   ]);
@@ -58,7 +62,7 @@ export function readTestSuite(module: LabModule, cleanTests?: LabModule): TestSu
   };
 }
 
-/** Lists the started packages of a module for which the suite has no test. */
+/** Lists the packages in which the student has written code, but for which there is no test. */
 export function untestedPackages({ module, tests }: TestSuite): TestPackage[] {
   return TEST_PACKAGES.filter(
     ({ folder, solution = folder }) =>

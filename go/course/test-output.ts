@@ -86,14 +86,14 @@ function reportedFailure(output: string, context: OutputContext): Failure | unde
     status: 'failed',
     reason: failureMessage(output.slice(0, report.index), ownStack),
     stack: framesIn(ownStack, context),
-    // Report blocked goroutines only if one waits for a lock. A blocked send alone is normal,
-    // because a crashed server's applier has lost its receiver.
+    // Report the blocked goroutines only if one of them waits for a lock. A blocked channel send
+    // alone is normal, because the tester stops receiving from a crashed server's applyCh.
     blocked: blocked.some(isWaitingForLock) ? blocked : [],
     virtualMs: Number(report[1]),
   };
 }
 
-/** The number of lines before a failure report in which its message is looked for. */
+/** How many lines of output before a test's failure are searched for the failure's message. */
 const MAX_MESSAGE_LINES = 200;
 
 function failureMessage(before: string, stack: string): string {
@@ -109,7 +109,8 @@ function failureMessage(before: string, stack: string): string {
   const prefix = isFromTesting ? / {4}\S+\.go:\d+: / : /Fatal: /;
   const start = lines.findLastIndex((line) => prefix.test(line));
   if (start === -1) return 'the test failed without a message';
-  // The failure is reported right after the message, so all remaining lines belong to it.
+  // The message may have several lines. It is the last thing printed before the failure, so it
+  // extends to the end of `lines`.
   const message = [lines[start]!.split(prefix)[1]!, ...lines.slice(start + 1)];
   return message
     .filter((line) => !/^\s+\S+\.go:\d+$/.test(line))
@@ -197,7 +198,10 @@ function blockedIn(report: string, context: OutputContext): BlockedGoroutines[] 
 /** A goroutine that has waited for at least this long, in ms, is stuck and not merely busy. */
 const STUCK_MS = 2000;
 
-/** Orders stuck sends first, because the sender often holds the lock that the others wait for. */
+/**
+ * Returns a sort key for blocked goroutines, lowest first. A stuck channel send comes first,
+ * because the sender often holds the lock that other goroutines wait for.
+ */
 function rank(group: BlockedGoroutines): number {
   const isStuck = group.waitedMs >= STUCK_MS;
   if (isStuck && group.reason === 'chan send') return 0;

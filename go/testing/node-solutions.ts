@@ -67,7 +67,7 @@ export async function run(
 }
 
 /** An edit that introduces a bug into the correct solution. */
-interface Mistake {
+interface KnownBug {
   readonly id: string;
   readonly file: string;
   readonly from: string;
@@ -75,8 +75,8 @@ interface Mistake {
   readonly breaks: string;
 }
 
-export function mistakesIn(folder: string): readonly Mistake[] {
-  return JSON.parse(readFileSync(path.join(folder, 'mistakes.json'), 'utf8')) as Mistake[];
+export function mistakesIn(folder: string): readonly KnownBug[] {
+  return JSON.parse(readFileSync(path.join(folder, 'mistakes.json'), 'utf8')) as KnownBug[];
 }
 
 /** A module of 2021 with test files of its own. It has typical bugs, and implements no lab. */

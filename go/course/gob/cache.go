@@ -26,15 +26,15 @@ const (
 
 // faultlabCache holds the encoded elements of one slice.
 type faultlabCache struct {
-	// A copy of the slice whose encoding is cached. Holding the copy also prevents Go from reusing the
-	// memory that the elements point to.
+	// A copy of the slice whose encoding is cached. Holding the copy also prevents Go from reusing
+	// the memory that the elements point to.
 	values   reflect.Value
 	elements []faultlabElement
 	// The encoded bytes of all elements, and the mutable memory that the elements point to.
 	bytes   []byte
 	regions []faultlabRegion
-	// The dynamic types of the interfaces in the elements. types[i] has bit i in
-	// faultlabElement.types.
+	// The dynamic types of the interface values in the slice's elements. Bit i of the mask
+	// faultlabElement.types stands for types[i].
 	types []reflect.Type
 	// True while an encoder uses the cache. It may block in a custom GobEncode or in its writer.
 	isInUse bool
@@ -121,7 +121,8 @@ func (cache *faultlabCache) hasSameRegions(element *faultlabElement) bool {
 	return true
 }
 
-// store caches an element if that is possible, and returns the mask of its types.
+// store caches the encoding of element i of the slice, and returns the bit mask of the dynamic
+// types in that element. It returns 0, and caches nothing, if the element cannot be cached.
 func (cache *faultlabCache) store(slice reflect.Value, i int, encoding []byte, work int) uint64 {
 	element := faultlabElement{start: len(cache.bytes), firstRegion: len(cache.regions), work: work}
 	if !cache.inspect(slice.Index(i), &element) {
@@ -135,9 +136,10 @@ func (cache *faultlabCache) store(slice reflect.Value, i int, encoding []byte, w
 	return element.types
 }
 
-// inspect records the regions and the types that the encoding of a value depends on. Strings and
-// the contents of interfaces are immutable, so they need no region. It returns false if the value
-// cannot be cached: a map has no fixed order, and most types that encode themselves may read anything.
+// inspect records the mutable memory regions and the dynamic types that the encoding of a value
+// depends on. Strings and the contents of interfaces are immutable, so they need no region. It
+// returns false if the value cannot be cached: a map has no fixed order, and most types that encode
+// themselves may read anything.
 func (cache *faultlabCache) inspect(value reflect.Value, element *faultlabElement) bool {
 	t := value.Type()
 	if userType(t).externalEnc != 0 {

@@ -14,8 +14,8 @@ func FaultlabTick() {
 }
 
 // FaultlabMaybePreempt is called before the solution takes a lock. It sometimes lets other
-// goroutines run first. Under stress it does so more often, and occasionally pauses for up to 2 ms
-// as a busy machine would.
+// goroutines run first. In stress mode it does so more often, and occasionally pauses for up to 2
+// ms as a busy machine would.
 func FaultlabMaybePreempt() {
 	FaultlabTick()
 	// Preempt rarely, because a whole RPC can complete during a preemption, which is unusual on a
@@ -36,9 +36,9 @@ func FaultlabMaybePreempt() {
 	faultlabPreempted--
 }
 
-// FaultlabSettle is called while the tester creates a server or a clerk. It lets the goroutines that
-// could run finish what they are doing, as they would on other cores. Otherwise the last ApplyMsg of
-// a crashed server could arrive after its restart, which the tester reports as out of order.
+// FaultlabSettle is called while the tester creates a server or a clerk. It lets the runnable
+// goroutines finish what they are doing, as they would on other cores. Otherwise the last ApplyMsg
+// of a crashed server could arrive after its restart, which the tester reports as out of order.
 func FaultlabSettle() {
 	const maxSwitches = 200
 	for i := 0; i < maxSwitches && faultlabQueue.length+faultlabPreempted > 0; i++ {
@@ -46,10 +46,10 @@ func FaultlabSettle() {
 	}
 }
 
-// FaultlabSpin is called in each iteration of a loop that may wait for another goroutine. On a
-// machine with several cores such a loop works without a sleep, so it must let time pass here. The
-// pauses start at about the real cost of the iterations. They grow once the loop is clearly
-// waiting, which saves CPU time.
+// FaultlabSpin is called in each iteration of a loop that may be busy-waiting for another
+// goroutine. Such a loop works on a real multi-core machine, but here only one goroutine runs at a
+// time, so FaultlabSpin pauses the loop regularly. The first pauses are about as long as the
+// iterations would really take. Once the loop is clearly waiting, they get longer to save CPU time.
 func FaultlabSpin() {
 	const iterationsPerPause, shortPauses = 256, 200
 	state := &getg().faultlab

@@ -61,9 +61,9 @@ func faultlabFileNameRand() uint64 {
 	return faultlabFileNames.next()
 }
 
-// FaultlabRead fills the buffer for crypto/rand. It advances the clock as the real system call
-// would. The tester draws a name for every server and clerk that it creates, so two of them never
-// see the same time, which many solutions use as an ID.
+// FaultlabRead fills the buffer for crypto/rand, and advances the clock as the real system call
+// would. This matters because many solutions use the current time as an ID. The tester reads random
+// bytes whenever it creates a server or a clerk, so no two of them are created at the same time.
 func FaultlabRead(buffer []byte) {
 	faketime += 2_000
 	for i := range buffer {

@@ -72,8 +72,9 @@ func faultlabPrintBlocked(isWanted func(*g) bool) {
 	})
 }
 
-// faultlabPrintTotals prints the virtual time and a digest of the schedule. The state of the
-// scheduler's stream counts its draws, and the clock sums their values.
+// faultlabPrintTotals prints the elapsed virtual time and a hash that identifies the schedule. The
+// hash combines the state of the scheduler's random generator, which reflects how many numbers were
+// drawn, with the clock, which reflects the delays that were drawn.
 func faultlabPrintTotals() {
 	digest := faultlabStream{faultlabSchedule.state ^ uint64(faketime)}
 	print("\nfaultlab: ended after ", faultlabElapsedMs(), " ms, ", faultlab.switches, " switches")

@@ -14,9 +14,9 @@ const (
 	// so they reduce the virtual time of a switch by up to this factor.
 	faultlabCores = 4
 
-	// If more goroutines than this are runnable, the virtual time of a switch shrinks in
-	// proportion. This bounds the time in the run queue, so that a burst of RPCs does not cause
-	// timeouts.
+	// If more goroutines than this are runnable, the virtual time of a goroutine switch shrinks in
+	// proportion to their number. This bounds how long a goroutine waits in the run queue, so that
+	// a burst of RPCs does not cause timeouts.
 	faultlabFullQueue = 16
 
 	// The lower bound for the mean time of a switch, in ns. It is about the real cost.
@@ -31,7 +31,8 @@ type faultlabGoroutine struct {
 	// True from the time the goroutine blocks until it enters the run queue again.
 	isBlocked   bool
 	blockedAtNs int64
-	// The number of calls to FaultlabSpin since the goroutine last blocked on anything but a lock.
+	// The number of busy-loop iterations (calls to FaultlabSpin) since the goroutine last blocked
+	// on anything but a lock.
 	spins int64
 }
 
@@ -58,8 +59,9 @@ var faultlab struct {
 // faultlabStart turns the scheduler on. The main goroutine calls it before any package of the
 // program is initialized.
 func faultlabStart() {
-	// Run a collection now, before the scheduler is on. The first collection starts the collector's
-	// worker and waits for it on a channel.
+	// Run the first garbage collection before the deterministic scheduler is on. That collection
+	// waits on a channel for the collector's worker to start, and the scheduler would mistake the
+	// wait for one of the program's own.
 	GC()
 	for reason, name := range waitReasonStrings {
 		faultlab.isLockWait[reason] = faultlabHasPrefix(name, "sync.Mutex", "sync.RWMutex")
@@ -67,8 +69,9 @@ func faultlabStart() {
 			"chan ", "select", "sleep", "sync.", "semacquire", "IO wait")
 	}
 	faultlabSeedStreams(gogetenv("FAULTLAB_SEED"))
-	// Programs use the time as a seed, so the date depends on the seed. Every run starts at
-	// midnight, which makes the time of day in a log line equal to the time since the start.
+	// Choose the start date from the test's seed, because programs seed their own generators with
+	// the time. Every run starts at midnight, so that the time of day in a log line equals the time
+	// since the start.
 	const firstDay, dayNs = 20_089, 86_400_000_000_000
 	faketime = (firstDay + int64(faultlabSchedule.below(3650))) * dayNs
 	faultlab.startNs = faketime
@@ -129,7 +132,8 @@ func faultlabCheckLimits() {
 	}
 }
 
-// faultlabCreated registers a new goroutine. The runtime's own goroutines are not managed.
+// faultlabCreated registers a new goroutine with the deterministic scheduler. The runtime's own
+// goroutines stay with Go's ordinary scheduler.
 func faultlabCreated(gp *g) {
 	isManaged := faultlab.isOn && !isSystemGoroutine(gp, false)
 	gp.faultlab = faultlabGoroutine{isManaged: isManaged, isBlocked: isManaged}
@@ -142,8 +146,9 @@ func faultlabCreated(gp *g) {
 	}
 }
 
-// faultlabEnqueue puts a goroutine that had given up the turn into the run queue. It returns false
-// for any other goroutine, which then uses Go's ordinary queue.
+// faultlabEnqueue puts a blocked goroutine of the program that has become runnable into the
+// deterministic run queue. It returns false for any other goroutine, which then uses Go's ordinary
+// queue.
 func faultlabEnqueue(gp *g) bool {
 	if !gp.faultlab.isBlocked {
 		return false
@@ -153,7 +158,8 @@ func faultlabEnqueue(gp *g) bool {
 	return true
 }
 
-// faultlabParking ends the current goroutine's turn, unless it only waits for the runtime.
+// faultlabParking is called when the current goroutine blocks. It lets the program's next goroutine
+// run, unless the current one only waits for the runtime, as during a garbage collection.
 func faultlabParking(reason waitReason) {
 	state := &getg().faultlab
 	if !state.isManaged || !faultlab.endsTurn[reason] {
@@ -167,7 +173,7 @@ func faultlabParking(reason waitReason) {
 	faultlab.isTurnTaken = false
 }
 
-// faultlabExited ends the turn of a goroutine that exits.
+// faultlabExited is called when a goroutine exits, and lets the program's next goroutine run.
 func faultlabExited(gp *g) {
 	if gp.faultlab.isManaged {
 		gp.faultlab.isManaged = false

@@ -6,8 +6,9 @@ package runtime
 import "unsafe"
 
 const (
-	// A goroutine is in an endless loop if it has used this much CPU time in one turn. Real time
-	// would be unfair, because a busy machine may not run the process at all for a while.
+	// A goroutine counts as being in an endless loop once it has used this many ms of CPU time
+	// without blocking. Real time would be unfair, because a busy machine may not run the process
+	// at all for a while.
 	faultlabMaxTurnCPUMs = 20_000
 	// A goroutine that runs this long without a switch, and uses little CPU time, is stuck in a
 	// system call.
@@ -59,7 +60,8 @@ func faultlabCPUMs(fallback int64) int64 {
 	}
 	length := read(file, unsafe.Pointer(&faultlabStat), int32(len(faultlabStat)))
 	closefd(file)
-	// Fields are counted from the end of the program's name, which may contain spaces.
+	// The positions of the user and system CPU time in /proc/self/stat. They are counted from the
+	// ")" that ends the program's name, because the name may contain spaces.
 	const userField, systemField, tickMs = 12, 13, 10
 	var field, value, ticks int64
 	for _, character := range faultlabStat[:max(length, 0)] {

@@ -1,5 +1,6 @@
-// Estimates the CPU time of a run from what it does, because measuring it would not be
-// deterministic. The estimate paces the tester's clients and limits the length of a run.
+// Estimates the CPU time of a run from the work that it does, because measuring it would not be
+// deterministic. The estimate is used to slow down the tester's clients, and to limit the length of
+// a run.
 
 package runtime
 

@@ -65,7 +65,8 @@ func (c *sliceCache) end() int {
 	return c.ends[len(c.ends)-1]
 }
 
-// unchangedPrefix returns how many of the n elements at first are equal to the cached ones.
+// unchangedPrefix compares the n slice elements that start at the address first with the cached
+// elements, and returns how many leading elements are equal.
 func (c *sliceCache) unchangedPrefix(first unsafe.Pointer, n int) int {
 	if n > len(c.ends) {
 		n = len(c.ends)

@@ -17,8 +17,9 @@ type coder struct {
 	isOmitted func(p unsafe.Pointer) bool
 	// isInt64 enables a fast path for the most common type of field.
 	isInt64 bool
-	// isFlat is true if the encoding cannot change while the value's own memory stays the same, so
-	// that it can be cached. An interface counts as flat; its content is checked when it is written.
+	// isFlat is true if a value's encoding depends only on the value's own bytes, and not on
+	// mutable memory that it points to. Such an encoding can be cached. An interface counts as
+	// flat, because its content is checked separately when it is encoded.
 	isFlat bool
 }
 

@@ -86,7 +86,7 @@ func (c *coder) initSlice(t reflect.Type) {
 	c.read = func(b []byte, v unsafe.Pointer) []byte {
 		n, b := readUint(b)
 		if n > uint64(len(b)) {
-			panic(codecError{errTruncated}) // Each element takes at least one byte.
+			panic(codecError{errTruncated}) // n elements need at least n bytes of input.
 		}
 		slice := reflect.NewAt(t, v).Elem()
 		if slice.Cap() < int(n) {

@@ -77,7 +77,7 @@ func asRegisteredType(value interface{}) interface{} {
 	case v.Kind() == reflect.Ptr && v.IsNil():
 		fail("cannot encode nil pointer of type %v inside interface", v.Type())
 	case v.Kind() == reflect.Ptr:
-		// The encoding of a pointer's target must not be cached.
+		// A pointer's target can change in place, so the encoding of this value must not be cached.
 		sawMutable = true
 		v = v.Elem()
 	default:

@@ -59,8 +59,8 @@ func RegisterName(name string, value interface{}) {
 	OnRegister(name, reflect.TypeOf(value))
 }
 
-// Structs returns the registered struct types that an interface stores by address. The key is the
-// first word of such an interface.
+// Structs returns the registered struct types whose values an interface holds through a pointer.
+// The key is the address of the type's descriptor, which is the first word of such an interface.
 func Structs() map[uintptr]reflect.Type {
 	structs := map[uintptr]reflect.Type{}
 	for word, r := range byWord {

@@ -1,5 +1,5 @@
-// Package compare compares long byte slices quickly. In WebAssembly, bytes.Equal reads one byte at a
-// time, and solutions save their whole log on every change.
+// Package compare compares long byte slices quickly. In WebAssembly, bytes.Equal reads one byte at
+// a time, and solutions save their whole log on every change.
 package compare
 
 import "unsafe"

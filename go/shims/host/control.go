@@ -9,8 +9,9 @@ import (
 )
 
 func init() {
-	// The simulator starts each collection, while all goroutines are blocked. Otherwise memory that
-	// is allocated for a print could change the order of goroutines.
+	// Turn off automatic garbage collection. The simulator starts each collection instead, while
+	// all goroutines are blocked. Otherwise memory that is allocated for a print could trigger a
+	// collection, and change the order of goroutines.
 	debug.SetGCPercent(-1)
 	runtime.MemProfileRate = 0
 }

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// holders records where each held lock was acquired, in traced runs only. It stores program counters,
-// because resolving them to a file and line is slow and rarely needed.
+// holders records where each held lock was acquired, in traced runs only. It stores program
+// counters, because resolving them to a file and line is slow and rarely needed.
 var holders = map[interface{}]*[4]uintptr{}
 
 var changed = js.Global().Get("changed")

@@ -12,10 +12,10 @@ import (
 
 // The kinds of frames that the simulator sends.
 const (
-	Make    = iota + 1 // create a layer; the parts are its name and its parameters
+	Make    = iota + 1 // create a server or clerk; the parts are its kind and its parameters
 	Request            // an incoming RPC: method, arguments; N is 1 if they are JSON
 	Answer             // the outcome of a Call; N is 1 if a reply has arrived
-	Ask                // call a method of a layer
+	Ask                // call a method of a server, clerk, lock or controller
 	Collect            // collect garbage
 	Seed               // seed the random number generators
 	Trace              // turn tracing on
@@ -24,10 +24,10 @@ const (
 
 // The kinds of frames that the program sends.
 const (
-	Made   = iota + 1 // a server has started; the parts are its RPC methods and its shape
+	Made   = iota + 1 // a server has started; the parts are its RPC methods and memory layout
 	Call              // an outgoing RPC: destination, method, arguments
-	Reply             // the reply to a Request, with the same N
-	Result            // the result of an Ask
+	Reply             // the reply to an incoming RPC; N is 1 if it is JSON
+	Result            // the result of a method that the simulator called with an Ask frame
 	Save              // persist state and a snapshot; see Persister.Save
 	Apply             // a message from applyCh; N is its index
 )
@@ -72,14 +72,16 @@ var mailbox struct {
 	outPtr, outLen, inPtr, inLen, inCap uint32
 	// needsGC is 1 if the simulator should send a Collect frame.
 	needsGC uint32
-	// switchSeed drives extra goroutine switches. If it is 0, goroutines switch only when they block.
+	// switchSeed is the state of the random generator that decides whether to switch goroutines
+	// when a lock is released. If it is 0, goroutines switch only when they block.
 	switchSeed uint32
 	// watched is the address of Raft's commit index, and seen is its value when the simulator last
 	// read it.
 	watched, seen uint32
 	// iterations counts the loop iterations since the simulator last called into the program.
 	iterations uint32
-	// maxStallMs is the longest stall. If it is 0, goroutines only pause briefly.
+	// maxStallMs is the longest time for which Pause may stall a goroutine, in ms. If it is 0,
+	// there are no stalls, and a pause lasts at most maxPauseMs.
 	maxStallMs uint32
 }
 
@@ -126,10 +128,12 @@ func Pause() int {
 	return -1
 }
 
-// maxPauseMs is short enough that several pauses fit into an election timeout.
+// maxPauseMs is the longest ordinary sleep that Pause returns, in ms. It is short enough that
+// several such sleeps fit into an election timeout.
 const maxPauseMs = 20
 
-// One in this many pauses becomes a stall, which may outlast an election.
+// If stalls are enabled, one in this many sleeps after a lock release becomes a stall: a long sleep
+// that may outlast an election.
 const pausesPerStall = 64
 
 // IsSwitching reports whether goroutines may currently switch where they release a lock.
@@ -163,7 +167,7 @@ func event() bool {
 	}
 	mailbox.inLen = 0
 	if size > len(in) {
-		resize(&in, size*2) // The simulator enters again with the frame.
+		resize(&in, size*2) // The simulator sends the frame once the buffer is large enough.
 		return true
 	}
 	if used, marked := js.Heap(); used > 2*marked+maxGarbage {

@@ -40,7 +40,8 @@ func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := compare.Equal(snapshot, p.snapshot)
 	if p.sent == sent && mailbox.outLen > p.start {
-		// No frame has been sent since the last save, so no node can have observed it. Replace it.
+		// The previous save is still the last frame in the output buffer, so no other node can have
+		// seen its effects. Drop that frame, and let this save replace it.
 		mailbox.outLen = p.start
 		isSame = isSame && p.hadNoSnapshot
 	} else {

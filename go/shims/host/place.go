@@ -31,8 +31,9 @@ func placeIn(callers []uintptr) string {
 	return strings.TrimPrefix(frame.File, modulePrefix) + ":" + strconv.Itoa(frame.Line)
 }
 
-// solutionFrame returns the solution's innermost frame, or the outermost frame if there is none. It
-// prefers the caller of a helper that only wraps a lock, because the helper's line is always the same.
+// solutionFrame returns the innermost stack frame in the student's code and true, or else the
+// outermost frame and false. It skips a helper that only wraps a lock in favor of the helper's
+// caller, because the helper's line is the same for every use of the lock.
 func solutionFrame(callers []uintptr) (runtime.Frame, bool) {
 	frames := runtime.CallersFrames(callers)
 	var helper *runtime.Frame

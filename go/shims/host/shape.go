@@ -38,7 +38,8 @@ func Shape(service interface{}) []byte {
 	structs := map[uintptr][]Field{}
 	for word, t := range codec.Structs() {
 		structs[word] = exported(fieldsOf(t, 0, 2))
-		// The leader may store a pointer to a command that its followers receive as a value.
+		// Describe the pointer type *T with the same fields as T. A leader's log may hold a pointer
+		// to a command that its followers receive as a value.
 		structs[typeWord(reflect.New(t).Interface())] = structs[word]
 	}
 	text, err := json.Marshal(map[string]interface{}{
@@ -51,7 +52,8 @@ func Shape(service interface{}) []byte {
 	return text
 }
 
-// exported drops the fields that are not sent over the network, and so differ between servers.
+// exported keeps only the exported fields of a command. Other fields are not sent over the network,
+// so their values differ between servers.
 func exported(fields []Field) []Field {
 	sent := []Field{}
 	for _, field := range fields {

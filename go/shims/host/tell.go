@@ -56,7 +56,8 @@ func Watch(service interface{}) {
 	}
 	for i := 0; i < v.NumField(); i++ {
 		f := &watchedField{name: v.Type().Field(i).Name, now: v.Field(i)}
-		// Fields such as lockName are for debugging, and change whenever the lock is taken.
+		// Skip fields whose names start with "lock", such as lockName. Solutions use them for
+		// debugging, and they change whenever the lock is taken.
 		isAboutLock := strings.HasPrefix(strings.ToLower(f.name), "lock")
 		if f.last = textOf(f.now); f.last != "" && !isAboutLock {
 			fields = append(fields, f)

@@ -36,9 +36,10 @@ func makeCoordinator(f host.Frame) {
 	made = program.Fill(mr.MakeCoordinator, f, files)[0].(interface{ Done() bool })
 }
 
-// rejectExtraParameters ends the run without a verdict if a student has added a parameter, whose
-// value is in their own copy of the main programs. The course passes two arguments to each
-// function, and since 2026 the name of a socket before them.
+// rejectExtraParameters ends the run without a verdict if a student has added a parameter to Worker
+// or to the coordinator's constructor. Faultlab cannot know which value the student's own main
+// program passes for it. The course passes two arguments to each of these functions, and since 2026
+// the name of a socket before them.
 func rejectExtraParameters(name string, function interface{}) {
 	t := reflect.TypeOf(function)
 	count := t.NumIn()
@@ -54,7 +55,7 @@ func rejectExtraParameters(name string, function interface{}) {
 }
 
 func mapf(file, content string) []mr.KeyValue {
-	var texts []string // keys and values in turn
+	var texts []string // alternating keys and values
 	decode(host.CallSimulator("application", "map", 0, []byte(file), []byte(content)), &texts)
 	pairs := make([]mr.KeyValue, len(texts)/2)
 	for i := range pairs {

@@ -1,4 +1,5 @@
-// This program is a server or a client of the replicated key/value service of the editions up to 2024.
+// This program is a server or a client of the replicated key/value service, for solutions from the
+// course years up to 2024.
 package main
 
 import (

@@ -9,15 +9,17 @@ import (
 	"6.5840/shardkv"
 )
 
-// shardPrefix returns a one-letter prefix for key. The editions up to 2024 choose a key's shard by
-// its first byte, and the prefix selects the shard that the current edition's hash would choose.
+// shardPrefix returns a letter to put before key, so that an older solution stores the key in the
+// shard that the scenarios expect. The scenarios choose a key's shard by its hash, but the course
+// up to 2024 chose it by the key's first byte.
 func shardPrefix(key string) string {
 	hash := fnv.New32a()
 	hash.Write([]byte(key))
 	return keyInShard(int(hash.Sum32() % ctrler.NShards))
 }
 
-// keyInShard returns a one-letter key in the given shard. The first byte of a key determines its shard.
+// keyInShard returns a one-letter key in the given shard. The first byte of a key determines its
+// shard.
 func keyInShard(shard int) string {
 	letter := 'a'
 	for int(letter)%ctrler.NShards != shard {

@@ -9,9 +9,10 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// Third-party modules are compiled unchanged, so they use package sync instead of this package. The
-// build patches sync to call FaultlabReleased after each release of a lock. Releases in the standard
-// library are ignored, because a print must not change the order of goroutines.
+// Third-party modules are compiled unchanged, so they use package sync instead of this package. To
+// switch goroutines at their locks too, the build patches sync to call FaultlabReleased after each
+// release of a lock. Releases in the standard library are ignored, because a print must not change
+// the order of goroutines.
 
 func init() { sync.FaultlabReleased = released }
 

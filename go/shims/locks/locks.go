@@ -24,7 +24,8 @@ func NewCond(l Locker) *Cond { return sync.NewCond(l) }
 // Mutex is a sync.Mutex that the simulator can observe.
 type Mutex struct {
 	mu sync.Mutex
-	// The simulator reads this count from the last four bytes of the struct.
+	// The number of times the lock has been acquired. It must be the last field, because the
+	// simulator reads it from the last four bytes of the struct.
 	acquisitions uint32
 }
 
@@ -43,7 +44,8 @@ func (m *Mutex) Unlock() {
 // RWMutex is a sync.RWMutex that the simulator can observe.
 type RWMutex struct {
 	mu sync.RWMutex
-	// The simulator reads this count from the last four bytes of the struct.
+	// The number of times the lock has been acquired. It must be the last field, because the
+	// simulator reads it from the last four bytes of the struct.
 	acquisitions uint32
 }
 
@@ -76,14 +78,14 @@ func traceRelease(lock interface{}) {
 	}
 }
 
-// pause is called after a lock is released.
+// pause is called after a lock is released, and may let other goroutines run first.
 func pause() {
 	host.Unlocked()
 	switchGoroutines()
 }
 
-// switchGoroutines yields or sleeps at the points that the simulator has drawn. Yielding runs the
-// goroutines that are ready. Sleeping also lets messages arrive.
+// switchGoroutines sometimes yields or sleeps, as the seeded generator of host.Pause decides.
+// Yielding runs the goroutines that are ready. Sleeping also lets messages arrive.
 func switchGoroutines() {
 	switch ms := host.Pause(); {
 	case ms == 0:

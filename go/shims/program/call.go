@@ -64,7 +64,7 @@ func Int(result reflect.Value) int {
 	return int(result.Convert(reflect.TypeOf(0)).Int())
 }
 
-// Yes encodes a boolean as the number that the simulator expects.
+// Yes encodes a boolean for the simulator: 1 for true and 0 for false.
 func Yes(b bool) int {
 	if b {
 		return 1

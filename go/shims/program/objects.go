@@ -2,8 +2,8 @@ package program
 
 import "6.5840/faultlab/host"
 
-// object is a clerk, a lock or a controller. Its constructor may block, so requests for it can arrive
-// before it is ready.
+// object is a clerk, a lock or a controller. Its constructor may block, so requests for it can
+// arrive before it is ready.
 type object struct {
 	ready chan struct{}
 	value interface{}
@@ -20,7 +20,8 @@ func objectOf(number int32) *object {
 	return o
 }
 
-// MakeObject stores value under the number that the simulator has chosen in the frame.
+// MakeObject registers a new clerk, lock or controller under the id that the simulator's request f
+// has assigned to it.
 func MakeObject(f host.Frame, value interface{}) {
 	o := objectOf(f.N)
 	o.value = value

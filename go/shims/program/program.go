@@ -1,5 +1,5 @@
-// Package program is the main loop of a node. The simulator sends frames that create the layers of
-// the solution and call their methods.
+// Package program is the main loop of a node. The simulator sends it messages, called frames, that
+// create the solution's servers and clerks and call their methods.
 package program
 
 import (

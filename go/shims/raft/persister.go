@@ -10,21 +10,23 @@ import (
 	"6.5840/faultlab/host"
 )
 
-// faultlabEmptyIsNil is set by the build for the 2020 edition, whose Persister returns nil before
-// the first save. Later editions return an empty slice.
+// faultlabEmptyIsNil is true if reading the Persister before the first save returns nil instead of
+// an empty slice. The build sets it to true for solutions from 2020, to match that year's course.
 const faultlabEmptyIsNil = false
 
-// faultlabHidesFields is set by the build in tester1, whose fields the student's Raft cannot reach.
+// faultlabHidesFields is true if the student's Raft cannot access the Persister's fields. The build
+// sets it to true when it copies this file into package tester1.
 const faultlabHidesFields = false
 
-// Persister has the fields of the course's Persister, because students use them directly and add
-// methods that do. It has the methods of all editions.
+// Persister replaces the course's Persister, and has the methods of all course years. It also has
+// the same fields, because students access them directly and add methods that use them.
 type Persister struct {
 	mu                  faultlabMutex
 	raftstate, snapshot []byte
 	// saved connects to the simulated disk. It is nil in a Persister that the student has created.
 	saved *host.Persister
-	// isShared is true once other code may refer to raftstate, which must then not be overwritten.
+	// isShared is true once the student's code may hold a reference to the raftstate slice. A save
+	// must then allocate a new slice instead of overwriting that one.
 	isShared bool
 }
 

@@ -41,8 +41,8 @@ func (*Clnt) Call(server, method string, args interface{}, reply interface{}) bo
 	return host.Do(server, method, args, reply)
 }
 
-// Store names the server of group 0, which holds the shard configurations. It is written in
-// TypeScript, because the server of lab 2 loses its data in a crash.
+// Store names the server of group 0, which holds the shard configurations. That server is
+// Faultlab's own, because the student's server of lab 2 loses its data in a crash.
 var Store string
 
 // ServerName returns the name by which clerks address a server.

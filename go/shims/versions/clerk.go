@@ -9,9 +9,10 @@ import (
 	"6.5840/faultlab/program"
 )
 
-// clerk emulates versioned puts with the Append and Get of an older clerk. Each put appends a record
-// to the key's current page, and reads the page back. The first record for a version wins, so a lost
-// or duplicated Append shows as a wrong version. When a page is full, the key continues on a new one.
+// clerk emulates versioned puts with the Append and Get of a clerk from 2024 or earlier. The puts
+// of a key are stored as records in a series of ordinary keys, called pages. Each put appends a
+// record to the current page, and reads the page back. The first record for a version wins, so a
+// lost or duplicated Append shows as a wrong version. When a page is full, a new one is started.
 type clerk struct {
 	// mu serializes requests, because the course's clerks handle only one at a time.
 	mu    sync.Mutex
@@ -28,8 +29,8 @@ type clerk struct {
 const versionsPerPage = 20
 
 func newClerk(older interface{}) *clerk {
-	// The global generator of math/rand belongs to the solution, which may give it the same seed in
-	// every process.
+	// Do not draw the id prefix from math/rand, because the solution may give that generator the
+	// same seed in every process.
 	prefix := strconv.FormatUint(host.RandomOffset(48), 36) + "."
 	return &clerk{older: older, pages: map[string]page{}, idPrefix: prefix}
 }
@@ -76,7 +77,9 @@ func (ck *clerk) put(key, value string, version int) string {
 	program.Call(ck.older, "Append", p.name(), fmt.Sprintf("%s %d %d %s", id, version, len(value), value))
 	outcome, found := ck.read(p).outcomes[id]
 	if !found {
-		return "OK" // Append has returned, so the put counts as done. Later gets show that it is lost.
+		// The service acknowledged the Append, but has lost it. Report success, so that the
+		// linearizability check finds the lost write.
+		return "OK"
 	}
 	return outcome
 }

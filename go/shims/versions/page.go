@@ -13,8 +13,8 @@ type page struct {
 	value           string
 }
 
-// ShardPrefix returns the prefix for the names of a key's pages. In lab 5, the first letter of a name
-// determines its shard.
+// ShardPrefix returns the prefix for the names of the keys that store a versioned key's records. In
+// lab 5, the first letter of a name determines its shard.
 var ShardPrefix = func(key string) string { return "" }
 
 func (p page) name() string { return ShardPrefix(p.key) + p.key + "#" + strconv.Itoa(p.number) }
@@ -50,7 +50,7 @@ func (s *state) add(id string, version int, value string) {
 	_, isDuplicate := s.outcomes[id]
 	switch {
 	case isDuplicate:
-		s.version++ // The extra version exposes an Append that was applied twice.
+		s.version++ // The Append was applied twice. An extra version makes the checks fail.
 	case version == s.version:
 		s.version, s.value, s.outcomes[id] = version+1, value, "OK"
 	default:

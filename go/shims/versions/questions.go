@@ -1,5 +1,5 @@
-// Package versions adapts the clerks of the editions up to 2024, which have Put, Append and Get, to the
-// versioned Put and Get of the current labs.
+// Package versions adapts the clerks of the course years up to 2024, which have Put, Append and
+// Get, to the versioned Put and Get of the current labs.
 package versions
 
 import (

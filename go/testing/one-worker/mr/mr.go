@@ -101,7 +101,7 @@ func runJob(files []string, mapf func(string, string) []KeyValue, reducef func(s
 	for key := range values {
 		output = fmt.Appendf(output, "%v %v\n", key, reducef(key, values[key]))
 	}
-	// One open per byte uses thousands of descriptors.
+	// Open the file once per byte, to test a worker that uses thousands of file descriptors.
 	for _, b := range output {
 		file, _ := os.OpenFile(name, os.O_CREATE|os.O_WRONLY|os.O_APPEND|os.O_SYNC, 0o644)
 		file.Write([]byte{b})

@@ -41,7 +41,7 @@ func (kv *KVServer) Put(args *rpc.PutArgs, reply *rpc.PutReply) {
 func StartKVServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, gid tester.Tgid, me int, p *tester.Persister) []any {
 	kv := &KVServer{data: map[string]rpc.GetReply{}}
 	for i := 0; i < 20; i++ {
-		kv.at("") // Locks are taken here, too: the server must be there at once all the same.
+		kv.at("") // Takes the lock, to test that a goroutine switch never delays a server's start.
 	}
 	return []any{kv}
 }
