@@ -18,6 +18,7 @@ export {
   type Problem,
   withKind,
 } from './kernel/failure.ts';
+export { asciiBytes } from './kernel/ascii.ts';
 export { Digest, hashString } from './kernel/digest.ts';
 export { fnv1a } from './random/fnv-1a.ts';
 export { EventQueue } from './kernel/event-queue.ts';

@@ -37,6 +37,15 @@ test('the checksum of two strings equals that of their concatenation', () => {
   );
 });
 
+test('long strings, which are read from a buffer, have the same checksum', () => {
+  const ascii = fc.string({ unit: 'binary-ascii', minLength: 40, maxLength: 200 });
+  fc.assert(
+    fc.property(ascii, fc.constantFrom('', 'é', '漢'), (long, end) => {
+      expect(checksum('file', long + end)).toBe(bitByBit(`file${long}${end}`));
+    }),
+  );
+});
+
 /** A bit-by-bit reference CRC-32, which processes a code unit's low byte before its high byte. */
 function bitByBit(text: string): string {
   let crc = 0xffffffff;

@@ -1,3 +1,5 @@
+import { asciiBytes } from '../../sim/index.ts';
+
 /**
  * One change to the persistent state. The state is stored as one record per line, in the form
  * `<checksum> <record as JSON>`, so that corruption is detected. Replaying the records in order
@@ -63,7 +65,7 @@ export function seal(text: string, place: string = ''): string {
 /** Verifies and removes the checksum. Returns undefined if it does not match. */
 export function unseal(sealed: string, place: string = ''): string | undefined {
   const text = sealed.slice(CHECKSUM_LENGTH + 1);
-  return sealed === seal(text, place) ? text : undefined;
+  return sealed.startsWith(`${checksum(place, text)} `) ? text : undefined;
 }
 
 /** Tests for the common all-ASCII case, which is faster than a `replace` that finds nothing. */
@@ -91,6 +93,10 @@ function crcAfter(before: number, text: string): number {
   const { length } = text;
   let crc = before;
   let at = 0;
+  const bytes = asciiBytes(text);
+  if (bytes !== undefined) {
+    for (; at + 4 <= length; at += 4) crc = afterFour(crc ^ bytes.getInt32(at, true));
+  }
   for (; at + 4 <= length; at += 4) {
     const a = text.charCodeAt(at);
     const b = text.charCodeAt(at + 1);

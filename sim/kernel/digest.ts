@@ -1,4 +1,5 @@
 import { avalanche } from '../random/bits.ts';
+import { asciiBytes } from './ascii.ts';
 
 /**
  * A 64-bit running hash of every event in a run. Runs with equal digests behaved identically. The
@@ -38,9 +39,29 @@ export class Digest {
  * Returns a 32-bit hash of a string. Names are hashed once, and the hash is reused in the digest.
  */
 export function hashString(text: string): number {
-  let h = 0x811c9dc5 | 0;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return avalanche(h);
+  const ascii = hashAscii(text);
+  if (ascii !== undefined) return avalanche(ascii);
+  let hash = FNV_START;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
+  return avalanche(hash);
+}
+
+/** The initial value of the 32-bit FNV-1a hash. */
+export const FNV_START: number = 0x811c9dc5 | 0;
+/** The multiplier of the 32-bit FNV-1a hash. */
+export const FNV_PRIME = 0x01000193;
+
+/**
+ * Returns the FNV-1a hash of a long ASCII string. Returns undefined for any string that
+ * {@link asciiBytes} does not convert, which the caller must then hash character by character.
+ */
+export function hashAscii(text: string): number | undefined {
+  const bytes = asciiBytes(text);
+  if (bytes === undefined) return undefined;
+  const { length } = text;
+  let hash = FNV_START;
+  for (let i = 0; i < length; i++) hash = Math.imul(hash ^ bytes.getUint8(i), FNV_PRIME);
+  return hash;
 }
 
 function hex8(word: number): string {

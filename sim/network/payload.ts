@@ -1,3 +1,4 @@
+import { FNV_PRIME, FNV_START, hashAscii } from '../kernel/digest.ts';
 import { RecordShapes } from './record-shape.ts';
 
 /** The content of a message in transit: a private copy of the value, with its size and hash. */
@@ -133,10 +134,14 @@ function copyString(value: string): void {
     wide = longWide;
     mixed = longMixed;
   } else {
-    for (let i = 0; i < length; i++) {
-      const code = value.charCodeAt(i);
-      mixed = Math.imul(mixed ^ code, FNV_PRIME);
-      if (code >= 0x80) wide += extraBytes(code);
+    const ascii = hashAscii(value);
+    if (ascii !== undefined) mixed = ascii;
+    else {
+      for (let i = 0; i < length; i++) {
+        const code = value.charCodeAt(i);
+        mixed = Math.imul(mixed ^ code, FNV_PRIME);
+        if (code >= 0x80) wide += extraBytes(code);
+      }
     }
     if (length >= LONG) [longText, longWide, longMixed] = [value, wide, mixed];
   }
@@ -144,9 +149,6 @@ function copyString(value: string): void {
   fold(mixed);
   fold(length);
 }
-
-const FNV_START = 0x811c9dc5 | 0;
-const FNV_PRIME = 0x01000193;
 
 /**
  * Returns the extra UTF-8 bytes for a non-ASCII code unit. A surrogate pair takes four in total.
