@@ -25,19 +25,11 @@ import { memcache } from '../systems/memcache/system.ts';
 import { spark } from '../systems/spark/system.ts';
 import { ray } from '../systems/ray/system.ts';
 import { lambda } from '../systems/lambda/system.ts';
-import { lab1 } from './lab1-mapreduce/pack.ts';
-import { lab2 } from './lab2-kv/pack.ts';
-import { lab3 } from './lab3-raft/pack.ts';
-import { lab4 } from './lab4-kvraft/pack.ts';
-import { lab5 } from './lab5-shardkv/pack.ts';
+import { labPacks } from './labs.ts';
 
 /** All built-in packs: the labs in course order, followed by the other systems. */
 export const packs: readonly Pack[] = [
-  lab1,
-  lab2,
-  lab3,
-  lab4,
-  lab5,
+  ...labPacks,
   chainReplication,
   paxos,
   pbft,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
+import { labPacks } from './labs.ts';
 import { catalogueFor, packWith } from './node-on-demand.ts';
 
 test('every scenario is found without loading all packs', async () => {
@@ -12,7 +13,7 @@ test('every scenario is found without loading all packs', async () => {
 });
 
 test('a name that does not identify its pack is searched for in all packs', async () => {
-  const names = ['TestReliablePut', 'kv/no-such', 'no-such/chaos', './my-scenario.ts'];
+  const names = ['TestNoSuch', 'kv/no-such', 'no-such/chaos', './my-scenario.ts'];
   for (const scenario of names) {
     expect((await catalogueFor({ scenario, overrides: {} })).packs).toBe(packs);
   }
@@ -20,11 +21,19 @@ test('a name that does not identify its pack is searched for in all packs', asyn
   for (const own of [{}, { specimen: 'kv1' }, { impl: 'mine.ts' }]) {
     expect((await catalogueFor({ ...spec, ...own })).packs).toHaveLength(1);
   }
-  for (const own of [
-    { specimen: 'R1' },
-    { packs: ['mine.ts'] },
-    { scenario: 'kvraft/basic', impl: 'mine.ts' },
-  ]) {
+  for (const own of [{ specimen: 'R1' }, { packs: ['mine.ts'] }]) {
     expect((await catalogueFor({ ...spec, ...own })).packs).toBe(packs);
+  }
+});
+
+test("an official test, or a user's lab 4, loads the labs but no other system", async () => {
+  const tests = packs.flatMap(({ scenarios }) => scenarios.flatMap((one) => one.test ?? []));
+  const specs = [
+    ...tests.map((scenario) => ({ scenario })),
+    { scenario: 'kvraft/basic', impl: 'mine.ts' },
+  ];
+  expect(tests.length).toBeGreaterThan(90);
+  for (const spec of specs) {
+    expect((await catalogueFor({ ...spec, overrides: {} })).packs, spec.scenario).toBe(labPacks);
   }
 });

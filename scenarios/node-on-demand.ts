@@ -42,19 +42,33 @@ export async function packWith(scenario: string): Promise<Pack | undefined> {
 }
 
 /**
- * Loads only the pack that a run needs, if possible, because loading all packs takes longer than a
+ * Loads the smallest set of packs that can run `scenario`. Returns undefined if only the whole
+ * catalogue can tell which packs those are.
+ */
+async function packsFor(scenario: string, hasImpl: boolean): Promise<readonly Pack[] | undefined> {
+  const own = await packWith(scenario);
+  // A user's lab 4 or 5 can include layers of earlier labs, whose packs define the exports.
+  if (own !== undefined && !(hasImpl && (own.lab ?? 0) > 3)) return [own];
+  if (own === undefined && !scenario.startsWith('Test')) return undefined;
+  const { labPacks } = await import('./labs.ts');
+  const isOfficial = labPacks.some(({ scenarios }) => scenarios.some((s) => s.test === scenario));
+  return own !== undefined || isOfficial ? labPacks : undefined;
+}
+
+/**
+ * Loads only the packs that a run needs, if possible, because loading all packs takes longer than a
  * small run.
  */
 export const catalogueFor: CatalogueFor = async (spec) => {
-  const { scenario, impl, specimen, packs } = spec ?? {};
-  const own = scenario !== undefined && packs === undefined ? await packWith(scenario) : undefined;
-  // A user's lab 4 or 5 can include layers of earlier labs. The packs of those labs define the
-  // required exports, so the full catalogue is needed.
-  const pack = impl !== undefined && (own?.lab ?? 0) > 3 ? undefined : own;
+  const { scenario, impl, specimen, packs: userPacks } = spec ?? {};
+  const isBuiltIn = scenario !== undefined && userPacks === undefined;
+  const packs = isBuiltIn ? await packsFor(scenario, impl !== undefined) : undefined;
   const hasSpecimen =
     specimen === undefined ||
-    pack?.specimens.some(({ id, edit }) => id === specimen.toUpperCase() && edit === undefined);
-  return pack !== undefined && hasSpecimen === true
-    ? { packs: [pack], userModules, loaders }
+    packs
+      ?.flatMap(({ specimens }) => specimens)
+      .some(({ id, edit }) => id === specimen.toUpperCase() && edit === undefined);
+  return packs !== undefined && hasSpecimen === true
+    ? { packs, userModules, loaders }
     : await import('./node-catalogue.ts');
 };

@@ -1,6 +1,7 @@
-import { packs } from '../../scenarios/catalogue.ts';
+import { labPacks } from '../../scenarios/labs.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { seedCount } from '../../harness/define/seed-range.ts';
+import type { Specimen } from '../../harness/define/specimen.ts';
 import { inOrder } from '../../harness/workers/in-order.ts';
 import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../harness/grade/suite.ts';
 import {
@@ -34,12 +35,13 @@ export interface SuiteCommandOptions extends CodeOptions, JobsOption {
 export async function suiteCommand(options: SuiteCommandOptions): Promise<number> {
   const { seeds, count = seeds === undefined ? '1' : undefined, json = false } = options;
   const { impl, specimen, set } = options;
-  const tests = chosenTests(options);
+  const bug = specimen === undefined ? undefined : await knownBug(specimen);
+  const tests = chosenTests(options, bug);
   const range = seedRange({ seeds, count });
   // With many seeds, the workers split one test's seeds. With few, they run several tests at once.
   const jobs = jobsFor(options, seedCount(range));
   const workers = jobsFor(options, seedCount(range) * tests.length);
-  warnOfUnusedBug(options, tests);
+  if (bug !== undefined) warnOfUnusedBug(bug, tests);
   const interrupted = onInterrupt();
   const runnerCount = Math.floor(workers / jobs);
   const runners = Array.from({ length: runnerCount }, () => new TestRunner(interrupted));
@@ -91,29 +93,32 @@ function rowOf(test: SuiteTest, { results, summary, stricter }: TestResults): Su
 }
 
 /** Warns if the selected known bug is not used by any selected test, so a pass means nothing. */
-function warnOfUnusedBug({ specimen: id }: SuiteCommandOptions, tests: readonly SuiteTest[]): void {
-  if (id === undefined) return;
-  const { lab, scenarios } = new Registry(packs).specimen(id);
+function warnOfUnusedBug({ id, lab, scenarios }: Specimen, tests: readonly SuiteTest[]): void {
   if (tests.some((test) => test.lab === lab)) return;
   const list = scenarios.join(', ');
   process.stderr.write(`Note: bug ${id} does not affect these tests. It is caught by ${list}\n`);
 }
 
 /** Returns the tests selected by `--lab`, or else those of the known bug's lab, or else all. */
-function chosenTests({ lab, impl, specimen }: SuiteCommandOptions): readonly SuiteTest[] {
-  const all = suiteOf(packs);
+function chosenTests({ lab, impl }: SuiteCommandOptions, bug?: Specimen): readonly SuiteTest[] {
+  const all = suiteOf(labPacks);
   const there = labsAndParts(all).join(', ');
   if (impl !== undefined && lab === undefined) {
     throw new UsageError(`--impl needs --lab to select the tests; choose one of ${there}`);
   }
-  const chosen = lab ?? (specimen === undefined ? undefined : labOf(specimen));
+  const chosen = lab ?? (bug === undefined ? undefined : labOf(bug));
   const tests = chosen === undefined ? all : ofLab(all, chosen);
   if (tests.length > 0) return tests;
   throw new UsageError(`--lab: no official tests of lab ${chosen}; choose one of ${there}`);
 }
 
-function labOf(specimen: string): string {
-  const { id, lab, scenarios } = new Registry(packs).specimen(specimen);
+/** Looks up a bug among all systems. They are loaded only here, because the suite needs none. */
+async function knownBug(id: string): Promise<Specimen> {
+  const { packs } = await import('../../scenarios/catalogue.ts');
+  return new Registry(packs).specimen(id);
+}
+
+function labOf({ id, lab, scenarios }: Specimen): string {
   if (lab !== undefined) return String(lab);
   const list = scenarios.join(', ');
   throw new UsageError(`--bug: ${id} is not a bug in a lab; use "faultlab sweep" with ${list}`);

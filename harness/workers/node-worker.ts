@@ -44,6 +44,13 @@ const watchdog = new WatchdogWriter(memory);
 // The frames of the code under test may lie below ten or more frames of the simulator.
 Error.stackTraceLimit = 50;
 let target: Target | undefined;
+let registry: Registry | undefined;
+
+/** Returns a registry of `packs`. Reuses the previous one, because validating packs is slow. */
+function registryOf(packs: readonly Pack[]): Registry {
+  if (registry?.packs !== packs) registry = new Registry(packs);
+  return registry;
+}
 
 /**
  * Calls `send`, and reports a cloning error as the fault of the scenario's `plan()`.
@@ -73,7 +80,7 @@ async function handleRequest(order: Order): Promise<Answer> {
       const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
       const { packs, userModules, loaders } = await catalogueFor(order.spec);
       watchdog.loading();
-      target = await Target.open(new Registry(packs), order.spec, userModules, loaders);
+      target = await Target.open(registryOf(packs), order.spec, userModules, loaders);
       return { kind: 'opened', info: target.info };
     }
     if (order.kind === 'inspect') {
