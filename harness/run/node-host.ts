@@ -18,12 +18,18 @@ export function nodeHost(): Host {
   let release: () => void = () => {};
   let others: RejectionListener[] = [];
   let own: RejectionListener = () => {};
+  // One callback serves every drain, because allocating a closure per event is measurably slower.
+  let afterDrain: () => void = () => {};
+  const tickAfterDrain = (): void => tick(afterDrain);
 
   return {
     // A tick that is queued from a microtask runs once the microtask queue is empty. (A tick queued
     // from a tick would run before the microtasks.) This costs a sixth of a macrotask, and half of
     // queueMicrotask, which allocates an async-hooks resource on every call.
-    drain: (next) => void afterMicrotasks(() => tick(next)),
+    drain(next) {
+      afterDrain = next;
+      void afterMicrotasks(tickAfterDrain);
+    },
     yield: (next) => void macrotask(next),
 
     async runStarts(onStrayRejection) {

@@ -78,11 +78,8 @@ export class Rpc implements Landing {
     const fate = network.decideFate(link, lane, call.n, packed, 'request', caller);
     if (timeoutUs !== undefined) {
       const at = kernel.stepNow + caller.clock.rate().toTrueUs(timeoutUs);
-      const expire = (): void => {
-        call.hasTimedOut = options?.timeoutMs === undefined;
-        this.giveUp(call);
-      };
-      call.timeOut = kernel.schedule('timer', caller, at, expire, TIME_OUT);
+      const expire = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
+      call.timeOut = kernel.schedule('timer', caller, at, expire, TIME_OUT, 0, undefined, call);
     }
     const isCut = link.isCut(method);
     if (this.isLabrpc && (isCut || call.target === undefined)) {
@@ -207,6 +204,15 @@ export class Rpc implements Landing {
     if (timeoutMs !== undefined) return msToUs(timeoutMs, 'call time-out');
     return this.isLabrpc ? undefined : this.network.profile.callTimeoutMs * 1000;
   }
+
+  /** Fails a call at the timeout that its caller chose. */
+  private readonly expireOwn = (call: Call): void => this.giveUp(call);
+
+  /** Fails a call at the network profile's default timeout. */
+  private readonly expireDefault = (call: Call): void => {
+    call.hasTimedOut = true;
+    this.giveUp(call);
+  };
 
   private readonly handle = (request: Request): void => {
     const { call, payload } = request;

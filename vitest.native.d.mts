@@ -1,0 +1,4 @@
+import type { TransformOptions } from 'esbuild';
+
+/** The options with which the tests compile the TypeScript sources. */
+export const options: TransformOptions;
