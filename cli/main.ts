@@ -15,10 +15,10 @@ import { exitCodeOfError, isUsage, UsageError } from './terminal/errors.ts';
 
 /** The commands, grouped and ordered as `faultlab --help` shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
-  'Main commands:': [addGrade, addTest, addRun, addSweep, addShrink, addView],
+  'Main commands:': [addGrade, addRun, addSweep, addShrink, addView],
   'Get started:': [addDemo, addPlay, addList, addBugs, addInit, addDoctor, addCompletion],
   'Debug a run:': [addReplay, addDiff, addVerify],
-  'More ways to test:': [addSuite, addExplore, addCheck],
+  'More ways to test:': [addTest, addSuite, addExplore, addCheck],
   'Reports:': [addReport, addFigure],
 };
 
