@@ -6,6 +6,7 @@ import type { Limits } from '../harness/workers/node-limits.ts';
 import { Workers } from '../harness/workers/node-workers.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo } from '../harness/run/job.ts';
 import { UsageError } from './terminal/errors.ts';
+import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 
@@ -62,14 +63,14 @@ export class Runs {
   ): Promise<Runs> {
     const spec = targetSpec(scenario, options);
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
-    const info = await workers.open(spec);
+    const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);
     return new Runs(workers, info, scenario, options);
   }
 
   /** Runs one job. Returns undefined if interrupted. */
   async run(job: Job): Promise<JobReport | undefined> {
-    const report = await this.workers.run(job);
+    const report = await this.workers.run(job).catch(blamingFaults(this.options.faults));
     if (report === undefined) return undefined;
     const code = planCode(targetSpec(this.scenario, this.options), this.info.codeHash);
     const { runtime } = this.info;
@@ -84,8 +85,12 @@ export class Runs {
    * @throws WorkerError when it reaches a seed that could not be run
    */
   async *results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void> {
-    for await (const result of this.workers.results(seeds)) {
-      yield result && { ...result, repro: this.reproOf(result.seed) };
+    try {
+      for await (const result of this.workers.results(seeds)) {
+        yield result && { ...result, repro: this.reproOf(result.seed) };
+      }
+    } catch (error) {
+      blamingFaults(this.options.faults)(error);
     }
   }
 

@@ -10,7 +10,8 @@ import { counted, failureBlock, seconds, verdictText } from '../../report/text/r
 import { faultLine, overrideLine } from '../../report/text/shrink.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
 import { forEachSeed, parseCount, parseDuration } from '../options/seeds.ts';
-import { blaming, subject, type SubjectOptions } from '../options/subject.ts';
+import { blaming } from '../options/error-lines.ts';
+import { subject, type SubjectOptions } from '../options/subject.ts';
 import { Runs } from '../runs.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { print, printJson, StatusLine, textWidth } from '../terminal/output.ts';

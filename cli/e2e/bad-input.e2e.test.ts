@@ -127,6 +127,43 @@ describe('files that cannot be used', () => {
     await expectRefused(['replay', fileOf('p.json', planWith(change))], message);
   });
 
+  /** Writes indented JSON. Returns the file's name and the line that contains `word`. */
+  const indented = (value: unknown, word: string): { file: string; line: number } => {
+    const text = JSON.stringify(value, undefined, 2);
+    const line = text.split('\n').findIndex((one) => one.includes(`"${word}"`)) + 1;
+    return { file: fileOf('p.json', text), line };
+  };
+  const strayFault = { id: 'a', kind: 'pause', atMs: 1, node: 'srv' };
+
+  test.each<[string, object, string]>([
+    ['scenario', { scenario: 'kv/chos' }, 'kv/chos'],
+    ['bug', { code: { specimen: 'KV99' } }, 'KV99'],
+    ['node', { faults: [strayFault] }, 'srv'],
+  ])('an unknown %s in a plan is reported with its line', async (kind, change, name) => {
+    const { file, line } = indented(JSON.parse(planWith(change)), name);
+
+    const message = new RegExp(`${file}: line ${line}: .*unknown ${kind} "${name}"`);
+    await expectRefused(['replay', file], message);
+  });
+
+  test('an unknown bug on the command line is not attributed to the plan', async () => {
+    const line = ['replay', fileOf('p.json', planWith({})), '--bug', 'KV99'];
+
+    await expectRefused(line, /^faultlab: unknown bug "KV99"/);
+  });
+
+  test.each(['run', 'sweep'])(
+    '%s reports an unknown node in --faults with its line',
+    async (verb) => {
+      const { file, line } = indented([{ ...strayFault, id: 'b', node: 'c0' }, strayFault], 'srv');
+
+      const message = new RegExp(
+        `${file}: line ${line}: faults\\[1\\]\\.node .*unknown node "srv"`,
+      );
+      await expectRefused([verb, 'kv/chaos', '--faults', file], message);
+    },
+  );
+
   test('a plan that is cut off', async () => {
     await expectRefused(
       ['replay', fileOf('p.json', planWith({}).slice(0, 200))],

@@ -7,11 +7,10 @@ import {
 } from '../../harness/files/regression-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { worldChoices } from '../../harness/define/world-choices.ts';
-import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
-import { lineOfField } from '../../harness/files/json-position.ts';
+import { parseJson } from '../../harness/files/json-file.ts';
 import { planHash } from '../../report/store/node-output-folder.ts';
 import type { Job } from '../../harness/run/job.ts';
-import { isUsage, UsageError } from '../terminal/errors.ts';
+import { UsageError } from '../terminal/errors.ts';
 import type { EachSeedOptions } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
@@ -80,7 +79,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const code = { impl: impl && foundHere(impl), specimen };
   return {
     scenario: scenarioFile === undefined ? plan.scenario : foundHere(scenarioFile),
-    choices: { pack: packs?.map(foundHere), ...options, ...(!isOtherCode && code) },
+    choices: { pack: packs?.map(foundHere), ...options, ...(!isOtherCode && code), planFile: file },
     isOtherCode,
     job: { from: { plan, file }, isTraced: true },
     file,
@@ -103,39 +102,6 @@ function foundHere(path: string): string {
   const ends = parts.map((_, i) => parts.slice(i + 1).join('/')).slice(0, -1);
   return ends.find((end) => existsSync(end)) ?? path;
 }
-
-/**
- * Returns an error handler that adds the plan file's name and line to usage errors that arise
- * during the run.
- */
-export function blaming(file: string | undefined): (error: unknown) => never {
-  return (error) => {
-    if (file !== undefined && error instanceof Error && isUsage(error)) {
-      error.message = `${file}: ${lineInPlan(file, error)}${error.message}`;
-    }
-    throw error;
-  };
-}
-
-/** Returns `line N: ` for the field of the plan that an error is about, or an empty string. */
-function lineInPlan(file: string, { name, message }: Error): string {
-  const [, profile] = /^unknown (network|disk|clock|hardware) profile/.exec(message) ?? [];
-  const [named = ''] = /^\w+(?:\[\d+\]|\.\w+)*(?=:| \()/.exec(message) ?? [];
-  const field = name === 'ParamsError' ? 'params' : (PROFILE_FIELDS[profile ?? ''] ?? named);
-  const path = (field.match(/\w+/g) ?? []).map((part) => (/^\d+$/.test(part) ? +part : part));
-  if (path.length === 0) return '';
-  const text = readText(file);
-  const isRegression = kindOf(parseJson(text, file)) === 'regression';
-  return linePrefix(text, lineOfField(text, isRegression ? ['plan', ...path] : path));
-}
-
-/** The field of a plan that names each kind of profile. */
-const PROFILE_FIELDS: Readonly<Record<string, string>> = {
-  network: 'profile',
-  disk: 'disk',
-  clock: 'clocks',
-  hardware: 'hardware',
-};
 
 /** Reads the result next to a plan. Returns undefined if the plan has been edited since. */
 function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | undefined {

@@ -17,6 +17,8 @@ export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
   readonly strict?: boolean | undefined;
   /** Glob patterns of a job's input files; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
+  /** The plan file that names the scenario and the code, if any. Only error messages use it. */
+  readonly planFile?: string | undefined;
 }
 
 /** The option that loads the user's own packs. */

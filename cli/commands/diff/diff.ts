@@ -11,7 +11,8 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { recordedRun } from '../../options/recorded-run.ts';
 import { Runs } from '../../runs.ts';
-import { blaming, type Subject } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { type Subject } from '../../options/subject.ts';
 
 export interface DiffCommandOptions extends DiffOptions {
   readonly json?: boolean;

@@ -14,7 +14,8 @@ import { printMetrics } from '../run/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
 import { validateView, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
 import { Runs } from '../../runs.ts';
-import { blaming, subject, type Recording, type SubjectOptions } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { subject, type Recording, type SubjectOptions } from '../../options/subject.ts';
 import { runtimeDifferences } from '../../../harness/define/code-runtime.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions {

@@ -19,7 +19,8 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { pageWidth, print, textWidth } from '../../terminal/output.ts';
 import { validateView, viewOf } from './trace-view.ts';
 import { Runs } from '../../runs.ts';
-import { blaming, subject } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { subject } from '../../options/subject.ts';
 import { driftOf, type ReplayOptions } from './replay.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */

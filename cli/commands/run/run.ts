@@ -14,7 +14,8 @@ import { printMetrics } from './metrics-view.ts';
 import { checkOutFolder, writeOutFolder } from './out-folder.ts';
 import { Runs } from '../../runs.ts';
 import { forEachSeed, randomSeed } from '../../options/seeds.ts';
-import { blaming, subject, type SubjectOptions } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { subject, type SubjectOptions } from '../../options/subject.ts';
 
 export interface RunCommandOptions extends SubjectOptions {
   readonly trace: TraceLevel;

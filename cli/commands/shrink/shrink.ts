@@ -16,7 +16,8 @@ import { regressionName, saveRegression } from './regressions.ts';
 import { Runs } from '../../runs.ts';
 import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from './shrink-runs.ts';
-import { blaming, subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
 
 export interface ShrinkOptions extends SubjectOptions {
   readonly maxRuns?: string;

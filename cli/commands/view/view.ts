@@ -18,7 +18,8 @@ import { print, printJson } from '../../terminal/output.ts';
 import { isRecorded, recordedRun } from '../../options/recorded-run.ts';
 import { Runs } from '../../runs.ts';
 import { servePage } from './serve-page.ts';
-import { blaming, subject, type SubjectOptions } from '../../options/subject.ts';
+import { blaming } from '../../options/error-lines.ts';
+import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { driftOf } from '../replay/replay.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {

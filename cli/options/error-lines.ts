@@ -1,0 +1,74 @@
+/**
+ * Adds a file name and a line to errors that the harness raises about a plan or a list of faults.
+ * The harness sees only parsed values, so its messages name the field but not where it came from.
+ */
+import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
+import { lineOfField } from '../../harness/files/json-position.ts';
+import { readText } from '../../harness/files/node-read-text.ts';
+import { isUsage } from '../terminal/errors.ts';
+
+type ErrorHandler = (error: unknown) => never;
+
+/** The path of a field in a plan, such as `['faults', 2, 'node']`. */
+type Field = readonly (string | number)[];
+
+/** Returns a handler that locates the usage errors of a run in its plan file, if it has one. */
+export function blaming(planFile: string | undefined): ErrorHandler {
+  return handlerFor(planFile, fieldOf);
+}
+
+/** Returns a handler that locates an unknown scenario or bug in the plan file that names it. */
+export function blamingNames(planFile: string | undefined): ErrorHandler {
+  return handlerFor(planFile, ({ message }, text) => {
+    const [, kind, name] = /^unknown (scenario|bug) ("[^"]*")/.exec(message) ?? [];
+    // A bug that the file does not mention came from --bug.
+    if (name === undefined || !text.includes(name)) return undefined;
+    return kind === 'bug' ? ['code', 'specimen'] : ['scenario'];
+  });
+}
+
+/** Returns a handler that locates an invalid fault in the file that `--faults` names. */
+export function blamingFaults(file: string | undefined): ErrorHandler {
+  return handlerFor(file === 'none' ? undefined : file, (error) =>
+    error.message.startsWith('faults[') ? fieldOf(error) : undefined,
+  );
+}
+
+/** @param find returns the field that an error is about, or undefined if `file` is not at fault */
+function handlerFor(
+  file: string | undefined,
+  find: (error: Error, text: string) => Field | undefined,
+): ErrorHandler {
+  return (error) => {
+    if (file === undefined || !isUsage(error)) throw error;
+    const text = readText(file);
+    const field = find(error, text);
+    if (field !== undefined)
+      error.message = `${file}: ${lineOf(field, text, file)}${error.message}`;
+    throw error;
+  };
+}
+
+/** Returns the field of the plan that an error is about. The path is empty if none is named. */
+function fieldOf({ name, message }: Error): Field {
+  const [, profile] = /^unknown (network|disk|clock|hardware) profile/.exec(message) ?? [];
+  const [named = ''] = /^\w+(?:\[\d+\]|\.\w+)*(?=:| \()/.exec(message) ?? [];
+  const field = name === 'ParamsError' ? 'params' : (PROFILE_FIELDS[profile ?? ''] ?? named);
+  return (field.match(/\w+/g) ?? []).map((part) => (/^\d+$/.test(part) ? +part : part));
+}
+
+/** Returns `line N: ` for a field in a plan, a regression or an array of faults, or else ''. */
+function lineOf(field: Field, text: string, file: string): string {
+  if (field.length === 0) return '';
+  const value = parseJson(text, file);
+  const inPlanFile = kindOf(value) === 'regression' ? ['plan', ...field] : field;
+  return linePrefix(text, lineOfField(text, Array.isArray(value) ? field.slice(1) : inPlanFile));
+}
+
+/** The field of a plan that names each kind of profile. */
+const PROFILE_FIELDS: Readonly<Record<string, string>> = {
+  network: 'profile',
+  disk: 'disk',
+  clock: 'clocks',
+  hardware: 'hardware',
+};
