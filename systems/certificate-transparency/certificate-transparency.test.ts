@@ -77,7 +77,7 @@ test('a slow disk does not make the log sign a head that lacks an overdue entry'
   };
   await runScenario({ ...quiet, run }, 1, { params: { mergeMs } });
 
-  // The tree head covers only the two certificates that `ct/quiet` added, because the third is not
-  // on disk yet. Its timestamp must therefore stop at the third certificate's merge deadline.
+  // The log holds two certificates, and is still writing a third one to its slow disk. A tree head
+  // without the third certificate must not be dated after that certificate's merge deadline.
   expect(head!.content).toMatchObject({ size: 2, timeMs: sct!.content.timeMs + mergeMs });
 });

@@ -2,7 +2,10 @@ import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts
 import type { GfsEvent } from './contract.ts';
 import type { Master } from './master.ts';
 
-/** Records each change of a replica for the viewer, and keeps the masters for statistics. */
+/**
+ * Observes a GFS run. It passes the state of each chunk replica to the viewer, and stores every
+ * incarnation of the master, so that scenarios can read the master's counters after the run.
+ */
 export class GfsObserver {
   /** Every `Master` of the run so far. Each restart of the master creates a new one. */
   readonly masters: Master[] = [];

@@ -105,7 +105,7 @@ export const fifthStripe: Figure = {
   brokenBy: 'LB3',
   scenario: tailLatency.name,
   measure: 'late reads per 100,000',
-  axes: { x: '% of replies that are late', y: 'late reads per 100,000' },
+  axes: { x: '% of stripe requests that a cache delays', y: 'delayed chunk reads per 100,000' },
   vary: 'late',
   runs: 1,
   curves: Object.entries(SCHEMES).map(([scheme, { lateness, tolerance }]) => ({

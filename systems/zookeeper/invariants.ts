@@ -33,8 +33,8 @@ export class ZooKeeperObserver {
   /** The sequential znodes that clients have created. */
   readonly sequentialNodes: { readonly zxid: number; readonly path: string }[] = [];
   /**
-   * True if the latest `applied` event came from the first server to apply its log entry.
-   * Invariants use it to check each state only once.
+   * True if the most recently applied log entry had not been applied by any other server before.
+   * Invariants use this flag to check the state after each entry only once.
    */
   isNewEntry = false;
   private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
