@@ -32,7 +32,10 @@ const locks = (rules: Partial<LockRules>): Partial<KvLayers> => ({
   makeLock: lock({ ...lockRules, ...rules }, lockPorts),
 });
 
-/** Returns the reference server with its replies to gets altered. `n` is the number of the get. */
+/**
+ * Returns the reference server, with each reply to a get altered by `change`. Its argument `n`
+ * counts the gets.
+ */
 function gets(change: (reply: GetReply, key: string, n: number) => GetReply): Partial<KvLayers> {
   return {
     makeKvServer(env): KvServer {
@@ -54,7 +57,7 @@ const unsynced: Partial<KvLayers> = {
       try {
         return serverPorts.recover(env);
       } catch {
-        // A crash truncated a file.
+        // A crash left a file incomplete, so start with no keys.
         return new Map();
       }
     },
@@ -64,7 +67,10 @@ const never = new Promise<never>(() => {});
 const noLock: Partial<KvLayers> = {
   makeLock: () => ({ acquire: async () => {}, release: async () => {} }),
 };
-/** A lock that only sleeps for a random time, so that some clients find another one inside. */
+/**
+ * A fake lock whose `acquire` only sleeps for a random time, so that a client can enter the
+ * critical section while another client is in it.
+ */
 const lateNoLock: Partial<KvLayers> = {
   makeLock: (env) => ({
     acquire: () => env.sleep(env.random.below(100)),
@@ -190,14 +196,14 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     scenario: 'kv/unreliable-net',
     layers: clerk({ outcome: (err) => err }),
     check: 'a put happens once',
-    says: /at the right version answered "ErrVersion"/,
+    says: /current version returned ErrVersion/,
   },
   {
     broken: 'a clerk that returns ErrMaybe without retrying',
     scenario: 'kv/unreliable-net',
     layers: hasty,
     check: 'a put happens once',
-    says: /after ErrMaybe answered "OK"/,
+    says: /after ErrMaybe and returned OK/,
   },
   {
     broken: 'a server that writes another value',
@@ -221,7 +227,7 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
         args.version === 2050 ? 'ErrVersion' : serverRules.judgePut(entry, args),
     }),
     check: 'every put succeeds',
-    says: /put 2050 answered "ErrVersion"/,
+    says: /clerk 2050 returned ErrVersion/,
   },
   {
     broken: 'clerks that give up',
@@ -349,7 +355,7 @@ const lockCases: readonly BrokenCase<Partial<KvLayers>>[] = [
         scenario,
         layers: gets((reply, key) => (key === 'l0' ? { ...reply, err: 'ErrNoKey' } : reply)),
         check: 'the protected key can be read',
-        says: /get: "ErrNoKey"/,
+        says: /that the lock protects returned ErrNoKey/,
       },
       {
         broken: 'a server that refuses the holder',
@@ -368,7 +374,7 @@ const lockCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     layers: clerk({ outcome: (err) => err }),
     check: HOLDER,
     seeds: 10,
-    says: /put: "ErrVersion"/,
+    says: /put of the protected key returned ErrVersion/,
   },
   ...['lock/many-clients-reliable', 'lock/many-clients-unreliable'].map((scenario) => ({
     broken: 'a lock that locks nothing',

@@ -35,19 +35,20 @@ export const bugs: readonly Bug[] = [
     title: 'ErrMaybe is never returned',
     guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A retransmitted put can be rejected because its first transmission was applied and ' +
-      'only the reply was lost. Returning ErrVersion then denies a write that happened.',
+      'A retransmitted put can be rejected because its first transmission was applied and only ' +
+      'the reply was lost. If the clerk then returns ErrVersion, the caller wrongly concludes ' +
+      'that the put had no effect.',
     scenarios: KV_SCENARIOS,
     ...withClerk({ outcome: (err) => err }),
   },
   {
     id: 'KV3',
-    title: 'The first failed transmission is forgotten',
+    title: 'The clerk does not treat its first retry as a retransmission',
     guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'The retransmission flag must be set as soon as one request has been sent, not when a ' +
-      'later one fails. Otherwise the flag is missing in the most common case, a single lost ' +
-      'reply.',
+      'A clerk must remember that it has sent a put as soon as the first attempt fails, and ' +
+      'not only after a second failure. Otherwise it returns ErrVersion instead of ErrMaybe in ' +
+      'the most common case, a single lost reply.',
     scenarios: KV_SCENARIOS,
     ...withClerk({
       outcome: (err, { failed }) => (err !== 'OK' && failed > 1 ? 'ErrMaybe' : err),
@@ -55,12 +56,12 @@ export const bugs: readonly Bug[] = [
   },
   {
     id: 'KV5',
-    title: 'The version is set to the argument of the put',
+    title: 'A put stores its version argument instead of incrementing it',
     guarantee: 'the version of a key counts its writes',
     lesson:
-      'The argument is the version that the put expects, not the version that it creates. If ' +
-      'the version never advances, every later put with that version succeeds and updates are ' +
-      'lost.',
+      'The version argument of a put is the version that the key must have before the put. The ' +
+      'server must store that version plus one. Otherwise every later put with the same ' +
+      'version also succeeds, and updates are lost.',
     scenarios: ['kv/reliable-put', 'kv/put-concurrent-reliable', 'kv/chaos'],
     ...withServer({ written: (_entry, { value, version }) => ({ value, version }) }),
   },
@@ -70,8 +71,8 @@ export const bugs: readonly Bug[] = [
     seam: 'contract',
     guarantee: 'at most one of two puts with the same version succeeds',
     lesson:
-      'The check and the write must be in the same critical section. Otherwise another put ' +
-      'can run between them and invalidate the check.',
+      'The version check and the write must be in the same critical section. Otherwise another ' +
+      'put can change the version between them.',
     scenarios: ['kv/put-concurrent-reliable', 'kv/chaos'],
     edit: {
       file: 'examples/kv-async.ts',
@@ -117,8 +118,9 @@ export const bugs: readonly Bug[] = [
     title: 'All clients have the same ID',
     guarantee: 'at most one client holds a lock',
     lesson:
-      'The ID in the key is the only record of which client holds the lock. If two clients ' +
-      "write the same ID, each mistakes the other's lock for its own.",
+      "The client ID that is stored under the lock's key is the only record of which client " +
+      "holds the lock. If two clients use the same ID, each mistakes the other's lock for its " +
+      'own.',
     scenarios: ['lock/many-clients-reliable', 'lock/chaos'],
     ...withLock({ holderId: () => 'client' }),
   },

@@ -11,9 +11,9 @@ export interface ChaosParams extends Phases {
 }
 
 /**
- * The kinds of faults, with the maximum number of each. Messages are never duplicated, as in the
- * labs' network. With duplicates, a clerk could not tell whether ErrVersion was caused by a copy of
- * its own put.
+ * The kinds of faults, with the maximum number of each per run. Duplication is left out, because
+ * the labs' network never duplicates messages. With duplicates, a clerk could not tell whether a
+ * copy of its own put caused an ErrVersion.
  */
 const KINDS = {
   crash: 4,
@@ -37,7 +37,7 @@ const KINDS = {
 
 const { crash: _, 'crash-point': __, ...withoutCrashes } = KINDS;
 
-/** The server may be down for a while, but its disk must survive. */
+/** Limits the faults on the only server: it may crash, but its disk is never damaged or wiped. */
 export const BUDGET: FaultBudget = { nodes: [SERVER], most: 1 };
 
 /**
@@ -74,12 +74,16 @@ export function drawWithoutCrashes(
 }
 
 /**
- * The number of server crashes, and the maximum number of steps that the server runs before each.
+ * The number of server crashes, and the maximum number of `Env` calls, such as disk writes and
+ * replies, that the server makes between a start and the next crash.
  */
 const LIVES = 12;
 const MAX_STEPS = 60;
 
-/** Draws a plan whose only faults are crash points, one after each start of the server. */
+/**
+ * Draws a plan whose only faults are server crashes. After each start, the server crashes just
+ * before or after a randomly chosen `Env` call.
+ */
 export function drawCrashPoints(
   stream: DrawStream,
   params: ChaosParams,
@@ -103,10 +107,11 @@ function drawKvWorld(stream: DrawStream): Partial<Decisions> {
   });
   return {
     ...world,
-    // Use a perfect disk with the labs' network profiles, as the course does. With `lan`, a crash
-    // loses unsynced writes.
+    // With the labs' network profile, use a disk that never loses a write, as the course does. With
+    // the `lan` profile, a crash loses unsynced writes.
     disk: world.profile === 'lan' ? world.disk : 'perfect',
-    // Drawn from the network's stream, so that existing seeds produce the same plans.
+    // The order of simultaneous events. It is drawn from the `network` stream, because a different
+    // stream would change the plans of existing seeds.
     ties: stream('network').pick(['fifo', 'random'] as const),
   };
 }

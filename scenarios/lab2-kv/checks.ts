@@ -12,9 +12,10 @@ import { canGiveUp } from '../../harness/workload/clients.ts';
 const inAll: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
   description: 'the history of gets and puts is linearizable for a versioned key/value store',
-  // In the model, ErrMaybe means that the server replied to a retransmission, so the put took
-  // effect or failed before the clerk returned. That strict reading finds the most bugs. It does
-  // not hold if a clerk can give up, or if the network delivered requests late.
+  // By default, the model assumes that a put that returned ErrMaybe either took effect before it
+  // returned or never does. This assumption finds the most bugs. It is wrong if a clerk can give up
+  // or if the network delivered a request late, so in such runs the put may take effect at any
+  // later time.
   reading({ counters, plan }) {
     const isOpen = counters.late > 0 || plan.clients.some(canGiveUp);
     return (operation) => (isOpen ? (openMaybe([operation])[0] ?? operation) : operation);
@@ -24,9 +25,9 @@ const inAll: Check = linearizable(versionedKvModel, {
 const inValues: Check = linearizable(versionedKvLabModel);
 
 /**
- * Checks that the values, versions and errors of all gets and puts match a single versioned map.
- * With the course's rules only the values of gets count, and a check that exhausts its budget
- * passes.
+ * Checks that the values, versions and errors of all gets and puts are linearizable for a single
+ * versioned map. With `rules=course`, only the values that gets return are checked, and the run
+ * passes if the checker reaches its search limit without a result.
  */
 export const kvIsLinearizable: Check = {
   ...inAll,

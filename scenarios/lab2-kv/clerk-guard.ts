@@ -4,13 +4,14 @@ import type { Tester } from '../../harness/define/tester.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>;
 
-/** The maximum number of requests that a clerk may send for one operation within the window. */
+/** The maximum number of requests that a clerk may send for one operation in `STORM_WINDOW_MS`. */
 const STORM_REQUESTS = 20;
 const STORM_WINDOW_MS = 100;
 
 /**
- * Observes the requests and replies of one clerk. It checks that an operation does not flood the
- * server, and that a clerk that knows the outcome of a put reports it.
+ * Observes the requests and replies of one clerk (a client library instance). It checks that the
+ * clerk does not flood the server with retries, and that the clerk returns the true outcome of a
+ * put whenever the replies reveal it.
  */
 export class ClerkGuard {
   private readonly t: Checker;
@@ -21,7 +22,7 @@ export class ClerkGuard {
   private sentAt: number[] | undefined = undefined;
   /** The last request to which the server replied OK. */
   private done: Partial<PutArgs> | undefined = undefined;
-  /** The last request that the server rejected because of its version. */
+  /** The last request that the server rejected with ErrVersion or ErrNoKey. */
   private refused: Partial<PutArgs> | undefined = undefined;
 
   constructor(t: Checker, env: Env) {
@@ -29,7 +30,9 @@ export class ClerkGuard {
     this.env = env;
   }
 
-  /** Wraps a server's peer so that the guard sees the requests and replies. */
+  /**
+   * Wraps the clerk's connection to the server, so that this object sees all requests and replies.
+   */
   peer(server: Peer): Peer {
     return {
       ...server,
@@ -47,7 +50,10 @@ export class ClerkGuard {
     };
   }
 
-  /** Wraps a clerk whose peers come from {@link peer}, so that the guard sees its operations. */
+  /**
+   * Wraps a clerk, so that this object sees each get and put and its result. The clerk must use a
+   * connection that {@link peer} has wrapped.
+   */
   clerk(clerk: KvClerk): KvClerk {
     return {
       get: (key) => this.operation(() => clerk.get(key)),
@@ -70,9 +76,9 @@ export class ClerkGuard {
     this.sent++;
     const first = sentAt.at(-STORM_REQUESTS - 1) ?? -Infinity;
     t.expectWithin('no request storm', now - first > STORM_WINDOW_MS, () => {
-      const bound = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
+      const rateLimit = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
       return {
-        kind: `${env.id} sends more requests for one operation than ${bound}`,
+        kind: `${env.id} sends more requests for one operation than ${rateLimit}`,
         message:
           `${env.id} sent more than ${STORM_REQUESTS} requests within ${STORM_WINDOW_MS} ms ` +
           'for a single operation; a clerk must pause between retries',
@@ -89,7 +95,11 @@ export class ClerkGuard {
     return result;
   }
 
-  /** @param sent the number of requests sent during the put, including those of other tasks */
+  /**
+   * Checks that the result of a put agrees with the replies that the clerk received.
+   * @param sent the number of requests that the clerk sent during the put, including any for
+   * concurrent operations
+   */
   private checkPut({ key, value, version }: PutArgs, outcome: PutOutcome, sent: number): void {
     const { t, env, done, refused } = this;
     const isThis = (args: Partial<PutArgs> | undefined): boolean =>

@@ -1,4 +1,7 @@
-/** The cluster view of the key/value server and its lock. Labs 4 and 5 reuse its parts. */
+/**
+ * Defines how the playground draws the key/value server and its clients. Labs 4 and 5 reuse parts
+ * of this file.
+ */
 import {
   clusterView,
   type ClientPlan,
@@ -25,7 +28,7 @@ export function scriptedClient(
   return { id, settings: {}, intents };
 }
 
-/** Returns the requests that put or get each of the keys. */
+/** Returns a put and a get for each key, as requests that a user can send in the playground. */
 export function keyRequests(...keys: readonly string[]): ClientRequest[] {
   return keys.flatMap((key) => [
     { label: `Put ${key}`, intent: { op: 'put', key, thinkMs: 0 } },
@@ -38,7 +41,10 @@ function operationText(input: unknown): string {
   return `${op} ${key ?? name ?? ''}`;
 }
 
-/** Captions a client with the lock that it holds or the operation that it waits for. */
+/**
+ * Returns the label of a client in the diagram: the lock that it holds, its pending operation, or
+ * "idle".
+ */
 export function clientLook(
   { id, fields }: NodeState<object>,
   { operations }: ClusterState<object>,
@@ -57,7 +63,7 @@ function resultCell(output: unknown): DataCell {
   return { text, tone: err === 'OK' ? 'good' : err === 'ErrVersion' ? 'bad' : 'warn' };
 }
 
-/** The last operations of the clients, with their results. */
+/** The panel that lists the clients' most recent operations and their results. */
 export const operationsPanel: Panel<object> = {
   kind: 'table',
   title: 'Client operations',
@@ -89,7 +95,7 @@ const keysPanel: Panel<object> = {
 };
 
 const common = {
-  // The reader only reads the final state for the checker.
+  // Hide the `reader` clients. They only read the final state for the linearizability check.
   isHidden: (id: string) => id.startsWith('reader'),
   node: (node: NodeState<object>, state: ClusterState<object>): NodeLook =>
     node.isClient ? clientLook(node, state) : { role: 'key/value store', tone: 'strong' },

@@ -40,14 +40,18 @@ function revealing<P>(
   return {
     ...handlers,
     put: (args: PutArgs) => {
-      // Called as a plain function, so that stack traces show the name that its author gave it.
+      // Call the handler as a plain function instead of as a method, so that stack traces show the
+      // function's own name.
       const reply = put(args);
       return reply instanceof Promise ? reply.then((it) => told(args, it)) : told(args, reply);
     },
   };
 }
 
-/** Creates a clerk of the implementation under test, whose requests are checked by a guard. */
+/**
+ * Creates a clerk of the implementation under test. A {@link ClerkGuard} checks its retry rate and
+ * the results that it returns.
+ */
 export function addClerk<P>(
   t: Tester<P, KvLayers>,
   env: Env,

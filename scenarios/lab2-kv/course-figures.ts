@@ -1,8 +1,9 @@
 import type { CourseFigure } from '../../harness/define/pack.ts';
 
 /**
- * The measurements that the 2025 handout of lab 2 shows for the course's own solution. The tests
- * added in 2026 have none. The memory test had 100,000 clerks in 2025.
+ * The measurements of the course's own solution, from the sample test output in the 2025 handout of
+ * lab 2. The tests that were added in 2026 have no measurements. Those of the memory test are for
+ * its 2025 version, which has 100,000 clerks.
  */
 export const courseFigures: Readonly<Record<string, CourseFigure>> = {
   TestReliablePut: { seconds: 0, calls: 5 },

@@ -39,7 +39,8 @@ test('a server that saves after it replies fails only at some crash points', asy
     const { result } = await run([point], { implementation });
     if (result.verdict === 'violation') failed.push(point.id);
   }
-  // Each acknowledged put has two failing crash points: after its reply and before its write.
+  // For each acknowledged put, two crash points lose the put: the one right after the reply, and
+  // the one right before the disk write.
   expect(failed.length).toBeGreaterThanOrEqual(4);
   for (const id of failed) expect(id).toMatch(/after reply|before disk/);
 });
@@ -56,7 +57,8 @@ test('the server of lab 2 passes a crash at every one of its env calls', async (
     expect([point.id, result.verdict, result.reason]).toEqual([point.id, 'pass', undefined]);
     expect(result.activity['crashes']).toBe(1 - idleFaults.length);
   }
-  // The last crash points are never reached, because the final reads happen after faults end.
+  // The last four crash points never trigger. They belong to the final reads, which happen after
+  // fault injection has stopped.
   expect(missed).toEqual(points.slice(-4).map(({ id }) => id));
   // There are crash points before and after the replies to 12 operations, and at some writes.
   expect(points.length).toBeGreaterThan(30);

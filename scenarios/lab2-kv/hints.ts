@@ -2,7 +2,7 @@ import type { Hint } from '../../harness/define/pack.ts';
 
 const UNRELIABLE = ['TestUnreliableNet'];
 
-/** Hints for students, by the check that failed. */
+/** Debugging hints for students. Each is shown when one of the checks that it lists fails. */
 export const hints: readonly Hint[] = [
   {
     checks: [
@@ -11,7 +11,7 @@ export const hints: readonly Hint[] = [
       'the protected key can be read',
     ],
     guarantee: 'Get and Put return OK, ErrNoKey and ErrVersion as the lab specifies',
-    source: 'lab 2: the Put and Get of the versioned server',
+    source: 'lab 2: the specification of Put and Get',
     tests: ['TestReliablePut'],
     questions: [
       'What does Put return if the key exists or is missing, and the version matches or differs?',

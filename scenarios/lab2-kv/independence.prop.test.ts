@@ -31,7 +31,8 @@ test('removing clients does not change the operations and settings of the others
 
       expect(fewer.clients).toEqual(more.clients.slice(0, -1));
       expect([fewer.profile, fewer.ties]).toEqual([more.profile, more.ties]);
-      // Compare only the fault times. The number of swizzle-clog faults depends on the node count.
+      // Compare only the ids and start times of the faults. Skip swizzle-clog faults, which block
+      // nodes one after another, because their number depends on the number of nodes.
       const times = ({ faults }: Plan): unknown[] =>
         faults.filter(({ id }) => !id.startsWith('swizzle')).map(({ id, atMs }) => [id, atMs]);
       expect(times(fewer)).toEqual(times(more));
@@ -47,8 +48,8 @@ test('removing a fault leaves the run unchanged until the fault would have start
       const at = pick % plan.faults.length;
       const gone = plan.faults[at]!;
       const fewer = { ...plan, faults: without(plan.faults, at) };
-      // Removing a fault shifts event numbers and random tie-breaks, so use only plans with FIFO
-      // ties.
+      // Use only plans that run simultaneous events in FIFO order. A random order depends on event
+      // numbers, which change when a fault is removed.
       fc.pre(plan.ties === 'fifo');
       const before = (records: readonly TraceRecord[]): object[] =>
         records
@@ -62,7 +63,10 @@ test('removing a fault leaves the run unchanged until the fault would have start
   );
 });
 
-/** Returns the network's decision for each message, keyed by its link, type and sequence number. */
+/**
+ * Returns the network's decision for each message, such as its delay or its loss, keyed by the
+ * message's link, type and sequence number.
+ */
 function fatesOf(records: readonly TraceRecord[], link: (from: string) => boolean): object {
   const fates: Record<string, string> = {};
   for (const { kind, from, to, label, n } of records) {
@@ -88,7 +92,8 @@ test('removing a client does not change the random draws of other links', async 
       const known = left.filter(([key]) => key in all);
 
       expect(Object.keys(rest).some((key) => key.includes(id))).toBe(false);
-      // The runs may send different messages, but a message that both send must have the same fate.
+      // The two runs may send different messages. But each message that both runs send must get the
+      // same delay or loss in both.
       expect(same.filter(([key]) => key.startsWith('c'))).toEqual(
         known.filter(([key]) => key.startsWith('c')),
       );

@@ -13,7 +13,7 @@ const params = z.object({
   clients: z.int().min(1).max(50).default(5).describe('number of clients'),
   keys: z.int().min(1).default(3).describe('number of keys'),
   operations: z.int().min(1).default(40).describe('gets and puts per client'),
-  thinkMs: settableMs(0, 60, 'maximum pause between operations'),
+  thinkMs: settableMs(0, 60, "maximum pause between a client's operations"),
   ...phaseFields,
 });
 
@@ -61,7 +61,7 @@ export const kvInMemory: Scenario = kvScenario({
   draw: drawWithoutCrashes,
 });
 
-/** Finds servers that reply to a put before it is on disk, or that write it in two steps. */
+/** Catches servers that reply to a put before it is on disk, or whose write is not atomic. */
 export const kvCrashPoints: Scenario = kvScenario({
   name: 'kv/crash-points',
   description: 'the server crashes repeatedly, before or after a random step of its code',

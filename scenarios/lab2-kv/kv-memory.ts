@@ -7,7 +7,9 @@ import { stricter } from '../stricter.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 import { addServer, kvLayers, SERVER } from './cluster.ts';
 
-/** The number of puts before the first measurement, which excludes one-time costs from it. */
+/**
+ * The number of puts before the heap is first measured, so that one-time allocations do not count.
+ */
 const WARM_UP = 5000;
 
 /**
@@ -26,7 +28,7 @@ function memoryScenario(
     name,
     test,
     stricter,
-    description: `${clerks} clerks put once each; the heap may grow by ${bytesPerClerk} B each`,
+    description: `${clerks} clerks put once each; the heap may grow ${bytesPerClerk} B per clerk`,
     params: z.object({
       rules: rulesField,
       clerks: z.int().min(1).default(clerks).describe('number of clerks'),
@@ -35,25 +37,28 @@ function memoryScenario(
         .min(1)
         .default(bytesPerClerk)
         .describe('maximum heap growth per clerk, in bytes'),
-      // The number of measurements. The heap varies by about 10 kB for other reasons, such as
-      // compiled code. A per-client leak would show in every round, so one round within the bound
-      // is enough to pass.
+      // The heap size varies by about 10 kB for unrelated reasons, such as newly compiled code, so
+      // it is measured in several rounds. A per-client leak would show in every round, so the test
+      // passes if any round stays within the limit.
       rounds: z
         .int()
         .min(1)
         .default(rounds)
-        .describe('number of rounds; at least one must stay within the limit'),
+        .describe('number of heap measurements; at least one must stay within bytesPerClerk'),
     }),
     layers: kvLayers,
     once: true,
-    // With the simulated latency, this many puts take about as long as the official time limit.
+    // Raise the limit on virtual time. With the simulated network latency, the puts alone take
+    // about as long as the course's tests allow.
     maxSimMs: 600_000,
     probes: [{ name: 'the heap was measured', within: 1 }],
     setup(t) {
       addServer(t);
-      // As in the course's tester, all clerks share a process, so only the server grows.
+      // Run all clerks on one node, as the course's tester does. The simulator then needs no memory
+      // per clerk, so heap growth comes from the server.
       t.addClient('c0', async (env) => {
-        // The clerks take turns and share one guard, so that guards add no memory per clerk.
+        // The clerks run one at a time, so they can share one `ClerkGuard`. One guard per clerk
+        // would add to the measured heap growth.
         const guard = new ClerkGuard(t, env);
         const server = guard.peer(env.peer(SERVER));
         const clerksOf = (count: number): KvClerk[] =>
@@ -62,12 +67,14 @@ function memoryScenario(
         let least = Infinity;
         for (let round = 0; round < t.params.rounds; round++) {
           const clerks = clerksOf(t.params.clerks);
-          // Stop measuring once a round has passed, because a full garbage collection is slow.
+          // Stop measuring once a round has stayed within the limit, because each measurement needs
+          // a slow, full garbage collection.
           const isOpen = least > t.params.bytesPerClerk;
           const before = isOpen ? t.heapBytes() : undefined;
           version = await putOnceEach(t, guard, clerks, version);
           const after = isOpen ? t.heapBytes() : undefined;
-          // The measurement must not affect the rest of the run.
+          // The heap size may be unavailable. The puts above run regardless, so that the simulated
+          // events never depend on a measurement.
           if (before === undefined || after === undefined) continue;
           t.probe('the heap was measured');
           least = Math.min(least, Math.max(0, (after - before) / clerks.length));
@@ -94,7 +101,10 @@ async function putOnceEach<P>(
 ): Promise<number> {
   for (const [i, clerk] of clerks.entries()) {
     const err = await guard.clerk(clerk).put('k', VALUE, version + i);
-    t.expect('every put succeeds', err === 'OK', () => `put ${i} answered "${err}"`);
+    t.expect('every put succeeds', err === 'OK', () => ({
+      kind: `put ${i} answered "${err}"`,
+      message: `the put of clerk ${i} returned ${err}; expected OK`,
+    }));
   }
   t.count('puts', clerks.length);
   return version + clerks.length;
@@ -102,10 +112,10 @@ async function putOnceEach<P>(
 
 const TEST = 'TestMemPutManyClientsReliable';
 
-/** The test of 2026, which limits only the server's memory. */
+/** The course's memory test of 2026, which limits only the server's memory. */
 export const memory: Scenario = memoryScenario('kv/memory-many-clerks', TEST, 20_000, 10, 3);
 
-/** The test of 2025, which limits the memory of the whole process, including the clerks. */
+/** The course's memory test of 2025, which limits the memory of both the server and the clerks. */
 export const memory2025: Scenario = memoryScenario(
   'kv/memory-many-clerks-2025',
   `${TEST}2025`,

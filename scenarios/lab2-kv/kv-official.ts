@@ -16,9 +16,11 @@ const loopIntent: z.ZodType<{ op: 'put-then-get'; key: string; forMs: number }> 
 export const reliablePut: Scenario = defineScenario({
   name: 'kv/reliable-put',
   test: 'TestReliablePut',
-  // The course does not check the history in this test. Its model has no ErrNoKey for puts.
+  // The course does not check linearizability in this test, because its model does not allow a put
+  // to return ErrNoKey. So that check is skipped with `rules=course`.
   stricter: [...stricter, kvIsLinearizable.name],
-  description: 'one client on a reliable network checks every result that the contract specifies',
+  description:
+    'one client on a reliable network checks each kind of result that get and put can return',
   params: z.object({ rules: rulesField }),
   layers: kvLayers,
   checks: [kvIsLinearizable],
@@ -58,7 +60,8 @@ export const putConcurrentReliable: Scenario = defineScenario({
   name: 'kv/put-concurrent-reliable',
   test: 'TestPutConcurrentReliable',
   stricter,
-  description: 'many clients race to put to the same key; the version counts the successes',
+  description:
+    'many clients race to put the same key; its version must equal the number of successes',
   params: z.object({
     rules: rulesField,
     clients: z.int().min(1).max(100).default(10).describe('number of clients'),
@@ -136,8 +139,13 @@ export const unreliableNet: Scenario = defineScenario({
         const wasMaybe = err === 'ErrMaybe';
         while (err === 'ErrMaybe') err = await clerk.put('k', String(round), round);
         t.expect('a put happens once', err === (wasMaybe ? 'ErrVersion' : 'OK'), () => {
-          const before = wasMaybe ? 'after ErrMaybe' : 'at the right version';
-          return `a put ${before} answered "${err}"`;
+          const situation = wasMaybe ? 'after ErrMaybe' : 'at the right version';
+          return {
+            kind: `a put ${situation} answered "${err}"`,
+            message: wasMaybe
+              ? `a put was repeated after ErrMaybe and returned ${err}; expected ErrVersion`
+              : `a put with the key's current version returned ${err}; expected OK`,
+          };
         });
         const { version, value } = await clerk.get('k');
         const isRight = version === round + 1 && value === String(round);

@@ -4,10 +4,16 @@ import { packageFile } from '../../harness/files/node-package-file.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** Seed 19 is one of the few in which requests arrive late in `lock/chaos`. */
+/**
+ * The seeds to run. Seed 19 is included because it is one of the few in which `lock/chaos` delivers
+ * a request late.
+ */
 const SEEDS = ['1', '2', '3', '4', '19'];
 
-/** The minimum total activity of each scenario's sweep. A pass with less would prove little. */
+/**
+ * For each scenario, the minimum counts of events, such as operations or crashes, summed over all
+ * seeds. Runs with fewer events would pass without testing much.
+ */
 const ACTIVITY: Readonly<Record<string, Least>> = {
   'kv/reliable-put': { operations: 12, OK: 2, ErrVersion: 2, ErrNoKey: 2 },
   'kv/put-concurrent-reliable': { operations: 1250, OK: 125, ErrVersion: 125 },

@@ -79,16 +79,16 @@ export const errMaybe: Lesson = {
       change: { moves: [dropReply] },
       ask: {
         question:
-          'Now the put arrives, but its reply is lost. What does the server reply to the ' +
-          'second put?',
+          'Now the put arrives, but its reply is lost, so c0 sends the put again. What does ' +
+          'the server reply this time?',
         options: ['OK', 'ErrVersion'],
         answer: 'ErrVersion',
       },
       windowMs: [0, 152],
       say:
-        'The first put created version 1, so the second is rejected. But another client could ' +
-        'also have created that version. c0 cannot tell which happened, so its clerk returns ' +
-        'ErrMaybe.',
+        'The first transmission of the put created version 1, so the server rejects the ' +
+        'second. c0 would get the same reply if another client had created version 1. c0 ' +
+        'cannot tell which happened, so its clerk returns ErrMaybe.',
       highlight: [
         { message: 'put', note: 'put' },
         { message: 'put.reply', note: 'OK, lost' },
@@ -109,8 +109,9 @@ export const errMaybe: Lesson = {
       },
       windowMs: [0, 400],
       say:
-        'ErrVersion promises that the put had no effect, and yet the next get returns its ' +
-        'value. That promise is true only if the first transmission was rejected.',
+        'ErrVersion tells the caller that the put had no effect, and yet the next get returns ' +
+        'the value of that put. A clerk may return ErrVersion only if the server rejected its ' +
+        'first transmission.',
       highlight: [
         { panel: 'Client operations', ids: ['c0'], note: 'a rejected put is visible' },
         { message: 'put.reply', note: 'OK, lost' },

@@ -11,11 +11,11 @@ import { holder } from './recorded-lock.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(50).default(6).describe('number of clients'),
-  locks: z.int().min(1).default(2).describe('number of lock names'),
-  rounds: z.int().min(1).default(6).describe('number of locking rounds per client'),
+  locks: z.int().min(1).default(2).describe('number of different locks'),
+  rounds: z.int().min(1).default(6).describe('number of times that each client takes locks'),
   holdMs: settableMs(0, 20, 'maximum time in the critical section'),
   ...phaseFields,
-  convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
+  convergeMs: settableMs(1, 60_000, 'time allowed for clients to finish after the faults end'),
 });
 
 const acquired: Probe = { name: 'a lock was acquired', within: 1 };
@@ -47,7 +47,8 @@ function lockScenario({ draw, ...own }: Own): Scenario {
 export const lockChaos: Scenario = lockScenario({
   name: 'lock/chaos',
   isChaos: true,
-  description: 'nested locks under server crashes, partitions and clerks that give up',
+  description:
+    'clients take nested locks despite server crashes, partitions and clerks that stop retrying',
   atLeast: { operations: 50, 'under faults': 5, crashes: 1 },
   probes: [...chaosProbes, acquired],
   draw: drawKvChaos,

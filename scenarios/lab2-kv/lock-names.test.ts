@@ -7,7 +7,10 @@ import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** Returns a lock that is correct except for the key and the version that it writes. */
+/**
+ * Returns a lock whose key and put version are chosen by `keyOf` and `versionOf`, so that a test
+ * can make them wrong. The lock is otherwise correct.
+ */
 function lockOn(
   keyOf: (name: string, use: 'acquire' | 'release') => string,
   versionOf: (key: string, version: number) => number = (_key, version) => version,
@@ -27,14 +30,14 @@ function lockOn(
   return { makeLock };
 }
 
-/** Buggy locks, keyed by the state that locks with different names wrongly share. */
+/** Buggy locks in which locks with different names share state. Each key says which state. */
 const SHARED: Readonly<Record<string, () => Partial<KvLayers>>> = {
   'the name of the lock that was taken last'() {
     let last = '';
     return lockOn((name, use) => (use === 'acquire' ? (last = name) : last));
   },
   'one key for all names': () => lockOn(() => 'lock'),
-  'one count of versions'() {
+  'one version counter'() {
     let version = 0;
     return lockOn(
       (name) => name,
@@ -53,7 +56,7 @@ describe('locks with different names that share', () => {
     }
   });
 
-  test('no state pass them', async () => {
+  test('no state pass the tests of 2026', async () => {
     for (const name of ['lock/nested', 'lock/one-client-reliable']) {
       const layers = lockOn((key) => key);
       const { result } = await runScenario(registry.scenario(name), 1, { layers });

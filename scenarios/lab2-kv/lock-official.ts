@@ -35,12 +35,15 @@ const OTHER = 'other';
 /** How long a client holds the lock, in ms. */
 const HOLD_MS = 10;
 
-/** The time limit for all clients, in ms. It is slightly below that of an official test. */
+/**
+ * The time by which all clients must have finished, in ms. It is slightly below the time limit of
+ * the course's tests.
+ */
 const LIMIT_MS = 115_000;
 
 /**
- * Waits for all clients. If one is stuck on a lock that has been released, the failure names that
- * lock.
+ * Waits for all clients to finish, and fails the run if they take too long. If a client is waiting
+ * for a lock that has been released, the failure message names that lock.
  */
 async function untilClientsDone(
   t: Pick<Tester<unknown, unknown>, 'clientsDone' | 'inTime' | 'expectInTime' | 'history'>,
@@ -132,7 +135,10 @@ async function runCriticalSection<P>(
 ): Promise<void> {
   await lock.acquire();
   const entry = await clerk.get(PROTECTED);
-  t.expect('the protected key can be read', entry.err === 'OK', () => `get: "${entry.err}"`);
+  t.expect('the protected key can be read', entry.err === 'OK', () => ({
+    kind: `get: "${entry.err}"`,
+    message: `a get of the key that the lock protects returned ${entry.err}; expected OK`,
+  }));
   t.expect('nobody else is inside', entry.value === '', () => ({
     kind: `${env.id} entered while "${entry.value}" was inside`,
     message: `${env.id} acquired the lock while "${entry.value}" was still in the critical section`,
@@ -140,7 +146,10 @@ async function runCriticalSection<P>(
   const write = async (value: string, version: number): Promise<void> => {
     const err = await clerk.put(PROTECTED, value, version);
     const isAccepted = err === 'OK' || err === 'ErrMaybe';
-    t.expect('the holder can write the protected key', isAccepted, () => `put: "${err}"`);
+    t.expect('the holder can write the protected key', isAccepted, () => ({
+      kind: `put: "${err}"`,
+      message: `${env.id} holds the lock, but its put of the protected key returned ${err}`,
+    }));
   };
   await write(env.id, entry.version);
   await env.sleep(HOLD_MS);

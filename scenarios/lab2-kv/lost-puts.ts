@@ -9,8 +9,8 @@ import { addLock } from './recorded-lock.ts';
 type Run = Tester<unknown, KvLayers>;
 
 /**
- * How long the scenario drops a client's puts, and how long the next client then holds the lock, in
- * ms.
+ * How long a client's puts or their replies are dropped, and also how long a client holds the lock,
+ * in ms.
  */
 const SPAN_MS = 1500;
 /** The time limit for an operation that nothing blocks, in ms. */
@@ -23,8 +23,9 @@ const LOSSES = [
 ];
 
 /**
- * Tests all four cases of ErrMaybe: the put belongs to an acquire or a release, and it was or was
- * not executed. Another client takes the lock in between.
+ * Tests how a lock handles a put that returns ErrMaybe. There are four cases: the put is part of an
+ * acquire or of a release, and the server did or did not apply it. In each case, a second client
+ * competes for the lock while the outcome is unknown.
  */
 export const lockLostPuts: Scenario = defineScenario({
   name: 'lock/lost-puts',
@@ -50,8 +51,8 @@ export const lockLostPuts: Scenario = defineScenario({
       await Promise.all([first, rival.visit()]);
 
       await unlucky.do('acquire');
-      // The release must return while the next client holds the lock, and must not release that
-      // client's lock.
+      // The release by `unlucky` must return even though `rival` may hold the lock by then, and it
+      // must not release the lock that `rival` holds.
       await Promise.all([lose('release'), unlucky.do('release'), rival.do('acquire')]);
       const again = unlucky.visit();
       await t.sleep(2 * SPAN_MS);
@@ -69,11 +70,11 @@ class Client extends ScriptedNode<Lock> {
     this.run = t;
   }
 
-  async do(what: keyof Lock): Promise<void> {
-    const work = this.ask((lock) => lock[what]());
+  async do(operation: keyof Lock): Promise<void> {
+    const work = this.ask((lock) => lock[operation]());
     await this.run.expectDone('clients finish once the world has healed', DONE_MS, work, () => ({
-      kind: `the ${what} of ${this.id} is pending after ${DONE_MS} ms`,
-      message: `${this.id}'s call to ${what} did not return within ${DONE_MS} ms`,
+      kind: `the ${operation} of ${this.id} is pending after ${DONE_MS} ms`,
+      message: `${this.id}'s call to ${operation} did not return within ${DONE_MS} ms`,
     }));
   }
 

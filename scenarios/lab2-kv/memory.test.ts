@@ -53,7 +53,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function runWith(code: string): Promise<RunResult> {
   const impl = join(folder, 'server.ts');
   writeFileSync(impl, code);
-  // Per-client state grows in every round, so half as many clerks are enough to detect it.
+  // Use half of the default number of clerks and one round, which is enough to detect state that
+  // grows with each client.
   const spec = { scenario: NAME, impl, overrides: { params: { clerks: 10_000, rounds: 1 } } };
   const target = await Target.open(registry, spec, userModules);
   return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
@@ -73,7 +74,10 @@ test.each([
   });
 });
 
-/** Runs the scenario with a fake heap that grows by `bytes`, to test the limit itself. */
+/**
+ * Runs the scenario with a fake heap measurement that reports a growth of `bytes`, to test exactly
+ * where the limit is.
+ */
 async function growBy(bytes: number): Promise<RunResult> {
   const scenario = registry.scenario(NAME);
   const heap = [1_000_000, 1_000_000 + bytes];

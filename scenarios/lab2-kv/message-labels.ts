@@ -6,7 +6,7 @@ import type {
   ReplicatedPutReply,
 } from '../../kvsrv/index.ts';
 
-/** The state that a server shows for its keys. */
+/** The part of a server's state that the message labels use: the version of each key. */
 interface Server {
   readonly keys?: Readonly<Record<string, { readonly version: number }>>;
 }

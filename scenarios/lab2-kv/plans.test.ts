@@ -19,8 +19,7 @@ const digestOf = async (name: string, seed: string): Promise<string> => {
 };
 
 describe('a plan is complete', () => {
-  // Run only the start of each plan, which covers elections and the first changes.
-  // plans.deep.test.ts runs the plans to the end.
+  // To save time, run only the start of each plan. plans.deep.test.ts runs the plans to the end.
   test.each(planned)('%s runs from its saved plan without the generator', async (name) => {
     await expectCompletePlan(name, 400);
   });
@@ -81,9 +80,9 @@ describe('an invalid plan is rejected before it runs', () => {
     ['an unknown disk profile', { disk: 'tape' }, /unknown disk profile "tape"; use one of: /],
     ['wrong params', { params: { clients: 'x' } }, /clients/],
     ['params that are missing', { params: { nope: 1 } }, /nope/],
-    ['two clients of one name', { clients: [plan.clients[0]!, plan.clients[0]!] }, /"c0"/],
+    ['two clients with one name', { clients: [plan.clients[0]!, plan.clients[0]!] }, /"c0"/],
     [
-      'an intent that the scenario does not know',
+      'a client operation that the scenario does not know',
       { clients: [{ ...plan.clients[0]!, intents: [{ op: 'gett', key: 'k', thinkMs: 1 }] }] },
       /clients\[0\]\.intents\[0\]\.op: /,
     ],
@@ -94,7 +93,7 @@ describe('an invalid plan is rejected before it runs', () => {
     ],
     ['a client called server', { clients: [{ ...plan.clients[0]!, id: 'server' }] }, /"server"/],
     [
-      'a delay from more to less',
+      'a delay whose minimum exceeds its maximum',
       {
         faults: [
           {
@@ -123,16 +122,22 @@ describe('healing after the chaos phase ends permanent faults', () => {
     { id: 'd', kind: 'delay', atMs: 100, between: ['c2', 'server'], extraMs: [100, 300] },
   ];
 
-  test.each(['kv/chaos', 'lock/chaos'])('%s passes with them', async (name) => {
-    const scenario = registry.scenario(name);
-    const { result } = await run(scenario, makePlan(scenario, '1', { faults: endless }));
+  test.each(['kv/chaos', 'lock/chaos'])(
+    '%s passes despite faults without an end time',
+    async (name) => {
+      const scenario = registry.scenario(name);
+      const { result } = await run(scenario, makePlan(scenario, '1', { faults: endless }));
 
-    expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
-    expect(result.simMs).toBeGreaterThan(1500);
-  });
+      expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
+      expect(result.simMs).toBeGreaterThan(1500);
+    },
+  );
 });
 
-/** If one of these digests changes, seeds produce different runs. Record that in the changelog. */
+/**
+ * A digest is a hash of all events of a run. If one of these digests changes, existing seeds
+ * produce different runs than before, which must be recorded in the changelog.
+ */
 describe('known seeds keep their digests', () => {
   test('official tests', async () => {
     expect({

@@ -30,7 +30,7 @@ export function addLock<P>(
   };
 }
 
-/** Selects a client that currently holds a lock. */
+/** Selects a client that currently holds a lock, as the target of a fault. */
 export const holder: Selector = ({ world }) => {
   const holds = ([, fields]: [string, ReadonlyMap<string, unknown>]): boolean =>
     [...fields.values()].includes('held');
