@@ -5,20 +5,23 @@ import { PREMISE } from '../../harness/judge/check-titles.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
 
-/** The parameter that extends the time limits, for a Raft with slower timers than the lab's. */
+/**
+ * The `limitFactor` parameter. It multiplies the time limits of the tests, for a Raft
+ * implementation whose timeouts are longer than the lab expects.
+ */
 export const limitFactorField: z.ZodDefault<z.ZodInt> = z
   .int()
   .min(1)
   .max(10)
   .default(1)
-  .describe('multiplies the time allowed for an election or an agreement');
+  .describe('multiplies the time allowed to elect a leader or to commit a command');
 
 /** The helpers and assertions of the course's Raft tests, with the same time limits by default. */
 export class Official {
   readonly cluster: Cluster;
   /** Source of a test script's random choices, such as which server to crash. */
   readonly random: Random;
-  /** See {@link limitFactorField}. */
+  /** The factor by which all time limits are multiplied. See {@link limitFactorField}. */
   readonly limitFactor: number;
   private readonly also: Also;
   private nextStart = 0;
@@ -38,9 +41,11 @@ export class Official {
   }
 
   /**
-   * Asserts a condition that a correct Raft guarantees only if the script's faults are the only
-   * ones. Without extra faults, a failure is an ordinary violation. With extra faults, it is
-   * reported as a failed premise: the test cannot continue, but no safety guarantee was broken.
+   * Asserts a condition, such as "the leader does not change", that holds for a correct Raft only
+   * if there are no faults other than those of the test script. Normally, a failure is an ordinary
+   * violation. If the `also` parameter adds extra faults, a correct Raft can fail too. The failure
+   * is then reported as a liveness failure, with the prefix "premise: " before the name of the
+   * check.
    */
   presume(check: string, holds: boolean, problem: () => Problem): void {
     const { t } = this.cluster;
@@ -58,7 +63,10 @@ export class Official {
     }
   }
 
-  /** Waits about 5 s for a connected server to become leader. Returns the latest term's leader. */
+  /**
+   * Waits up to about 5 s for a connected server to become leader, and returns its index. If
+   * several servers claim to be leader, returns the one with the highest term.
+   */
   async checkOneLeader(): Promise<number> {
     const { t } = this.cluster;
     for (let round = 0; round < 10 * this.limitFactor; round++) {
@@ -123,13 +131,13 @@ export class Official {
     const applied = this.committed(index);
     this.presume('nothing is committed without a quorum', applied === 0, () => ({
       kind: `${applied} servers applied index ${index}`,
-      message: `${applied} servers applied index ${index}, although no majority had it`,
+      message: `${applied} servers applied index ${index}, although no majority had stored it`,
     }));
   }
 
   /**
-   * Returns the number of running servers that have applied `index`. `Service` checks that they
-   * applied the same command.
+   * Returns the number of running servers that have applied the entry at `index`. It does not
+   * compare their commands, because the `Service` class already does.
    */
   committed(index: number): number {
     const { cluster } = this;

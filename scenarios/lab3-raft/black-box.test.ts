@@ -12,7 +12,7 @@ import { raftChaos } from './chaos/chaos.ts';
 
 const SLOW = { timeout: 600_000 };
 
-/** Loads the independent Raft example with its view hidden. */
+/** Loads the example Raft that shares no code with the reference, without its `view()` method. */
 async function independent(): Promise<Implementation> {
   const code = await loadUserCode(packageFile('examples/raft-async.ts'), userModules);
   return {

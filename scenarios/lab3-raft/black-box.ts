@@ -21,7 +21,10 @@ export class BlackBoxJudge {
   /** The term of each server that claimed to be leader when it was last polled. */
   private readonly leading = new Map<string, number>();
   private readonly chosen: Pick<Chosen, 'isChosen' | 'is'>;
-  /** Commands that were accepted at each index where no command has been applied yet. */
+  /**
+   * For each log index that no server has applied yet, the commands that leaders accepted at that
+   * index.
+   */
   private readonly accepted = new Map<number, Command[]>();
 
   /** @param chosen the commands that servers have applied, by index */
@@ -42,7 +45,10 @@ export class BlackBoxJudge {
     ask();
   }
 
-  /** Checks a message that a server sent or received. For a reply, `to` is the recipient. */
+  /**
+   * Checks a message that server `id` sent or received. `to` is set if the server sent a reply, and
+   * names the recipient.
+   */
   onMessage(id: string, message: ObservedMessage, to?: string): void {
     if (this.servers.has(id)) this.wire.said(id, message, to);
   }
@@ -67,7 +73,10 @@ export class BlackBoxJudge {
     this.accepted.delete(index);
   }
 
-  /** Counts a log truncation if a different command than `command` was applied at `index`. */
+  /**
+   * Counts a log truncation if the servers applied a command other than `command` at `index`. A
+   * leader had accepted `command` at that index, so its entry must have been overwritten.
+   */
   private lostPlace(index: number, command: Command): void {
     if (this.chosen.is(index, command)) return;
     this.t.probe('an entry was overwritten');

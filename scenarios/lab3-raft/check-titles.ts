@@ -11,7 +11,8 @@ export const checkTitles: CheckTitles = {
   'Term Adoption': 'a server adopts any higher term that it receives',
   'Durable Promises':
     'the term, vote and log entries that a server has acknowledged survive a crash',
-  'Monotone State': "a server's term and indices never decrease, and its vote is final",
+  'Monotone State':
+    "a server's term and indices never decrease, and it never changes its vote within a term",
   'Match Index': "a leader's matchIndex covers only entries that the follower has",
   'Commit Rule': 'a leader commits only an entry of its own term that a majority has stored',
   'one leader a term': 'at most one leader is elected per term',
@@ -27,11 +28,15 @@ export const checkTitles: CheckTitles = {
   'agreement within 31 s': 'a command is committed within 31 s',
   'all servers agree once the world has healed':
     'all servers apply the same log after the faults have ended',
+  'nothing is committed before it is started': 'no entry is applied before a command is submitted',
+  'every command that was started appears': 'every command that the leader accepts is committed',
+  'commands started at once take the next indices': 'concurrent commands get consecutive indices',
+  'the new index is 2 or 3': 'a command submitted after the partition heals gets index 2 or 3',
   'apply order': 'entries are applied in index order, without gaps',
   'what was committed stays': 'a committed command stays in the log',
   'a server finds its state undamaged': 'a server can read its saved state after a restart',
   'a candidate advertises what it has applied':
-    "a candidate's vote request covers the entries that it has applied",
+    "a candidate's lastLogTerm is at least the term of the last entry that it applied",
   'a candidate follows the winner':
     'a candidate becomes a follower when another server wins its term',
   'who has voted waits': 'a server resets its election timer when it grants a vote',

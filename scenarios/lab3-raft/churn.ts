@@ -6,7 +6,10 @@ import type { Cluster } from './cluster.ts';
 const ROUNDS = 20;
 const ROUND_MS = 700;
 const CLIENTS = 3;
-/** The successive waits of a client that polls for its command to commit, in ms. */
+/**
+ * The pauses of a client between its checks of whether its command has committed, in ms. The client
+ * gives up after the last pause.
+ */
 const TIMEOUT_MS = [10, 20, 50, 100, 200] as const;
 
 /**

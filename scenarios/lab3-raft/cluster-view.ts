@@ -1,4 +1,4 @@
-/** The cluster view of Raft. Labs 4 and 5 reuse its parts. */
+/** Defines how the playground draws a Raft cluster. Labs 4 and 5 reuse parts of this file. */
 import {
   clusterView,
   type ClusterState,
@@ -12,7 +12,7 @@ import {
 } from '../../harness/index.ts';
 import type { RequestVoteArgs, RequestVoteReply, Role } from '../../raft/index.ts';
 
-/** The fields that the invariant checker shows for each Raft server. */
+/** The fields of a Raft server's state that are published for the cluster diagram. */
 export interface RaftFields {
   readonly role: Role;
   readonly term: number;
@@ -36,7 +36,7 @@ export function raftLook(server: Server): NodeLook {
   };
 }
 
-/** Describes the changes of a server's role. */
+/** Returns a sentence that describes how a server's role changed, or undefined if there is none. */
 export function narrateLeadership(
   { id, fields }: Server,
   before: Partial<RaftFields>,
@@ -51,7 +51,7 @@ export function narrateLeadership(
   return before.role === 'leader' ? `${id} learned of term ${term}, and stepped down.` : undefined;
 }
 
-/** Describes the changes of a server's role and log. */
+/** Returns a sentence that describes how a server's role or log changed, if either did. */
 export function narrateRaft(server: Server, before: Partial<RaftFields>): string | undefined {
   const { id, fields } = server;
   const { role, lastIndex = 0, commitIndex = 0 } = fields;
@@ -66,7 +66,8 @@ export function narrateRaft(server: Server, before: Partial<RaftFields>): string
 }
 
 function logRow(server: Server): LogRow {
-  // A restart resets the commit index, but the entries are still committed.
+  // Use the highest commit index that the server ever had. A restart resets the commit index, but
+  // the entries remain committed.
   const committed = server.updates.reduce(
     (max, { fields }) => Math.max(max, fields.commitIndex ?? 0),
     0,
@@ -95,7 +96,8 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
     const start = updates.find(({ fields }) => fields.term === term && fields.role !== 'follower');
     return start === undefined ? [] : [{ id, atMs: start.atMs }];
   });
-  // Votes follow the start of the election, so older messages need not be searched.
+  // Search only the messages since the first candidate started this election, because no vote can
+  // be older.
   const startMs = Math.min(...candidacies.map(({ atMs }) => atMs));
   const replies = messages
     .slice(messages.findLastIndex(({ atMs }) => atMs < startMs) + 1)

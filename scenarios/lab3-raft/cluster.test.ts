@@ -25,14 +25,14 @@ const promising: MakeRaft = (...args) => makeRaft(...args);
 
 describe('whether servers are synchronous', () => {
   const whose = [
-    { who: 'ours', layers: undefined, isSynchronous: true },
+    { who: 'the reference implementation', layers: undefined, isSynchronous: true },
     { who: 'one that declares nothing', layers: { makeRaft: promising }, isSynchronous: false },
     {
       who: 'one that declares it',
       layers: { makeRaft: Object.assign(promising.bind(undefined), { isSynchronous: true }) },
       isSynchronous: true,
     },
-    { who: 'a file without this layer', layers: { makeKvServer: 1 }, isSynchronous: true },
+    { who: 'a file that exports no Raft', layers: { makeKvServer: 1 }, isSynchronous: true },
   ];
 
   test.each(whose)('is determined by $who', async ({ layers, isSynchronous }) => {
@@ -65,7 +65,8 @@ test('an implementation is evaluated once for its flags, and once per incarnatio
   });
 
   expect(result.verdict).toBe('pass');
-  // The code is evaluated once up front, and once for each of the four incarnations.
+  // The implementation's code is evaluated once to read its flags, and once for each of the four
+  // times that a server starts.
   expect(evaluated).toBe(5);
 });
 

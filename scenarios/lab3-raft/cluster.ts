@@ -44,7 +44,9 @@ export interface ClusterOptions {
   readonly servers: number;
   /** Number of entries between snapshots. The default, 0, disables snapshots. */
   readonly snapshotEvery?: number | undefined;
-  /** Maximum time that the service takes to apply one message, in ms. Default: 0. */
+  /**
+   * Maximum time that the test service takes to apply an entry or a snapshot, in ms. Default: 0.
+   */
   readonly applyMs?: number | undefined;
   /** Maximum delay before the service passes a snapshot to Raft, in ms. Default: 0. */
   readonly snapshotMs?: number | undefined;
@@ -76,7 +78,10 @@ export function serverIds(servers: number, group?: string): string[] {
   return Array.from({ length: servers }, (_, i) => `${prefix}s${i}`);
 }
 
-/** A cluster of Raft servers, `s0` to `sN-1`, each with a service that checks what is applied. */
+/**
+ * A cluster of Raft servers, `s0` to `sN-1`. Each server runs a test service, which checks the
+ * entries that Raft applies.
+ */
 export class Cluster {
   readonly t: Tester<unknown, RaftLayers>;
   readonly ids: readonly string[];
@@ -98,12 +103,18 @@ export class Cluster {
    * The servers that the test script has crashed, as opposed to those crashed by planned faults.
    */
   private readonly crashed = new Set<number>();
-  /** Id of the fault that isolates each disconnected server. */
+  /** For each disconnected server, the id of the network fault that isolates it. */
   private readonly cuts = new Map<number, string>();
   private cutsMade = 0;
-  /** The servers that take a snapshot at each index, in addition to `snapshotEvery`. */
+  /**
+   * Maps a log index to the servers that take an extra snapshot when they apply that index, in
+   * addition to the periodic snapshots.
+   */
   private readonly snapshotPoints = new Map<number, readonly string[]>();
-  /** The time that each service takes for its next message, instead of up to `applyMs`. */
+  /**
+   * Maps a server id to the time, in ms, that its service will take to apply the next entry or
+   * snapshot. It replaces the random time once.
+   */
   private readonly stalls = new Map<string, number>();
 
   constructor(t: Tester<unknown, RaftLayers>, options: ClusterOptions) {
@@ -207,12 +218,18 @@ export class Cluster {
     this.snapshotPoints.set(index, ids);
   }
 
-  /** Makes a service take `ms` for its next message. It has no effect if `applyMs` is 0. */
+  /**
+   * Makes the service of server `i` take `ms` to apply its next entry or snapshot. Has no effect if
+   * the `applyMs` option is 0.
+   */
   stallService(i: number, ms: number): void {
     this.stalls.set(this.ids[i]!, ms);
   }
 
-  /** Passes a snapshot up to `index` to a server, unless it has not applied that index. */
+  /**
+   * Makes the service of server `i` pass Raft a snapshot that ends at `index`. Does nothing if the
+   * service has not applied that index yet.
+   */
   async snapshotNow(i: number, index: number): Promise<void> {
     await this.t.enter(this.ids[i]!, () => {
       const server = this.server(i);
@@ -221,11 +238,14 @@ export class Cluster {
     });
   }
 
-  /** Calls {@link Raft.start} on a server in a separate event. Returns undefined if it is down. */
+  /**
+   * Calls {@link Raft.start} on server `i`, in a simulator event of its own. Returns undefined if
+   * the server is down.
+   */
   start(i: number, command: Command): Promise<StartResult | undefined> {
     return this.t.ask<StartResult | undefined>(this.ids[i]!, (done) => {
-      // Look up the server inside the event, because it may still be starting when `start` is
-      // called.
+      // Look up the server only when this callback runs, because the server may not have finished
+      // starting when the callback is scheduled.
       const raft = this.server(i)?.raft;
       if (raft?.startInTime === undefined) done(raft?.start(command));
       else raft.startInTime(command, done);
@@ -267,7 +287,8 @@ export class Cluster {
   }
 
   /**
-   * Runs `look`, which reads a server's disk. Damaged state fails the run unless a fault caused it.
+   * Calls `look`, which reads a server's disk. If `look` finds corrupt state, the run fails, unless
+   * an injected disk fault explains the corruption. In that case the error is rethrown.
    */
   private undamaged<T>(id: string, look: () => T): T | undefined {
     try {
@@ -295,8 +316,9 @@ export class Cluster {
   }
 
   /**
-   * Returns a server's persister. If a supervised Raft manages its own disk, returns a stub that
-   * does not read Raft's state, so that the Raft itself is the first to detect any disk damage.
+   * Returns a server's persister. In scenarios with disk faults, a Raft that manages its own disk
+   * gets a stub instead. The real persister would read Raft's files, and so would detect corruption
+   * before the implementation under test could.
    */
   private persisterOf(env: Env): Persister {
     const { supervisor, storage, t } = this;

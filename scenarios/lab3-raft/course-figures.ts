@@ -36,8 +36,8 @@ const always = (seconds: number): CourseCatch => ({ passes: 3, caught: 3, second
 const never: CourseCatch = { passes: 3, caught: 0 };
 
 /**
- * Results of running the course's lab 3 suite three times, about six minutes each, on a passing
- * solution with one known bug inserted. The keys are bug ids.
+ * For each known bug, by id: whether the course's own lab 3 tests catch it. The bug was inserted
+ * into a passing solution, and the test suite, which takes about six minutes, was run three times.
  */
 export const courseCatches: Readonly<Record<string, CourseCatch>> = {
   R6: always(38),

@@ -42,7 +42,8 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
     ['some writes land in other files', { kind: 'misdirected-write', ppm: 100_000 }],
   ])('%s: a server that reads it refuses to start, and names the file', async (_, fault) => {
     const named = new Set<unknown>();
-    // With disk storage, a misdirected write hits an incremental log file in only one run of ten.
+    // Use many seeds, because with `disk` storage only one run in ten has a misdirected write that
+    // hits a file of appended log entries.
     for (let seed = 1; seed <= 50; seed++) {
       const { verdict, check, reason, damaged } = await harm(storage, fault, seed);
       if (damaged.length === 0) {
@@ -59,7 +60,8 @@ describe.each(['persister', 'disk'])('a damaged state (%s)', (storage) => {
       expect(damaged).toContain(file);
       named.add(file);
     }
-    // Both the full state file and incremental log files must have been reported.
+    // The failure messages must have named both kinds of file: the one with the full state, and
+    // those with appended log entries.
     expect(named).toContain('raft/state');
     expect(named.size).toBeGreaterThan(2);
   });
@@ -78,7 +80,7 @@ test.each(['persister', 'disk'])(
 );
 
 test.each(['disk-error', 'disk-full'])(
-  '%s: the server stops, and the verdict says why',
+  '%s: the server stops, and the failure names the cause',
   async (kind) => {
     const fault = {
       kind,

@@ -71,7 +71,7 @@ describe('a plan', () => {
   );
 });
 
-/** Runs with a lot of activity, and the minimum counts that they must reach. */
+/** The runs to test, each with the minimum values that its activity counters must reach. */
 const RUNS: readonly (Choice & { readonly atLeast: Readonly<Record<string, number>> })[] = [
   { name: 'raft/persist-2', also: 'crash-points', atLeast: { faults: 60, crashes: 55 } },
   { name: 'raft/snapshot-install', also: 'unsynced', atLeast: { faults: 60, crashes: 60 } },
@@ -97,7 +97,7 @@ test.each(RUNS)(
   },
 );
 
-describe('a premise of a test', () => {
+describe('an assumption of a test script', () => {
   test('is not a safety violation if it fails under extra faults', SLOW, async () => {
     const results = await resultsOf({ name: 'raft/initial-election', also: 'pauses' }, upTo(10));
     const broken = results.filter(({ check }) => check?.startsWith('premise: ') === true);
@@ -111,7 +111,7 @@ describe('a premise of a test', () => {
 
 describe('a bug that the official test does not find', () => {
   // TestBackup3B crashes no server, so on its own it cannot detect persistence bugs.
-  test.each(['R2', 'R29'])('%s is found by it with crash points', SLOW, async (id) => {
+  test.each(['R2', 'R29'])('%s is found once crash points are added', SLOW, async (id) => {
     const { layers } = registry.specimen(id);
     const run = { name: 'raft/backup', layers: layers as Layers };
     const alone = await resultsOf({ ...run, also: 'none' }, upTo(4));
@@ -128,7 +128,7 @@ test('R65, which does not sync directory entries, is found with also=unsynced', 
   const found = unsafe(await resultsOf({ ...run, also: 'unsynced' }, upTo(3)));
 
   expect(found.map(({ check }) => check)).toContain('Durable Promises');
-  // In the other modes, servers use the lab's persister, which bypasses this bug.
+  // With `also=crash-points`, servers use the lab's persister, so the buggy disk code never runs.
   const crashes = await resultsOf({ ...run, also: 'crash-points' }, upTo(3));
   expect(crashes.filter((result) => !isAsExpected(result))).toEqual([]);
 });
@@ -138,7 +138,8 @@ test('the size limit also applies to state that is stored on disk', SLOW, async 
   const { result } = await runScenario(registry.scenario('raft/snapshot-install'), 1, {
     params: { also: 'unsynced' },
     layers: { makeRaft: raftOf({ rules, ports: raftPorts }) },
-    // Disable crashes, so that no persister learns the state size by reading the disk.
+    // Disable crashes. After a restart, the lab's persister would read the state from the disk and
+    // report its size, and this test must pass without that.
     faults: [],
   });
 
@@ -146,11 +147,11 @@ test('the size limit also applies to state that is stored on disk', SLOW, async 
 });
 
 describe('a server that crashes right after one of its steps', () => {
-  // A server is not inspected after the event in which it crashes. The invariants must still
-  // account for what it did in that event.
+  // The invariant checker does not read a server's state after the event in which the server
+  // crashes. A vote or a log truncation in that event must not cause a false violation later.
   test.each([
-    { what: 'vote counts', name: 'raft/rejoin', node: 's1', calls: [1, 60] },
-    { what: 'entries may have given way', name: 'raft/backup', node: 's0', calls: [140, 190] },
+    { what: 'vote still counts', name: 'raft/rejoin', node: 's1', calls: [1, 60] },
+    { what: 'log may have been truncated', name: 'raft/backup', node: 's0', calls: [140, 190] },
   ] as const)(
     'causes no false alarm: its $what',
     SLOW,
@@ -168,7 +169,8 @@ describe('a server that crashes right after one of its steps', () => {
       }
 
       expect(alarms).toEqual([]);
-      // Not every `Env` call has a separate completion at which a crash can occur.
+      // Require a crash in only half of the runs, because the simulator cannot crash a server after
+      // every kind of `Env` call.
       expect(crashes).toBeGreaterThan((to - from) / 2);
     },
   );

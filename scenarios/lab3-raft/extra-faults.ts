@@ -32,8 +32,8 @@ interface Trouble {
 }
 
 /**
- * The generator for each kind of extra fault. Crashes last at most 1 s, and cuts and pauses at most
- * 1.5 s. That is long enough for an election, and short enough for the test to continue.
+ * The generator for each kind of extra fault. Crashes last at most 1 s, and link cuts and pauses at
+ * most 1.5 s. These durations can cause an election, but do not block the test for long.
  */
 const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
   'crash-points': {
@@ -43,7 +43,8 @@ const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
       kind: 'crash-point',
       untilMs: windowMs,
       node: random.pick(servers),
-      // A server makes about 50 calls to its `Env` per second.
+      // The number of the `Env` call, such as a send or a disk write, at which the server crashes.
+      // A server makes about 50 such calls per second, so this range covers the whole test.
       call: random.between(1, Math.max(20, Math.floor(windowMs / 20))),
       when: random.pick(['before', 'after']),
       downMs: random.between(10, 1000),
@@ -105,7 +106,7 @@ const TROUBLES: Readonly<Record<Exclude<Also, 'none'>, Trouble>> = {
   },
 };
 
-/** Minimum number of faults, so that even a one-second test gets some. */
+/** Minimum number of extra faults per run, so that even a test that takes one second gets some. */
 const LEAST = 3;
 
 /** Picks the target of a fault: the leader half of the time, otherwise a random server. */

@@ -13,21 +13,22 @@ import {
 import type { Env } from '../../sim/index.ts';
 
 /**
- * The servers. As in §9.3, their logs differ in length, so only two of the four survivors can win
- * an election.
+ * The five servers. As in §9.3 of the paper, their logs differ in length. After the leader has
+ * crashed, only the two servers with the longest logs can win an election.
  */
 const SERVERS = fleet('s', 5);
 const [FIRST] = SERVERS as [string];
 /**
- * Network latency and disk write time, fitted to the paper's curves. Of a dozen pairs that fit the
- * 150-300 ms curve, this one also keeps the other curves within tolerance. No curve is therefore an
- * independent prediction.
+ * The ranges of the one-way network latency and of the disk write time, in µs. They were fitted to
+ * the paper's curves: about a dozen combinations matched the 150-300 ms curve, and this one was
+ * chosen because it also matches the others. So no simulated curve is an independent prediction.
  */
 const ONE_WAY_US = [500, 3500] as const;
 const WRITE_US = [450, 2000] as const;
 
 /**
- * The servers that received a heartbeat in one term, and the time at which the third did, in ms.
+ * The heartbeats of one term. `by` contains the servers that received one, and `atMs` is the time
+ * at which the third server received its first.
  */
 interface Heard {
   readonly by: Set<string>;
@@ -69,8 +70,8 @@ function raftFor(
         if (isCalm[0] === true) return env.id === FIRST ? 50 : 1_000_000;
         return env.random.between(from * 1000, to * 1000) / 1000;
       },
-      // Sleep with µs precision, and never longer than the shortest timeout that could be drawn
-      // next.
+      // Sleep until the election deadline with µs precision. Limit each sleep to the minimum
+      // election timeout, because a timer reset during the sleep can move the deadline earlier.
       napMs: (leftMs) => Math.max(0.001, Math.min(leftMs, from)),
       heartbeatMs: from / 2,
     },
@@ -88,10 +89,10 @@ export const leaderless: Scenario = defineScenario({
   params: z.object({
     from: z.int().min(2).default(150).describe('minimum election timeout, in ms'),
     to: z.int().min(2).default(300).describe('maximum election timeout, in ms'),
-    limitMs: settableMs(1, 600_000, 'a trial ends after this long without a leader'),
+    limitMs: settableMs(1, 600_000, 'maximum time to wait for a new leader'),
   }),
   layers: { makeRaft },
-  onlyOurs: 'it replaces the timers and the storage of the reference implementation',
+  onlyOurs: 'the scenario replaces the timers and the storage of the reference implementation',
   maxSimMs: 3_600_000,
   plan: () => ({ profile: 'steady', network: { latencyUs: ONE_WAY_US } }),
   setup(t) {
@@ -114,7 +115,8 @@ export const leaderless: Scenario = defineScenario({
             const { term } = args;
             const one = heard.get(term) ?? { by: new Set() };
             heard.set(term, one);
-            // Neither the crashed leader nor the new leader receives the heartbeat.
+            // The cluster has recovered once all followers have received a heartbeat. The followers
+            // are all servers except the crashed leader and the new leader.
             if (one.by.add(env.id).size === SERVERS.length - 2) one.atMs ??= t.world.now();
             return AppendEntries!(args as never);
           },
@@ -140,13 +142,19 @@ export const leaderless: Scenario = defineScenario({
   },
 });
 
-/** Wider tolerances for narrow timeout ranges, which depend more on the paper's hardware. */
+/**
+ * The allowed relative deviation from the paper for the narrowest election timeout ranges. It is
+ * larger than the default, because these curves depend more on the paper's hardware.
+ */
 const TOLERANCE: Readonly<Record<string, FigureCurve['tolerance']>> = {
   '150-151': [0.5, 1],
   '150-155': 0.25,
 };
 
-/** The percentiles of Figure 16. `PAPER` has the downtime at each, in ms, per timeout range. */
+/**
+ * The percentiles that are plotted for each curve. For each election timeout range, `PAPER` lists
+ * the paper's time without a leader at these percentiles, in ms.
+ */
 const SHARES = [1, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 99];
 const PAPER: Readonly<Record<string, readonly number[]>> = {
   '150-151': [
@@ -173,7 +181,10 @@ const PAPER: Readonly<Record<string, readonly number[]>> = {
   ],
 };
 
-/** Reproduces Figure 16 of the Raft paper. Latency and disk were fitted; see {@link ONE_WAY_US}. */
+/**
+ * Reproduces Figure 16 of the Raft paper. The network latency and the disk write time were fitted
+ * to that figure; see {@link ONE_WAY_US}.
+ */
 export const figure16: Figure = {
   name: '16',
   title: 'Time without a leader after a crash, by election timeout range',
@@ -186,8 +197,9 @@ export const figure16: Figure = {
   axes: { x: '% of the trials', y: 'ms without a leader' },
   runs: 1000,
   curves: [
-    // Only timing noise breaks a tie, and the noise of the paper's machines is unknown. So require
-    // only that half of the trials take longer than 10 s.
+    // With a fixed timeout, only timing noise ends a series of split votes, and the noise of the
+    // paper's machines is unknown. This curve therefore has a wide tolerance, whose lower end is a
+    // median of 10 s.
     {
       name: '150-150 ms',
       set: { from: 150, to: 150, limitMs: 60_000 },

@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.ts';
  */
 const ROUNDS = 1000;
 
-/** The round from which two thirds of the replies are delayed. */
+/** The round of the unreliable test from which the network delays two thirds of the replies. */
 const REORDERING_FROM = 200;
 
 type Run = Tester<unknown, RaftLayers>;
@@ -56,17 +56,20 @@ export async function figure8Unreliable(
   await official.agree();
 }
 
-/** Submits a command to every server, and returns the last leader for which `counts` is true. */
+/**
+ * Submits a command to every running server. Returns the highest-numbered server that accepted its
+ * command and satisfies `isEligible`, or undefined if there is none.
+ */
 async function startEverywhere(
   official: Official,
   cluster: Cluster,
-  counts: (i: number) => boolean,
+  isEligible: (i: number) => boolean,
 ): Promise<number | undefined> {
   let leader: number | undefined;
   for (const i of cluster.ids.keys()) {
     if (cluster.server(i) === undefined) continue;
     const started = await cluster.start(i, official.command());
-    if (started?.isLeader === true && counts(i)) leader = i;
+    if (started?.isLeader === true && isEligible(i)) leader = i;
   }
   return leader;
 }

@@ -9,7 +9,10 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 
-/** A vote request that a server would grant, with a term that it would adopt, if a peer sent it. */
+/**
+ * A vote request with a high term. If it came from a peer, a server would adopt the term and grant
+ * the vote.
+ */
 const tempting = { term: 99, candidateId: 1, lastLogIndex: 99, lastLogTerm: 99 };
 const commands = { ...tempting, leaderId: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [] };
 
@@ -98,7 +101,7 @@ describe('a request from a node that is not a Raft server', () => {
   });
 });
 
-describe('is treated like a request from a peer whose arguments are not an object', () => {
+describe("a peer's request whose arguments are not an object is dropped as unknown", () => {
   test.each([
     ['AppendEntries', 'nonsense'],
     ['AppendEntries', undefined],
@@ -119,7 +122,7 @@ describe('is treated like a request from a peer whose arguments are not an objec
   });
 });
 
-test('is not counted in a run without such nodes', async () => {
+test('no unknown request is counted in a run without outside nodes', async () => {
   const { scenario } = besides((env) => env.sleep(1));
   const { result, noted } = await outcomeOf(scenario, raftLayers);
 

@@ -13,7 +13,8 @@ test('the reference passes every plan with enough activity', async () => {
   const seen = new ActivityTotals();
   await fc.assert(passing(chaos, raftPlans(chaos), { seen }), drawing(150));
 
-  // Truncations are too rare in two seconds for a bound. Finding R8 below shows that some occur.
+  // No minimum is set for log truncations, because they are rare in these two-second runs. Another
+  // test in this file finds bug R8, which shows that some do occur.
   expect(
     seen.below({
       ...eachKind(bearableKinds),

@@ -47,7 +47,7 @@ export const hints: readonly Hint[] = [
     checks: ['what a leader begins ends with its term'],
     guarantee:
       'an idle leader sends heartbeats at the same rate, however often it has been leader before',
-    source: 'lab 3A: at most ten heartbeats a second',
+    source: 'lab 3A: at most ten heartbeats per second',
     tests: ['TestCount3B'],
     questions: ['Which tasks and timers does an election start? What stops each of them?'],
   },
@@ -88,7 +88,8 @@ export const hints: readonly Hint[] = [
   },
   {
     checks: ['a follower catches up without a new command'],
-    guarantee: 'committed state reaches every service, even if no further command arrives',
+    guarantee:
+      "every server's service receives all committed state, even if no further command arrives",
     source: 'Raft §5.3, §7, Figure 13',
     tests: [],
     questions: ['Which task delivers a snapshot to the service, and what wakes that task?'],
@@ -113,8 +114,9 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, Figure 2 "Updated on stable storage before responding to RPCs"',
     tests: ['TestPersist13C', 'TestPersist23C', 'TestFigure83C'],
     questions: [
-      'Which of currentTerm, votedFor and log changes here, and when is it persisted?',
-      'Can another server see the change before it is persisted?',
+      'Where does your code change currentTerm, votedFor or the log, and when is each change ' +
+        'persisted?',
+      'Can another server see a change of the term, vote or log before it is persisted?',
     ],
   },
   {
@@ -207,7 +209,7 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.4.3, Figure 3',
     tests: ['TestRejoin3B', 'TestFigure83C', 'TestFigure8Unreliable3C'],
     questions: [
-      'How does each of the two servers know that its entry is committed?',
+      'Two servers applied different entries. How did each decide that its entry was committed?',
       "When a follower receives leaderCommit, how much of its log is known to match the leader's?",
       'After a snapshot replaces a prefix of the log, which indices do the remaining entries ' +
         'have?',
@@ -262,8 +264,7 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3',
     tests: ['TestFailAgree3B', ...BACKUP],
     questions: [
-      'How does a leader detect that a follower is behind, and how many round trips does that ' +
-        'take?',
+      'How many round trips does a leader need to find out which entries a follower is missing?',
       'How and when do followers learn that an entry is committed?',
       "After a log conflict, can the follower reject the leader's retries forever?",
     ],
@@ -319,7 +320,7 @@ export const hints: readonly Hint[] = [
     checks: ['RPCs of an election', 'RPCs of agreement', 'RPCs of idleness', 'bytes sent'],
     guarantee:
       'elections, agreement and idle periods use few RPCs, and each command is sent once per peer',
-    source: 'the labs: TestCount3B, TestRPCBytes3B; at most ten heartbeats a second',
+    source: 'lab 3: TestCount3B, TestRPCBytes3B; at most ten heartbeats per second',
     tests: ['TestCount3B', 'TestRPCBytes3B'],
     questions: [
       'What triggers a request, and can two triggers send the same entries?',
@@ -339,6 +340,8 @@ export const hints: readonly Hint[] = [
       'after a crash, a server either reads the state that it wrote or detects the corruption',
     source: 'Raft §5.1; docs/faults.md',
     tests: [],
-    questions: ['In what order do the data, the file and its directory entry become durable?'],
+    questions: [
+      "In what order do a file's data, its rename and its directory entry become durable?",
+    ],
   },
 ];

@@ -3,7 +3,10 @@ import { packageFile } from '../../harness/files/node-package-file.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** The minimum activity of each test's run. A pass with less would prove little. */
+/**
+ * For each test, the minimum counts of events, such as elections or crashes, that its run must
+ * reach. A run with fewer events would pass without testing much.
+ */
 const OFFICIAL: Readonly<Record<string, Least>> = {
   'raft/initial-election': { messages: 40 },
   'raft/re-election': { messages: 67, lost: 40 },

@@ -4,7 +4,8 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 test('a snapshot stored with the wrong term for its last entry is detected', async () => {
-  // With this wrong snapshot term, a log would look more up to date in elections than it is.
+  // This Raft saves its current term as the snapshot's last included term. After a restart, its log
+  // would look more up to date in elections than it is.
   const makeRaft = raftOf({
     rules: raftRules,
     ports: {

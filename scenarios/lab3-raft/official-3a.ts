@@ -31,8 +31,7 @@ export const tests3A: readonly OfficialTest[] = [
     name: 'raft/re-election',
     test: 'TestReElection3A',
     description:
-      'a new leader is elected after a failure, none without a quorum, and one again after ' +
-      'healing',
+      'a failed leader is replaced, but only while a majority of the servers is connected',
     servers: 3,
     async script(official, cluster, t) {
       const first = await official.checkOneLeader();
@@ -54,7 +53,8 @@ export const tests3A: readonly OfficialTest[] = [
   {
     name: 'raft/many-elections',
     test: 'TestManyElections3A',
-    description: 'three of seven servers are disconnected, nine times in a row',
+    description:
+      'a leader is elected while up to three of seven servers are disconnected, nine times over',
     servers: 7,
     async script(official, cluster) {
       await official.checkOneLeader();

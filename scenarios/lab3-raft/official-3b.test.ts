@@ -6,7 +6,10 @@ import { runScenario } from '../../testing/run-scenario.ts';
 
 const registry = new Registry(packs);
 
-/** Returns the reference Raft, with `start` replacing each server's n-th accepted call. */
+/**
+ * Returns the reference Raft, except that the `n`-th command that each server receives as leader is
+ * handled by the given `start` function.
+ */
 function atStart(n: number, start: (raft: Raft, command: Command) => ReturnType<Raft['start']>) {
   const make: MakeRaft = (...args) => {
     const raft = makeRaft(...args);

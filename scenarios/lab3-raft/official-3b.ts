@@ -3,7 +3,7 @@ import type { Official } from './assertions.ts';
 import type { Cluster } from './cluster.ts';
 import { ELECTION_MS, type OfficialTest } from './official.ts';
 
-/** Size of each command in the test that counts RPC bytes. */
+/** Size of each command in the test that counts the bytes sent in RPCs, in bytes. */
 const LARGE_BYTES = 5000;
 
 /** Part 3B: log replication. */
@@ -146,11 +146,10 @@ export const tests3B: readonly OfficialTest[] = [
       const isLeader = second?.isLeader === true;
       official.presume('a leader accepts commands', isLeader, () => `s${next} rejected start()`);
       const index = second?.index ?? 0;
-      official.presume(
-        'the new index is 2 or 3',
-        index === 2 || index === 3,
-        () => `it is ${index}`,
-      );
+      official.presume('the new index is 2 or 3', index === 2 || index === 3, () => ({
+        kind: `it is ${index}`,
+        message: `after the partition healed, start() returned index ${index}; expected 2 or 3`,
+      }));
       await official.agree();
     },
   },
@@ -223,7 +222,10 @@ function startAll(
   return Promise.all(commands.map((command) => cluster.start(leader, command)));
 }
 
-/** Runs one attempt of the concurrent-starts test. Returns false if a term change voided it. */
+/**
+ * Submits several commands concurrently, and checks that all of them commit. Returns false if the
+ * term changed in the meantime, in which case the caller must try again.
+ */
 async function startConcurrently(official: Official, cluster: Cluster): Promise<boolean> {
   const { size } = cluster;
   const leader = await official.checkOneLeader();
@@ -252,17 +254,19 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
       }),
     );
   }
-  // This check is stricter than the course's test, which accepts the commands at any index.
+  // The commands must get consecutive indices. This is stricter than the course's test, which
+  // accepts them at any index.
   const inOrder = started.toSorted((x, y) => x.index - y.index);
   const areNext = inOrder.every(({ index }, i) => index === first.index + 1 + i);
   const areOwn = texts.every((text, i) => text === String(commands[i]));
   official.presume('commands started at once take the next indices', areNext && areOwn, () => {
-    const places = started.map(({ index }, i) => `${index} holds ${texts[i]}`).join(', ');
+    const indexContents = started.map(({ index }, i) => `${index} holds ${texts[i]}`).join(', ');
     return {
-      kind: `${commands.join(', ')} were started after index ${first.index}, and ${places}`,
+      kind:
+        `${commands.join(', ')} were started after index ${first.index}, ` + `and ${indexContents}`,
       message:
         `the commands ${commands.join(', ')} should fill the indices right after ` +
-        `${first.index}, each at the index that start() returned, but index ${places}`,
+        `${first.index}, each at the index that start() returned, but index ${indexContents}`,
     };
   });
   return true;
@@ -287,7 +291,7 @@ function expectText(
   }));
 }
 
-/** Number of commands in each batch of the backup test. */
+/** Number of commands that `raft/backup` submits at a time to create conflicting logs. */
 const PILE = 50;
 
 async function backUp(official: Official, cluster: Cluster, t: Cluster['t']): Promise<void> {
@@ -311,7 +315,8 @@ async function backUp(official: Official, cluster: Cluster, t: Cluster['t']): Pr
   cluster.disconnect(spare);
   await pile(second);
   await t.sleep(500);
-  // Connect the first leader, its follower, and the spare server, which has the committed entries.
+  // Connect only the first leader, its follower, and `spare`. Of these three, only `spare` has all
+  // committed entries.
   for (let i = 0; i < size; i++) cluster.disconnect(i);
   for (const i of [place(0), place(1), spare]) cluster.connect(i);
   for (let i = 0; i < PILE; i++) await official.agree(3);
@@ -338,7 +343,8 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     const started = await startAll(cluster, { leader, commands });
     if (started.some((each) => each?.term !== first.term)) continue;
     const areTaken = started.every((each) => each!.isLeader);
-    // This check is stricter than the course's test, which just retries.
+    // A leader must accept every command. This is stricter than the course's test, which retries if
+    // one is rejected.
     official.presume('a leader takes every command', areTaken, () => ({
       kind: `s${leader} leads term ${first.term} and rejected start()`,
       message:

@@ -63,7 +63,8 @@ export const tests3C: readonly OfficialTest[] = [
     name: 'raft/persist-3',
     test: 'TestPersist33C',
     description:
-      'a leader and one follower crash while the other is disconnected; the leader restarts',
+      'a leader and one follower crash while the other follower is disconnected; the leader ' +
+      'restarts',
     servers: 3,
     async script(official, cluster) {
       const { size } = cluster;

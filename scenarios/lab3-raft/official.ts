@@ -21,14 +21,20 @@ export interface OfficialTest {
   script(official: Official, cluster: Cluster, t: Tester<unknown, RaftLayers>): Promise<void>;
 }
 
-/** Time that the tests allow for an election, in ms. It covers the timeouts of most solutions. */
+/**
+ * Time that the tests allow for an election, in ms. It exceeds most solutions' election timeouts.
+ */
 export const ELECTION_MS: number = 1000;
 
-/** Snapshots are taken after each index i with (i + 1) mod 10 = 0. */
+/**
+ * Number of entries between snapshots. As in the course, snapshots end at indices 9, 19, 29, and so
+ * on.
+ */
 export const SNAPSHOT_EVERY: number = 10;
 
 /**
- * Builds the scenario for one of the course's Raft tests. Long network delays are always enabled.
+ * Builds the scenario for one of the course's Raft tests. As in the course, an RPC to an
+ * unreachable server can take seconds to fail.
  */
 export function officialScenario({
   name,
@@ -65,7 +71,7 @@ export function officialScenario({
       const isCourse = hasCourseRules(t.params);
       const view = t.params.view && !isCourse;
       const storage = also === 'unsynced' ? 'disk' : 'persister';
-      // The course's service rejects repeated entries only in the snapshot tests.
+      // The course's tester reports an entry that is applied twice only in its snapshot tests.
       const mayRepeat = isCourse && !snapshots;
       return new Cluster(t, { servers, snapshotEvery, storage, view, mayRepeat });
     },

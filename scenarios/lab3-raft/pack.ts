@@ -110,8 +110,9 @@ export const lab3: Pack = {
   lessons: [splitVote, votesAreKept, figure8],
   views: [...raftViews, raftCluster],
   courseFigures,
-  // The extra scenarios, each with the earliest lab part after which a solution can pass it. For
-  // example, election tests need no log, and replication tests need no persistence.
+  // The scenarios that are not among the course's tests, each with the earliest lab part after
+  // which a solution can pass it. For example, election tests need no log, and replication tests
+  // need no persistence.
   beyond: [
     { scenario: 'raft/forgotten-entry', part: '3C' },
     { scenario: 'raft/late-replies', part: '3B' },

@@ -21,22 +21,23 @@ export const quiet: Scenario = defineScenario({
     servers: z.int().min(1).max(9).default(3).describe('number of servers'),
     clients: z.int().min(1).max(50).default(1).describe('number of clients'),
     operations: z.int().min(0).max(10_000).default(6).describe('commands per client'),
-    thinkMs: settableMs(0, 600, 'maximum pause between commands'),
+    thinkMs: settableMs(0, 600, "maximum pause between a client's commands"),
     snapshotEvery: z
       .int()
       .min(0)
       .default(0)
       .describe('entries between snapshots, or 0 for no snapshots'),
-    applyMs: settableMs(0, 0, 'maximum time that the service takes to apply an entry'),
+    applyMs: settableMs(0, 0, 'maximum time for the state machine to apply an entry'),
     pumpMs: settableMs(
       0,
       0,
-      'maximum pause between commands sent to every server that claims to be leader, or 0 to ' +
-        'send none',
+      'maximum pause between extra commands, which are sent to all servers so that deposed ' +
+        'leaders also get some; 0 sends none',
     ),
     view: viewField,
-    // Check only Figure 3 by default, because a bug's consequence teaches more than its first
-    // symptom.
+    // By default, check only the five safety properties of Figure 3. The other invariants would
+    // stop a lesson at a bug's first symptom, such as a lost vote, before it shows the consequence,
+    // such as two leaders.
     promises: promisesField.default('figure 3'),
     ...phaseFields,
     warmUpMs: settableMs(0, 0, 'time before the first fault'),

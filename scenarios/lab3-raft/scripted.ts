@@ -27,23 +27,32 @@ export interface ScriptedTest {
   readonly name: string;
   readonly description: string;
   readonly servers: number;
-  /** Minimum median of each activity counter. It verifies that the test reaches its target case. */
+  /**
+   * For each activity counter, such as `crashes`, the minimum that its median over many seeds must
+   * reach. This verifies that the script creates the situation that it is meant to test.
+   */
   readonly atLeast: Readonly<Record<string, number>>;
   /** Number of entries between snapshots. If unset, the service takes no snapshots. */
   readonly snapshotEvery?: number;
-  /** Maximum time that the service takes to apply one message, in ms. Default: 0. */
+  /**
+   * Maximum time that the test service takes to apply an entry or a snapshot, in ms. Default: 0.
+   */
   readonly applyMs?: number;
   /** Maximum delay before the service passes a snapshot to Raft, in ms. Default: 0. */
   readonly snapshotMs?: number;
   /** Name of a crash point that is reached after each save. By default there is none. */
   readonly savePoint?: string;
-  /** Draws the plan. The default is the labs' reliable network without faults. */
+  /**
+   * Chooses the network profile and the faults of a run. The default is the labs' reliable network
+   * without faults.
+   */
   plan?(stream: DrawStream): Partial<Decisions>;
   script(official: Official, cluster: Cluster, t: Tester<unknown, RaftLayers>): Promise<void>;
 }
 
 /**
- * Builds the scenario for a scripted test. Long delays are on by default, as in the course's tests.
+ * Builds the scenario for a scripted test. By default, an RPC to an unreachable server can take
+ * seconds to fail, as in the course's tests.
  */
 export function scriptedScenario({
   name,

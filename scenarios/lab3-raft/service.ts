@@ -8,7 +8,7 @@ export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>
 export class Chosen {
   /** The commands as JSON, by log index. The first real index is 1. */
   readonly commands: string[] = [''];
-  /** A hash of all commands up to each index. */
+  /** For each log index, a hash of all commands up to that index. */
   readonly hashes: string[] = ['0'];
 
   isChosen(index: number): boolean {
@@ -58,9 +58,9 @@ const SNAPSHOT = /\{"index":(\d+),"hash":"([^"]*)"\}/;
 
 interface ServiceOptions {
   readonly chosen: Chosen;
-  /** See `ClusterOptions.mayRepeat`. */
+  /** True if a server may apply the same entry more than once. */
   readonly mayRepeat: boolean;
-  /** See `MakeRaft.mayWrapSnapshot`. */
+  /** True if Raft may persist data of its own around the service's snapshot. Default: false. */
   readonly mayWrapSnapshot?: boolean | undefined;
 }
 
@@ -107,14 +107,15 @@ export class Service {
     this.lastApplied = Math.max(lastApplied, index);
   }
 
-  /** Returns a snapshot of the commands up to `index`, by default of all that were applied. */
+  /** Returns a snapshot of the commands up to `index`, which defaults to the last applied index. */
   snapshot(index: number = this.lastApplied): string {
     return JSON.stringify({ index, hash: this.chosen.hashes[index]! });
   }
 
   private takeSnapshot({ index, snapshot }: ApplyMessage & { readonly kind: 'snapshot' }): void {
     const { t, id, lastApplied } = this;
-    // Allow a snapshot at the last applied index, since a restarted server may deliver its own.
+    // Allow a snapshot that ends exactly at the last applied index. After a restart, Raft may
+    // deliver the snapshot from which the service has already restored its state.
     t.expect('apply order', index >= lastApplied, () => ({
       kind: `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`,
       message:
@@ -132,7 +133,10 @@ export class Service {
     t.probe('a snapshot was installed');
   }
 
-  /** @param source how the snapshot came from Raft, which may have altered its bytes */
+  /**
+   * Restores the service's state from a snapshot, and checks that Raft has not altered it.
+   * @param source `delivered` if Raft applied the snapshot, `persisted` if it was read at a restart
+   */
   private restore(snapshot: string, source: 'delivered' | 'persisted'): void {
     const { t, id, chosen } = this;
     const match = SNAPSHOT.exec(snapshot);

@@ -7,7 +7,11 @@ import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);
 
-/** Returns the reference Raft, with a hook that can deliver snapshots after a restart from one. */
+/**
+ * Returns the reference Raft, which calls `then` when a server restarts from a snapshot. `then`
+ * gets the index of the snapshot, and a function that delivers the snapshot to the service with any
+ * index.
+ */
 function whenUp(then: (index: number, give: (index: number) => void, env: Env) => void): MakeRaft {
   const make: MakeRaft = (env, peers, me, persister, apply) => {
     const raft: Raft = makeRaft(env, peers, me, persister, apply);
@@ -26,7 +30,8 @@ function whenUp(then: (index: number, give: (index: number) => void, env: Env) =
 
 const SCENARIOS = ['raft/snapshot-all-crash', 'kvraft/snapshot-recover'];
 
-// The course's tests and real services accept this, because it does not change their state.
+// The course's tests and real services accept a snapshot that they have already restored, because
+// it does not change their state.
 test.each(SCENARIOS)('a server may deliver its own snapshot once more: %s', async (name) => {
   const layers = { makeRaft: whenUp((index, give) => (give(index), give(index))) };
   const { result } = await runScenario(registry.scenario(name), 1, { layers });

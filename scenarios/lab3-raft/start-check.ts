@@ -3,8 +3,9 @@ import type { Judge } from './service.ts';
 const CHECK = 'Start returns the term of the new entry';
 
 /**
- * Checks the term that `start` returns for an accepted command. Services compare that term with
- * later ones to detect that the command was lost, so a wrong term makes them reply wrongly.
+ * Checks the term that `start` returns for an accepted command. A service such as the key/value
+ * server compares this term with the current one to detect that its command may be lost. A wrong
+ * term can therefore make the service send a wrong reply.
  */
 export class StartCheck {
   private readonly t: Judge;

@@ -8,12 +8,15 @@ const LOOK_MS = 10;
 const DOWN_MS = [20, 1000] as const;
 
 /**
- * Restarts servers that exited because of a disk error. A server that rejects its damaged state
- * stays down, because without that state it would break its promises to its peers.
+ * Restarts servers that exited because of a disk error. A server that finds its saved state corrupt
+ * stays down. If it rejoined without that state, it could vote twice or lose entries that it had
+ * acknowledged.
  */
 export class Supervisor {
   private readonly t: Tester<unknown, unknown>;
-  /** The restart time of each server that is waiting, in ms. */
+  /**
+   * Maps each server that exited after a disk error to the time at which it is restarted, in ms.
+   */
   private readonly waiting = new Map<string, number>();
   private readonly refused = new Set<string>();
 
@@ -58,7 +61,8 @@ export class Supervisor {
 
   private hasExited(id: string, error: unknown): void {
     const { t } = this;
-    // Hold the server down, or it would restart when another fault ends.
+    // Keep the server down explicitly. Otherwise the simulator would restart it as soon as an
+    // unrelated fault ends.
     t.world.holdDown(id);
     if (error instanceof DamagedState) {
       this.refused.add(id);

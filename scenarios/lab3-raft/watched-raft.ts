@@ -22,7 +22,8 @@ export interface Watchers {
 }
 
 /**
- * Wraps a Raft so that `watchers` observe it. The wrapper only serves RPCs from its own cluster.
+ * Wraps a Raft implementation so that the checkers in `watchers` see its state and its messages.
+ * The wrapper ignores RPCs from nodes outside the cluster.
  */
 export function watchedRaft(
   make: MakeRaft,
@@ -38,7 +39,7 @@ export function watchedRaft(
     const raft = complete(make(env, overheard, me, persister, apply));
     const ids = peers.map(({ id }) => id);
     const view = looksInside ? raft.view?.() : undefined;
-    // The term that `getState` has returned last in this incarnation.
+    // The term that `getState` last returned since this server started.
     let reportedTerm = 0;
     const getState = (): ServerState => {
       const state = answered('getState', raft.getState(), STATE);
@@ -47,7 +48,10 @@ export function watchedRaft(
     };
     if (view === undefined) outside?.began(env, { getState });
     else watch.began(env.id, view);
-    /** Call this before `start`. Returns the function that checks the result. */
+    /**
+     * Records the server's term, so it must be called before `start`. Returns a function that
+     * checks the result of `start` against that term.
+     */
     const starting = (command: Command): ((result: StartResult) => StartResult) => {
       const termBefore = reportedTerm;
       return (result) => {
@@ -87,8 +91,9 @@ function answered<T>(method: string, answer: T, types: Readonly<Record<string, s
   for (const key in types) {
     if (isRecord(given) && typeof given[key] === types[key]) continue;
     const found = isRecord(given) ? `${key}: ${typeof given[key]}` : String(given);
-    const what = isPromise(given) ? 'a promise' : found;
-    throw new TypeError(`${method}() must return {${Object.keys(types).join(', ')}}, not ${what}`);
+    const actual = isPromise(given) ? 'a promise' : found;
+    const fields = Object.keys(types).join(', ');
+    throw new TypeError(`${method}() must return {${fields}}, not ${actual}`);
   }
   return answer;
 }
@@ -132,9 +137,9 @@ function overheardPeer(hear: Hear, peer: Peer): Peer {
 }
 
 /**
- * Wraps the RPC handlers so that `hear` sees each request and reply. Requests from outside the
- * cluster are treated as unknown methods. Requests without a sender are accepted, because a service
- * on top of Raft may forward them that way.
+ * Wraps the RPC handlers so that `hear` is called with each request and reply. A request from
+ * outside the cluster is treated like a call of an unknown method. A request without a sender is
+ * accepted, because a service on top of Raft may omit the sender when it forwards a request.
  * @param ids all servers of the cluster
  */
 function overheardHandlers(hear: Hear, ids: readonly string[], raft: Raft): Raft['handlers'] {

@@ -23,7 +23,10 @@ export class Wire {
     this.t = t;
   }
 
-  /** Checks a message of server `id`. For a reply, `to` is the recipient. */
+  /**
+   * Checks a message that server `id` sent, and ignores one that it received. For a reply, `to` is
+   * the recipient.
+   */
   said(id: string, message: ObservedMessage, to: string | undefined): void {
     const { method, reply, isOwn } = message;
     const term = termOf(message);

@@ -83,7 +83,7 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R67',
-    title: 'The state is written in place',
+    title: 'The state file is overwritten in place',
     guarantee: 'a crash leaves the old state or the new one',
     class: 'safety',
     lesson:
@@ -152,13 +152,13 @@ export const disks: readonly Entry[] = [
   },
   {
     id: 'R77',
-    title: 'Writes are verified against the cache',
+    title: 'A write is verified by reading the cache instead of the disk',
     guarantee: 'corrupt state is never used',
     class: 'safety',
     lesson:
-      'A lost or misdirected write leaves a complete old state with a valid checksum. To ' +
-      'detect it, read the state back from the disk instead of the cache, while the previous ' +
-      'state still exists.',
+      'If a write is lost or goes to the wrong place, the file still holds the old state with ' +
+      'a valid checksum. Only reading the file back from the disk, and not from the cache, ' +
+      'detects this. Do so before the previous state is deleted.',
     scenarios: ['raft/stale-disk'],
     ...withDisk((disk) => {
       let unnamed: Content = '';
@@ -207,7 +207,7 @@ function believed<C>(file: string, content: C): C | string {
   }
 }
 
-/** Recomputes the checksum of each record in a state, which has one record per line. */
+/** Recomputes the checksum of each record in a saved Raft state, which has one record per line. */
 function refitted(state: string): string {
   return state.replace(/.+/g, (line) => seal(JSON.stringify(JSON.parse(unsealed(line)))));
 }

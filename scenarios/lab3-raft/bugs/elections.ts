@@ -78,12 +78,12 @@ export const elections: readonly Entry[] = [
   },
   {
     id: 'R11',
-    title: 'Only the last term is compared, not the log length',
+    title: 'Voters compare only the last log terms, not the log lengths',
     guarantee: 'Leader Completeness',
     class: 'safety',
     lesson:
-      'If two logs end in the same term, the longer one contains every committed entry, but ' +
-      'the shorter one may not (§5.4.1).',
+      'If two logs end in the same term, the shorter one can lack committed entries that the ' +
+      'longer one has. A voter must therefore also compare the lengths (§5.4.1).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       isUpToDate: ({ log }, { lastLogTerm }) => lastLogTerm >= log.lastTerm,
@@ -134,8 +134,9 @@ export const elections: readonly Entry[] = [
     guarantee: 'any two quorums share a server',
     class: 'safety',
     lesson:
-      'Two halves of a cluster need not overlap. With an odd number of servers, rounding ' +
-      'hides the bug.',
+      'Two halves of a cluster need not overlap, so each half can elect its own leader. The ' +
+      'bug is hidden if the number of servers is odd, because half of them, rounded up, is a ' +
+      'majority.',
     scenarios: ['raft/chaos-5'],
     ...withRule({ isQuorum: (state, servers) => 2 * servers >= state.size - 1 }),
   },

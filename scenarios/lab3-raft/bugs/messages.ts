@@ -45,7 +45,9 @@ export const messages: readonly Entry[] = [
     title: 'Every entry is sent three times',
     guarantee: 'each command is sent to each peer only once',
     class: 'performance',
-    lesson: 'Redundant sends mask message loss, but they cost the most when the load is highest.',
+    lesson:
+      'Sending each entry several times masks message loss, but it multiplies the traffic, ' +
+      'which hurts most under high load.',
     scenarios: ['raft/rpc-bytes'],
     ...withPort({
       call: (env, peer, method, args, done) => {

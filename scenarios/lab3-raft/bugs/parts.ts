@@ -11,12 +11,15 @@ import type { Specimen } from '../../../harness/define/specimen.ts';
 /** A known bug of lab 3, without the lab number. */
 export type Entry = Omit<Specimen, 'lab'>;
 
-/** A buggy Raft: the kind of extension point that was replaced, and the resulting layers. */
+/**
+ * A buggy Raft implementation. `layers` contains the implementation, and `seam` says which kind of
+ * part was replaced to insert the bug: a protocol decision or an I/O function.
+ */
 export interface Wrong extends Pick<Entry, 'seam'> {
   readonly layers: Partial<RaftLayers>;
 }
 
-/** Returns the reference Raft with one protocol rule replaced. */
+/** Returns the reference Raft with one protocol decision replaced, such as when to grant a vote. */
 export const withRule = (rule: Partial<RaftRules>): Wrong => ({
   seam: 'rule',
   layers: { makeRaft: raftOf({ rules: { ...raftRules, ...rule }, ports: raftPorts }) },

@@ -24,8 +24,8 @@ export const persistence: readonly Entry[] = [
     guarantee: 'acknowledged entries are durable',
     class: 'safety',
     lesson:
-      'The leader counts every acknowledged entry as replicated. If the follower loses the ' +
-      'entry in a crash, it may no longer be stored on a majority.',
+      'The leader counts every acknowledged entry as replicated. If a follower loses such an ' +
+      'entry in a crash, a committed entry may no longer be stored on a majority.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       persist: (_env, storage, changes, whole, done) =>

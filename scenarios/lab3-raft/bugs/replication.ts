@@ -5,7 +5,7 @@ import { type Entry, withPort, withRule } from './parts.ts';
 export const replication: readonly Entry[] = [
   {
     id: 'R10',
-    title: 'Replies from an earlier term as leader are accepted',
+    title: 'A re-elected leader accepts replies from its earlier term',
     guarantee: 'matchIndex never exceeds what the follower has stored',
     class: 'safety',
     lesson:
@@ -20,8 +20,9 @@ export const replication: readonly Entry[] = [
     guarantee: 'State Machine Safety',
     class: 'safety',
     lesson:
-      'A heartbeat is an ordinary AppendEntries. Without the check, a follower applies the ' +
-      "leader's commitIndex to a log that differs from the leader's.",
+      'A heartbeat is an ordinary AppendEntries request, so prevLogIndex and prevLogTerm must ' +
+      "be checked. Otherwise a follower applies the leader's commitIndex to a log that differs " +
+      "from the leader's.",
     scenarios: ['raft/chaos-5'],
     ...withRule({
       passesConsistencyCheck(state, args) {
@@ -39,15 +40,17 @@ export const replication: readonly Entry[] = [
     guarantee: 'Leader Completeness',
     class: 'safety',
     lesson:
-      'Figure 8: an old entry that is stored on a majority can still be overwritten by a ' +
-      'leader with a later last term. Only an entry from the current term on a majority ' +
-      "prevents that leader's election, and it commits the older entries too (§5.4.2).",
+      'An entry from an earlier term can be overwritten even if a majority stores it, because ' +
+      'a server whose log ends in a later term can still be elected (Figure 8). A leader must ' +
+      'first replicate an entry of its own term to a majority. Committing that entry also ' +
+      'commits the older ones (§5.4.2).',
     scenarios: ['raft/figure-8-by-hand', 'raft/chaos-5', 'raft/hunt-5'],
     ...withRule({
       leaderCommitIndex(state) {
         const { progress, me, log, currentTerm } = state;
         const matched = progress.map(({ matchIndex }) => matchIndex);
-        // The reference Raft tracks the leader's own match index only once it has an entry of its
+        // The reference Raft leaves the leader's own match index at 0 until the leader has stored
+        // an entry of its current term. Until then, use the index of its last entry from an earlier
         // term.
         let own = matched[me] ?? 0;
         if (own === 0) for (own = log.lastIndex; own > 0 && log.term(own) === currentTerm;) own--;
@@ -64,8 +67,9 @@ export const replication: readonly Entry[] = [
     guarantee: 'committed entries stay committed',
     class: 'safety',
     lesson:
-      'A stale request describes only the part of the log that it covers. min(leaderCommit, ' +
-      'last new entry) is a lower bound, so it must never reduce commitIndex.',
+      'A delayed AppendEntries request can end before entries that the follower has already ' +
+      'committed. min(leaderCommit, index of last new entry) is then below commitIndex, so the ' +
+      'follower must use that value only to raise commitIndex.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       followerCommitIndex: (_state, { leaderCommit, prevLogIndex, entries }) =>
@@ -78,8 +82,9 @@ export const replication: readonly Entry[] = [
     guarantee: 'entries that a follower has acknowledged stay in its log',
     class: 'safety',
     lesson:
-      'Requests can be reordered. A short request that arrives late would remove the entries ' +
-      'of a longer one, which the leader has already counted.',
+      'AppendEntries requests can be reordered. If a follower always truncates its log, an old ' +
+      'request that arrives late removes the entries of a newer one, which the leader has ' +
+      'already counted as replicated.',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       conflictAt: ({ log }, { prevLogIndex }) =>
@@ -137,9 +142,9 @@ export const replication: readonly Entry[] = [
     guarantee: 'a follower with a long conflicting log catches up quickly',
     class: 'liveness',
     lesson:
-      'Each step costs a round trip, and thousands of entries can conflict. If the follower ' +
-      'returns the conflicting term, the leader can skip all entries of that term at once ' +
-      '(§5.3).',
+      'Each decrement of nextIndex costs a round trip, and thousands of entries can conflict. ' +
+      'If the follower returns the conflicting term, the leader can skip all entries of that ' +
+      'term at once (§5.3).',
     scenarios: ['raft/backup-unreliable'],
     ...withRule({ nextIndexAfterConflict: (_state, _to, { prevLogIndex }) => prevLogIndex }),
   },

@@ -47,8 +47,8 @@ export const snapshots: readonly Entry[] = [
     guarantee: 'state and snapshot are persisted together',
     class: 'safety',
     lesson:
-      'The persister replaces both the state and the snapshot. Saving only the state discards ' +
-      'the existing snapshot, and with it the start of the log.',
+      'Each save replaces both the Raft state and the snapshot. A save that passes only the ' +
+      'state deletes the snapshot, so all entries that the snapshot covered are lost.',
     scenarios: ['raft/chaos-5'],
     ...withPort({
       storage: (persister) =>
@@ -64,8 +64,9 @@ export const snapshots: readonly Entry[] = [
     guarantee: 'Log Matching',
     class: 'safety',
     lesson:
-      "Entries after a snapshot are valid only if the log contains the snapshot's last entry. " +
-      'Otherwise they belong to a different history (Figure 13, steps 6 and 7).',
+      'A follower may keep the entries after an installed snapshot only if its log contains ' +
+      "the snapshot's last entry. Otherwise those entries conflict with the leader's log " +
+      '(Figure 13, steps 6 and 7).',
     scenarios: ['raft/chaos-5'],
     ...withRule({
       retainsSuffix: ({ log }, { lastIncludedIndex }) => log.lastIndex >= lastIncludedIndex,
@@ -73,12 +74,13 @@ export const snapshots: readonly Entry[] = [
   },
   {
     id: 'R41',
-    title: 'A snapshot of discarded entries is accepted',
+    title: "Raft accepts a service's snapshot that is older than its current one",
     guarantee: 'the log starts where the snapshot ends',
     class: 'safety',
     lesson:
-      'The service can submit a snapshot that is older than one that was installed in the ' +
-      'meantime. Its index precedes the log, so there is nothing left to trim.',
+      'While the service creates a snapshot, Raft can install a newer one from the leader. The ' +
+      'entries that the older snapshot covers are then already discarded, so Raft must ignore ' +
+      'that snapshot.',
     scenarios: ['raft/slow-service'],
     ...withRule({ mayCompact: ({ lastApplied }, index) => index <= lastApplied }),
   },

@@ -31,7 +31,10 @@ export function zoneOf(server: number): (typeof ZONES)[number] {
 /** Disk models in which a crash can lose data that was not synced. */
 const DISKS = ['lossy', 'torn', 'torn-4096', 'reordered'] as const;
 
-/** Hardware profiles to draw from. Half of the runs use machines on which work takes time. */
+/**
+ * The hardware profiles to choose from. `ideal`, on which computation takes no time, is listed
+ * twice so that half of the runs use it.
+ */
 const HARDWARE = ['ideal', 'ideal', 'server', 'cluster-2004'] as const;
 
 export interface EverythingParams extends Phases {
@@ -50,36 +53,42 @@ export const everythingFields: typeof phaseFields & {
   ...phaseFields,
   warmUpMs: settableMs(0, 800, 'time before the first fault'),
   chaosMs: settableMs(1, 6000, 'duration of the fault phase'),
-  convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
+  convergeMs: settableMs(1, 60_000, 'time allowed for all servers to agree after the faults end'),
   faults: z
     .enum(['drawn', 'swarm', 'jepsen', 'vopr', 'stale', 'damage', 'clocks'])
     .default('drawn')
     .describe(
-      'fault generator: swarm, jepsen, vopr, or a random one of these; stale makes a disk ' +
-        'return old states, damage corrupts disks that are later read, and clocks allows ' +
-        'unbounded clock errors',
+      'how faults are generated. swarm: a random subset of all fault kinds; jepsen, vopr: the ' +
+        "faults of Jepsen or of TigerBeetle's simulator; drawn: one of these three at random; " +
+        'stale: one disk returns old data; damage: disks are corrupted and their servers ' +
+        'restart; clocks: clocks are off by minutes',
     ),
   only: z
     .enum(['all', ...faultKinds])
     .default('all')
-    .describe('inject only the generated faults of this kind'),
+    .describe('inject only faults of this kind, or all for every kind'),
   damaged: z
     .int()
     .min(0)
     .max(9)
     .default(2)
     .describe(
-      'maximum number of servers with corrupt disks; more than a minority prevents progress',
+      'maximum number of servers with corrupt disks; the cluster makes progress only if they ' +
+        'are a minority',
     ),
   storage: z
     .enum(['drawn', 'persister', 'disk'])
     .default('drawn')
-    .describe('where servers store their state: persister, disk (with fsync), or a random choice'),
+    .describe(
+      "where servers store their state: persister (the lab's), disk (own files and fsync), or " +
+        'drawn (either, at random)',
+    ),
 };
 
 /**
- * Returns the fault budget. Any fault may hit all servers, except that disk damage is limited so
- * that the run can still finish. Safety-only runs have no such limit.
+ * Returns the limits on how many servers the faults may affect. Any fault may hit all servers, but
+ * at most `damaged` servers get a corrupt disk, so that the rest can still make progress. If the
+ * run checks only safety, all disks may be corrupted.
  */
 export function budgetOf({ servers, damaged, safetyOnly }: EverythingParams): FaultBudget {
   const nodes = serverIds(servers);
@@ -118,7 +127,8 @@ function drawFaults(stream: DrawStream, params: EverythingParams): FaultAction[]
   const drawn = stream('who draws').pick(['swarm', 'swarm', 'jepsen', 'vopr'] as const);
   const actions = SOURCES[faults === 'drawn' ? drawn : faults](stream, params);
   const kept = actions.filter(({ id, kind }) => {
-    // Some faults are paired with a crash that exposes them. Keep that crash with its fault.
+    // A disk fault can come with a crash that exposes it, and the id of that crash starts with the
+    // name of the disk fault. The `only` filter must keep both.
     const part = id.startsWith('slow disk') ? 'disk-slow' : id.split(' ')[0];
     return only === 'all' || kind === only || part === only;
   });

@@ -78,17 +78,18 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
       servers: z.int().min(1).max(9).default(5).describe('number of servers'),
       clients: z.int().min(1).max(50).default(4).describe('number of clients'),
       operations: z.int().min(1).default(30).describe('commands per client'),
-      thinkMs: settableMs(0, 150, 'maximum pause between commands'),
+      thinkMs: settableMs(0, 150, "maximum pause between a client's commands"),
       snapshotEvery: z
         .int()
         .min(0)
         .default(snapshotEvery)
         .describe('entries between snapshots, or 0 for no snapshots'),
-      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
       pumpMs: settableMs(
         0,
         40,
-        'maximum pause between commands sent to every server that claims to be leader',
+        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
+          'leaders also get some; 0 sends none',
       ),
       view: viewField,
       ...everythingFields,
@@ -152,9 +153,10 @@ export const wrongClocks: Scenario = underFaults({
 
 export const staleDisk: Scenario = underFaults({
   name: 'raft/stale-disk',
-  description: 'a disk returns complete old states, which a checksum cannot detect',
+  description: 'a disk returns an old version of the saved state, whose checksum is still valid',
   faults: 'stale',
-  // Take frequent snapshots, so that a snapshot lost by the disk may have no entries after it.
+  // Take frequent snapshots, to reach the case in which the disk loses a snapshot that no log entry
+  // follows.
   snapshotEvery: 3,
   atLeast: { operations: 80, crashes: 1, leaders: 1 },
   probes: [REFUSED],

@@ -75,7 +75,10 @@ export function drawServerFaults(
   return [...drawn, ...slow];
 }
 
-/** Draws periods of slow fsyncs that make a server fall behind. Most include a crash. */
+/**
+ * Draws periods in which fsync is slow on one server or on all. In three periods out of four, the
+ * affected servers also crash.
+ */
 function slowDisks(
   random: Random,
   servers: readonly string[],

@@ -45,7 +45,7 @@ test('a new command is sent if the leader crashes before all apply the last one'
   expect(result).toMatchObject({ verdict: 'pass', activity: { leaders: 2 } });
   expect(ends).toHaveLength(1);
   expect(ends[0]!.commands).toEqual(['', '"first"', '"the end"', '"the end"']);
-  // The first command had to time out before the second was submitted.
+  // `agreeOnAll` must have waited for its 4 s timeout before it submitted "the end" again.
   expect(ends[0]!.took).toBeGreaterThan(4000);
 });
 

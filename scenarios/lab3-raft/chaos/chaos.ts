@@ -24,7 +24,7 @@ export interface RunParams extends Omit<ChaosParams, 'storage'> {
 
 type Run = Tester<RunParams, RaftLayers>;
 
-/** Requires that a snapshot is installed during the sweep, if snapshots are enabled. */
+/** Requires that at least one run of a sweep installs a snapshot, unless snapshots are disabled. */
 export const snapshotInstalled: Probe = {
   name: 'a snapshot was installed',
   within: 20,
@@ -37,36 +37,41 @@ const TIMEOUT_MS = 4000;
 const LOOK_FOR_LEADER_MS = 50;
 
 export const logIsLinearizable: Check = linearizable(logModel, {
-  description: 'the started and applied commands are linearizable for a single append-only log',
+  description:
+    'the history of submitted commands and their log indices is linearizable for a single ' +
+    'append-only log',
 });
 
 /** Defines a chaos scenario that combines all faults on a cluster of `servers` servers. */
 export function raftChaos(servers: number, storage: Storage = 'persister'): Scenario {
-  const who = `${servers} servers${storage === 'disk' ? ' with disks' : ''}`;
+  const serversText = `${servers} servers${storage === 'disk' ? ' with disks' : ''}`;
   return defineScenario({
     name: `raft/chaos-${storage === 'disk' ? 'disk-' : ''}${servers}`,
     lab: 3,
     isChaos: true,
-    description: `${who} under all faults at once; all must agree after healing`,
+    description: `${serversText} under all faults at once; all must agree after healing`,
     params: z.object({
       servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
       storage: z
         .enum(['persister', 'disk'])
         .default(storage)
-        .describe('where servers store their state: persister, or disk (with fsync)'),
+        .describe(
+          "where servers store their state: persister (the lab's), or disk (own files and fsync)",
+        ),
       clients: z.int().min(1).max(50).default(4).describe('number of clients'),
       operations: z.int().min(1).max(10_000).default(30).describe('commands per client'),
-      thinkMs: settableMs(0, 150, 'maximum pause between commands'),
+      thinkMs: settableMs(0, 150, "maximum pause between a client's commands"),
       snapshotEvery: z
         .int()
         .min(0)
         .default(20)
         .describe('entries between snapshots, or 0 for no snapshots'),
-      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
       pumpMs: settableMs(
         0,
         40,
-        'maximum pause between commands sent to every server that claims to be leader',
+        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
+          'leaders also get some; 0 sends none',
       ),
       view: viewField,
       ...phaseFields,
@@ -118,11 +123,13 @@ export async function throughChaos(
     await agreeOnAll(cluster, remaining);
   });
   t.expectInTime('all servers agree once the world has healed', isDone, () => {
-    const when = `${t.params.convergeMs} ms after healing`;
-    const others = busy.size === 0 ? '' : `; not finished: ${[...busy].join(', ')}`;
+    const afterHealing = `${t.params.convergeMs} ms after healing`;
+    const busyClients = busy.size === 0 ? '' : `; not finished: ${[...busy].join(', ')}`;
     return {
-      kind: `${when} they have applied: ${appliedText(cluster)}${others}`,
-      message: `${when} the servers still disagree. They applied: ${appliedText(cluster)}${others}`,
+      kind: `${afterHealing} they have applied: ${appliedText(cluster)}${busyClients}`,
+      message:
+        `${afterHealing} the servers still disagree. They applied: ` +
+        `${appliedText(cluster)}${busyClients}`,
     };
   });
 }
@@ -186,7 +193,8 @@ async function append(
     for (const i of cluster.ids.keys()) {
       const isUp = cluster.server(i) !== undefined;
       const started = await cluster.start(i, value);
-      // The server crashed during the call and may have persisted the command.
+      // The server crashed during `start`. It may have persisted the command first, so the outcome
+      // is unknown.
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader !== true) continue;
       const { index } = started;
@@ -202,8 +210,9 @@ async function append(
 }
 
 /**
- * Submits a final command and waits for every server to apply it. Retries after a timeout, because
- * a new leader commits entries of earlier terms only along with one of its own (§5.4.2).
+ * Submits a final command and waits for every server to apply it. After a timeout, it submits
+ * another command. If the leader has changed, the first command may otherwise never commit, because
+ * a leader commits entries of earlier terms only along with one of its own (§5.4.2).
  */
 export async function agreeOnAll(
   cluster: Cluster,

@@ -13,11 +13,11 @@ const DOWN_MS = 1;
 type WithoutId<F> = F extends FaultNow ? Omit<F, 'id'> : never;
 
 /**
- * An adversary that attacks the overlap between majorities, on which Raft's safety rests. It
- * connects only a bare majority, switches to another majority that shares a single server with the
- * first, and crashes that server in between. It also chooses which followers receive the last
- * commands, and reconnects deposed leaders. Like the course's tests, it finds the leader by
- * polling.
+ * Injects faults that test the overlap between majorities, on which Raft's safety depends. In each
+ * round, it connects only a minimal majority of the servers, finds their leader by polling, and
+ * submits commands that only some followers receive. The next round's majority may share just one
+ * server with this one, and that server may be crashed and restarted in between. A later round may
+ * reconnect a deposed leader.
  */
 export class MajorityShifter {
   private readonly t: Cluster['t'];
@@ -32,7 +32,7 @@ export class MajorityShifter {
   /** The previous leader. */
   private deposed: number | undefined = undefined;
 
-  /** @param endMs the virtual time at which the adversary must stop, in ms */
+  /** @param endMs the virtual time at which fault injection must stop, in ms */
   constructor(cluster: Cluster, endMs: number) {
     this.t = cluster.t;
     this.cluster = cluster;
@@ -78,7 +78,8 @@ export class MajorityShifter {
     if (move === 'all') return all;
     const others = all.filter((i) => !majority.includes(i));
     const followers = all.filter((i) => majority.includes(i) && i !== leader);
-    // If the leader stays, its new majority includes one server from outside the previous majority.
+    // For the move `around`, which keeps the leader, `guest` is the server that joins from outside
+    // the previous majority.
     const [guest, ...rest] = others.filter((i) => i !== deposed);
     const around = guest === undefined ? all : [guest, ...followers, ...rest];
     const wanted = move === 'around' ? around : [...others, ...followers];
@@ -96,7 +97,8 @@ export class MajorityShifter {
     const out = [...ids.keys()].filter((i) => !servers.includes(i));
     const groups = [named(servers), ...out.map((i) => named([i]))];
     if (out.length > 0) this.begin({ kind: 'partition', groups });
-    // Do not crash the last two leaders, because they would restart as harmless followers.
+    // Do not crash the current or the previous leader. A restart would turn it into a follower, and
+    // the scenario needs servers that still believe that they are the leader.
     const down = named(out.filter((i) => i !== this.leader && i !== this.deposed));
     if (down.length > 0 && others === 'down') this.begin({ kind: 'crash', node: down });
     if (lateMs > 0) this.begin({ kind: 'delay', between: [ids, ids], extraMs: [0, lateMs] });

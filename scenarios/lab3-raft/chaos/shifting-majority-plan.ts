@@ -3,7 +3,10 @@ import type { Random } from '../../../sim/index.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { DrawStream } from '../../../harness/define/scenario.ts';
 
-/** The adversary's client id. A plan stores it as a client with one intent per round. */
+/**
+ * The client id of the fault injector, `MajorityShifter`. A plan stores the injector as a client
+ * whose operations are the rounds.
+ */
 export const ADVERSARY = 'adversary';
 
 /**
@@ -33,11 +36,17 @@ export const round: z.ZodType<Round> = z.strictObject({
 export interface Round {
   readonly op: 'round';
   readonly move: (typeof MOVES)[number];
-  /** Order of preference among the servers when the majority is chosen. */
+  /** The server indices in random order. Earlier servers are preferred for the majority. */
   readonly order: number[];
-  /** If true, servers shared with the previous majority, except its leader, crash and restart. */
+  /**
+   * If true, the servers that are in both this majority and the previous one crash and restart at
+   * the start of the round. The previous leader is exempt.
+   */
   readonly crashes: boolean;
-  /** The fault for servers outside the majority. The last two leaders are never crashed. */
+  /**
+   * Whether the servers outside the majority are disconnected or crashed. The current and the
+   * previous leader are only ever disconnected.
+   */
   readonly others: 'cut off' | 'down';
   /** Maximum extra delay of a message, in ms. 0 disables delays. */
   readonly lateMs: number;
@@ -52,10 +61,16 @@ export interface Round {
   readonly afterMs: number;
 }
 
-/** Round length assumed when drawing rounds. Most rounds take longer, so a run never runs out. */
+/**
+ * A low estimate of the duration of a round, in ms. It determines how many rounds are generated, so
+ * that there are enough for the whole fault phase.
+ */
 const SHORTEST_MS = 100;
 
-/** The probabilities used for the rounds of one run. They are drawn per run to vary the seeds. */
+/**
+ * The probabilities and limits from which the rounds of one run are generated. They are themselves
+ * random, so that different seeds produce different kinds of runs.
+ */
 interface Mood {
   readonly moves: readonly Round['move'][];
   /** If true, the moves repeat in order. Otherwise each round picks a random move. */
@@ -90,7 +105,10 @@ function drawMood(random: Random): Mood {
   };
 }
 
-/** Draws the rounds of a run. Each has its own random stream, so removing one changes no other. */
+/**
+ * Draws the rounds of a run. Each round has its own random stream, so that removing one round does
+ * not change the others.
+ */
 export function drawRounds(stream: DrawStream, servers: number, chaosMs: number): ClientPlan {
   const mood = drawMood(stream('mood'));
   const ids = Array.from({ length: servers }, (_, i) => i);

@@ -15,7 +15,9 @@ const roundsOf = ({ clients }: Plan): Round[] =>
     .filter(({ id }) => id === ADVERSARY)
     .flatMap(({ intents }) => intents.map((intent) => round.parse(intent)));
 
-/** Known bugs, each with the number of seeds within which it must be caught without a view. */
+/**
+ * Pairs of a known bug and the number of seeds within which black-box checks alone must catch it.
+ */
 const HIDDEN = [
   ['R2', 8],
   ['R7', 8],

@@ -11,7 +11,10 @@ import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 
-/** Network profiles with little loss, because the adversary needs elections to succeed. */
+/**
+ * Network profiles with little message loss. Each round of this scenario waits for a leader, so
+ * elections must succeed quickly.
+ */
 const PROFILES = ['lab-reliable-long-delays', 'lan'] as const;
 
 /** Defines a scenario in which a {@link MajorityShifter} attacks a cluster of `servers` servers. */
@@ -19,26 +22,27 @@ export function raftHunt(servers: number): Scenario {
   return defineScenario({
     name: `raft/hunt-${servers}`,
     lab: 3,
-    description: `${servers} servers shift between bare majorities; then all must agree`,
+    description: `only a changing majority of ${servers} servers is connected; then all must agree`,
     params: z.object({
       servers: z.int().min(3).max(9).default(servers).describe('number of servers'),
       clients: z.int().min(0).max(50).default(2).describe('number of clients'),
       operations: z.int().min(1).max(10_000).default(20).describe('commands per client'),
-      thinkMs: settableMs(0, 1000, 'maximum pause between commands'),
+      thinkMs: settableMs(0, 1000, "maximum pause between a client's commands"),
       snapshotEvery: z
         .int()
         .min(0)
         .default(7)
         .describe('entries between snapshots, or 0 for no snapshots'),
-      applyMs: settableMs(0, 3, 'maximum time that the service takes to apply an entry'),
+      applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
       pumpMs: settableMs(
         0,
         0,
-        'maximum pause between commands sent to every server that claims to be leader',
+        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
+          'leaders also get some; 0 sends none',
       ),
       view: viewField,
       ...phaseFields,
-      warmUpMs: settableMs(0, 800, 'time before the first round'),
+      warmUpMs: settableMs(0, 800, 'time before the first fault'),
       chaosMs: settableMs(1, 20_000, 'duration of the fault phase'),
     }),
     layers: raftLayers,

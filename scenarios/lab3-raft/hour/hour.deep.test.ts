@@ -41,7 +41,8 @@ test.each(['1', '2', '3', '4', '5', '6'])(
 test('the heap check catches a Raft that retains applied entries', async () => {
   const kept: unknown[] = [];
   const apply: RaftPorts['apply'] = (env, hand, message) => {
-    // Leak enough on the five servers to exceed twice the allowed heap growth.
+    // Leak an array per applied entry. Over five servers, this adds up to more than twice the
+    // allowed heap growth.
     kept.push(Array.from({ length: 100 }, () => message.index));
     raftPorts.apply(env, hand, message);
   };

@@ -28,7 +28,7 @@ test.each(['1', '5'])(
   },
 );
 
-/** Returns the reference Raft with one port replaced. */
+/** Returns the reference Raft with one I/O or timing function replaced. */
 const withPort = (port: Partial<RaftPorts>): object => ({
   makeRaft: raftOf({ rules: raftRules, ports: { ...raftPorts, ...port } }),
 });
@@ -38,10 +38,10 @@ const withRule = (rule: Partial<RaftRules>): object => ({
 
 describe('unbounded growth is detected in', () => {
   test.each([
-    ['log entries', 'its log, whatever snapshots there are', withRule({ mayCompact: () => false })],
+    ['log entries', 'its log, by never compacting it', withRule({ mayCompact: () => false })],
     [
       'persisted bytes',
-      'its persisted state, by adding to it where it should replace it',
+      'its persisted state, by appending instead of replacing',
       withPort({
         storage(persister) {
           const save = (state: string, snapshot: string | undefined): void => {

@@ -13,17 +13,21 @@ const MINUTE_MS = 60_000;
 /** Time allowed for all servers to agree after the last fault, in ms. */
 const CONVERGE_MS = 30_000;
 /**
- * Sampling interval. It does not divide a second, so samples do not align with the snapshot cycle.
+ * Interval between measurements of resource usage, in ms. By default a snapshot is taken about once
+ * per second, and this value avoids always measuring at the same point of that cycle.
  */
 const LOOK_MS = 730;
 
-/** Heap growth is measured after the first 1/n of the run, when all code has been compiled. */
+/**
+ * The first 1/`WARM_UP_PARTS` of the run is excluded from the heap measurement, because
+ * just-in-time compilation still grows the heap during that time.
+ */
 const WARM_UP_PARTS = 4;
 /** Minimum run length for the heap check. Shorter runs give no meaningful measurement. */
 const MIN_MINUTES_FOR_HEAP_CHECK = 10;
 /**
- * Heap allowed per operation, in bytes. It covers the history line, the applied command, and the
- * data that the invariants store for its index.
+ * Allowed heap growth per operation, in bytes. The checkers themselves store data for each
+ * operation: its history record, the applied command, and hashes of the log.
  */
 const HEAP_BYTES_PER_OPERATION = 800;
 
@@ -75,7 +79,7 @@ export const hour: Scenario = defineScenario({
         `the servers still disagree ${CONVERGE_MS} ms after all faults ended. They ` +
         `applied: ${appliedText(cluster)}`,
     }));
-    for (const [what, amount] of Object.entries(most)) t.count(`most ${what}`, amount);
+    for (const [resource, amount] of Object.entries(most)) t.count(`most ${resource}`, amount);
   },
 });
 
@@ -83,18 +87,20 @@ export const hour: Scenario = defineScenario({
 async function lookOn(t: Run, cluster: Cluster, untilMs: number): Promise<Usage> {
   const allowed = mostAllowed(t.params, t.plan.disk === 'perfect');
   const most = { ...allowed };
-  for (const what of Object.keys(most) as (keyof Usage)[]) most[what] = 0;
+  for (const resource of Object.keys(most) as (keyof Usage)[]) most[resource] = 0;
   let begin: Heap | undefined;
   while (t.world.now() < untilMs) {
     await t.sleep(LOOK_MS);
     const usage = usageOf(cluster);
-    for (const what of Object.keys(usage) as (keyof Usage)[]) {
-      most[what] = Math.max(most[what], usage[what]);
-      t.expectWithin(`bound on ${what}`, usage[what] <= allowed[what], () => ({
-        kind: `${usage[what]} ${what} after ${t.world.now()} ms; at most ${allowed[what]}`,
+    for (const resource of Object.keys(usage) as (keyof Usage)[]) {
+      most[resource] = Math.max(most[resource], usage[resource]);
+      t.expectWithin(`bound on ${resource}`, usage[resource] <= allowed[resource], () => ({
+        kind:
+          `${usage[resource]} ${resource} after ${t.world.now()} ms; ` +
+          `at most ${allowed[resource]}`,
         message:
-          `resource usage reached ${usage[what]} ${what} after ${t.world.now()} ms, but the ` +
-          `limit is ${allowed[what]}`,
+          `resource usage reached ${usage[resource]} ${resource} after ${t.world.now()} ms, ` +
+          `but the limit is ${allowed[resource]}`,
       }));
     }
     if (begin === undefined && t.world.now() >= untilMs / WARM_UP_PARTS) begin = heapOf(t);
@@ -109,7 +115,7 @@ interface Heap {
 }
 
 function heapOf(t: Run): Heap {
-  // The heap measurement must not affect the course of the run.
+  // The heap size is not deterministic, so it must not influence any simulated event.
   const bytes = t.params.minutes < MIN_MINUTES_FOR_HEAP_CHECK ? undefined : t.heapBytes();
   return { bytes, operations: t.history.lines.length };
 }

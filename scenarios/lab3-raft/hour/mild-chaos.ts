@@ -17,9 +17,9 @@ type Body = FaultAction extends infer A
   : never;
 
 /**
- * Faults that always leave a majority able to elect a leader. One-way cuts are short, because a
- * leader that can send but not receive commits nothing, yet its heartbeats keep it in office
- * (§5.2).
+ * Faults that always leave a majority able to elect a leader. One-way link cuts are kept short,
+ * because they can block progress: a leader that can send but not receive commits nothing, yet its
+ * heartbeats prevent a new election (§5.2).
  */
 const DISTURBANCES: readonly Disturbance[] = [
   { lastsMs: [100, 15_000], action: (_random, node) => ({ kind: 'crash', node }) },

@@ -21,20 +21,22 @@ interface Settings {
 }
 
 /**
- * Time for which commands can pile up in a disconnected leader's log before clients move on, in s.
+ * Number of seconds for which a disconnected leader can keep receiving commands that it cannot
+ * commit, before the clients switch to another server.
  */
 const BACKLOG_S = 4;
 /** Size of the record for one entry, including a short command and the checksum. */
 const BYTES_PER_ENTRY = 60;
 /** Size of one entry on disk, either as its own checksummed file or as a line of the state file. */
 const DISK_BYTES_PER_ENTRY = 100;
-/** Allowance for the rest of the persisted state: the snapshot, votes and terms. */
+/** Bytes allowed for the persisted state other than log entries: the snapshot, votes and terms. */
 const BYTES_BESIDES = 2000;
 const FILES_BESIDES = 50;
 /**
- * Allowance for deleted files that reappear. Deleting the files that a snapshot replaced is not
- * synced, so a crash can restore them until the next snapshot. The value is the number of changes
- * that `sim/disk/` retains. It does not apply to a perfect disk.
+ * Number of extra files allowed because deleted files can reappear. Raft does not sync the deletion
+ * of the files that a snapshot replaced, so a crash can restore them until the next snapshot. The
+ * value is the maximum number of unsynced changes that the simulated disk retains. A perfect disk
+ * gets no such allowance.
  */
 const FILES_BROUGHT_BACK = 4096;
 const EVENTS_BESIDES = 2000;

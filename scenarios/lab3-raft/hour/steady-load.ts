@@ -63,7 +63,8 @@ export class SteadyLoad {
       const server = this.leader;
       const isUp = cluster.server(server) !== undefined;
       const started: StartResult | undefined = await cluster.start(server, value);
-      // The server crashed during the call and may have persisted the command.
+      // The server crashed during `start`. It may have persisted the command first, so the outcome
+      // is unknown.
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader === true) {
         const { index } = started;
@@ -96,7 +97,10 @@ export class SteadyLoad {
     this.waiting = still;
   }
 
-  /** Moves on to the next server, unless another client has already done so. */
+  /**
+   * Tries the next server as the leader after `server` has failed a client. Does nothing if another
+   * client has already switched away from `server`.
+   */
   private turnFrom(server: number): void {
     if (this.leader === server) this.leader = (server + 1) % this.cluster.size;
   }

@@ -19,24 +19,25 @@ export function commitRule(size: number): RaftInvariant {
       if (role !== 'leader' || !isAdvanced || before.role !== 'leader') return undefined;
       if (before.currentTerm !== currentTerm) return undefined;
       const term = log.term(commitIndex);
-      const what = (): string =>
+      const describeCommit = (): string =>
         `${server.id}, leader of term ${currentTerm}, commits index ${commitIndex}`;
       const hash = server.hash(commitIndex);
       if (term !== currentTerm) {
-        // An older entry that is stored on every server is safe to commit (§5.4.2). The course
-        // accepts solutions in Go that do so.
+        // A leader may commit an entry from an earlier term if every server stores it (§5.4.2). The
+        // course's tests accept this, so allow it for Go solutions.
         const has = (other: ObservedServer): boolean =>
           other.view.inspection?.isStale === true || holds(other, commitIndex, hash);
         const isEverywhere = all.size === size && [...all.values()].every(has);
         if (isEverywhere && view.inspection !== undefined) return undefined;
         return {
-          kind: `${what()} of term ${term} by counting replicas`,
+          kind: `${describeCommit()} of term ${term} by counting replicas`,
           message:
             `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex} ` +
             `by counting replicas, although that entry is from the earlier term ${term}`,
         };
       }
-      // A server that is down may have the entry on its disk, and a stale view may not show it yet.
+      // Count a server whose log is unknown as possibly storing the entry. A server that is down
+      // may have it on disk, and an out-of-date view of a server's state may not show it yet.
       const mayHold = (other: ObservedServer): boolean => {
         const isUnknown = !other.isUp() || other.view.inspection?.isStale === true;
         return isUnknown || holds(other, commitIndex, hash);
@@ -44,12 +45,12 @@ export function commitRule(size: number): RaftInvariant {
       let holders = 0;
       for (const other of all.values()) if (mayHold(other)) holders++;
       if (2 * holders > size) return undefined;
-      const who = [...all.values()].filter(mayHold).map(({ id }) => id);
+      const holderIds = [...all.values()].filter(mayHold).map(({ id }) => id);
       return {
-        kind: `${what()}, which only ${who.join(', ')} have`,
+        kind: `${describeCommit()}, which only ${holderIds.join(', ')} have`,
         message:
           `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex}, ` +
-          `although the entry is stored only on ${who.join(', ')}, which is not a majority`,
+          `although the entry is stored only on ${holderIds.join(', ')}, which is not a majority`,
       };
     },
   };

@@ -19,7 +19,10 @@ export class Committed {
     return this.hashes[index] ?? 0;
   }
 
-  /** Returns a term by which `index` was certainly committed. The entry may be older (§5.4.2). */
+  /**
+   * Returns the term that the first server to commit `index` was in when it did so. The entry
+   * itself may be from an earlier term (§5.4.2).
+   */
   term(index: number): number {
     return this.terms[index] ?? 0;
   }

@@ -21,14 +21,21 @@ interface Promised {
 export class DurablePromises implements MessageInvariant {
   readonly name = 'Durable Promises';
   private readonly promised = new Map<string, Promised>();
-  /** The last AppendEntries request, and the hash of the receiver's log up to its last entry. */
+  /**
+   * The most recently received AppendEntries request. `hash` is the hash of the receiver's log up
+   * to the request's last entry, right after the request was handled.
+   */
   private last: { readonly args: object; readonly hash: number } | undefined = undefined;
-  /** Log hashes for earlier AppendEntries requests that are still waiting for their reply. */
+  /**
+   * Maps each earlier AppendEntries request that has no reply yet to the hash of the receiver's log
+   * right after the request was handled.
+   */
   private readonly taken = new WeakMap<object, number>();
 
   /**
-   * Records what a message promises. Only its content counts, since the server may be further
-   * ahead.
+   * Records the term, vote and entries that a server reveals in a message, because it must not lose
+   * them in a crash. The server's in-memory state is not used, since it may contain newer changes
+   * that need not be durable yet.
    */
   onMessage(server: ObservedServer, message: ObservedMessage): undefined {
     const { method, args, reply, isOwn } = message;
@@ -43,14 +50,20 @@ export class DurablePromises implements MessageInvariant {
     if (method === 'RequestVote') this.voted(promised, args, reply);
   }
 
-  /** Drops a server's promise to keep entries that a newer leader has overwritten. */
+  /**
+   * Handles a truncation of a server's log at index `from`. If it removed acknowledged entries, the
+   * server no longer has to recover them after a crash.
+   */
   truncated({ id }: ObservedServer, from: number): void {
     const promised = this.of(id);
     if (from > promised.index) return;
     promised.index = 0;
   }
 
-  /** Describes the promised state that a restarted server has lost. Returns undefined if none. */
+  /**
+   * Returns a description of any term, vote or acknowledged entry that a restarted server has lost,
+   * or undefined if it lost nothing.
+   */
   missing(server: ObservedServer): Problem | undefined {
     const { id, view } = server;
     const { term, vote, index, hash } = this.of(id);
@@ -82,14 +95,16 @@ export class DurablePromises implements MessageInvariant {
 
   private acknowledged(server: ObservedServer, { args, reply, isOwn }: ObservedMessage): void {
     const { prevLogIndex, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
-    // A user's Raft may use different message fields.
+    // Skip requests without the paper's field names, because a user's Raft may name them
+    // differently.
     if (typeof prevLogIndex !== 'number' || !Array.isArray(entries)) return;
     const index = prevLogIndex + entries.length;
     const hash = server.hash(index);
     if (hash === undefined) return;
     if (!isOwn && reply === undefined) this.took(args as object, hash);
     if (!isOwn || !isPositive(reply, 'success')) return;
-    // A newer leader may have replaced the entries before the reply was sent.
+    // Require the entries to be durable only if they are still in the log. A newer leader may have
+    // replaced them between the request and this reply.
     const promised = this.of(server.id);
     const isStill = this.hashAfter(args as object) === hash;
     if (isStill && index > promised.index) {

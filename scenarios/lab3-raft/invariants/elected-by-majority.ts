@@ -14,8 +14,8 @@ export class ElectedByMajority implements RaftInvariant {
   /** The voters, by term and candidate. */
   private readonly votes = new Map<string, Set<string>>();
   /**
-   * False if a RequestVote message had unrecognized fields, which disables this invariant.
-   * Undefined until the first such RPC is seen.
+   * True if all RequestVote messages so far had the paper's field names. False if one did not,
+   * which disables this invariant. Undefined before the first RequestVote message.
    */
   private isUnderstood: boolean | undefined = undefined;
 
@@ -23,7 +23,10 @@ export class ElectedByMajority implements RaftInvariant {
     this.ids = ids;
   }
 
-  /** Records the vote in a message. Must be called before the message is sent. */
+  /**
+   * Records the vote, if any, in a RequestVote request or reply that server `id` sends. Must be
+   * called before the message is sent.
+   */
   onMessage(id: string, { method, args, reply, isOwn }: ObservedMessage): void {
     if (method !== 'RequestVote' || !isOwn) return;
     const { term, candidateId = -1 } = (args ?? {}) as Partial<RequestVoteArgs>;
@@ -45,12 +48,12 @@ export class ElectedByMajority implements RaftInvariant {
     const { ids } = this;
     const voters = this.votersOf(view.currentTerm, ids.indexOf(server.id)).add(server.id);
     if (2 * voters.size > ids.length) return undefined;
-    const who = [...voters].toSorted().join(', ');
+    const voterIds = [...voters].toSorted().join(', ');
     return {
-      kind: `${server.id} leads term ${view.currentTerm} by the votes of ${who} alone`,
+      kind: `${server.id} leads term ${view.currentTerm} by the votes of ${voterIds} alone`,
       message:
         `${server.id} became the leader of term ${view.currentTerm} with votes only from ` +
-        `${who}, which is not a majority of ${ids.length} servers`,
+        `${voterIds}, which is not a majority of ${ids.length} servers`,
     };
   }
 

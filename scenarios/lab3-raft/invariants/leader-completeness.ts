@@ -3,7 +3,10 @@ import type { Committed } from './committed.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 
-/** The index up to which a leader's log has been compared with the committed log in one term. */
+/**
+ * Records that the log of the leader of `term` was already compared with the committed log up to
+ * `index`.
+ */
 interface Compared {
   readonly term: number;
   readonly index: number;
@@ -40,7 +43,8 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
   return {
     name: 'Leader Completeness',
     look({ server }, servers) {
-      // Check all leaders, because a commit may be observed after the next leader was elected.
+      // If no new entry was committed, check only this server. Otherwise check every leader,
+      // because an old leader can commit an entry after a newer leader was elected.
       if (committed.index === lastCommitted) return lacking(server);
       lastCommitted = committed.index;
       for (const leader of servers.values()) {

@@ -7,7 +7,10 @@ interface Known {
   readonly hash: number;
   /** The first server on which the entry was observed. */
   readonly id: string;
-  /** An entry with the same index but a different term. Usually undefined. */
+  /**
+   * The next element of a linked list of the entries that were observed at this index, each with a
+   * different term. Undefined at the end of the list.
+   */
   readonly next: Known | undefined;
 }
 
@@ -24,14 +27,15 @@ export function logMatching(): RaftInvariant {
       const { log } = view;
       const { snapshotIndex, snapshotTerm } = log;
       if (snapshotIndex !== before?.snapshotIndex && log.isSnapshotTermUnknown !== true) {
-        // Check the snapshot's last included term like the term of any other entry (§7).
+        // The snapshot's last included term must equal the term of the entry at its last included
+        // index (§7).
         const hash = server.hash(snapshotIndex);
         let entry = known[snapshotIndex];
         while (entry !== undefined && entry.hash !== hash) entry = entry.next;
         if (entry !== undefined && entry.term !== snapshotTerm) {
-          const what = `index ${snapshotIndex} is of term ${entry.term}`;
+          const entryText = `index ${snapshotIndex} is of term ${entry.term}`;
           return {
-            kind: `${what}, and the snapshot of ${server.id} says ${snapshotTerm}`,
+            kind: `${entryText}, and the snapshot of ${server.id} says ${snapshotTerm}`,
             message:
               `the snapshot of ${server.id} ends at index ${snapshotIndex} with term ` +
               `${snapshotTerm}, but that entry is from term ${entry.term}`,
@@ -46,10 +50,12 @@ export function logMatching(): RaftInvariant {
         if (first === undefined) {
           known[index] = { term, hash, id: server.id, next: known[index] };
         } else if (first.hash !== hash) {
-          const which = `index ${index}, term ${term}`;
+          const indexAndTerm = `index ${index}, term ${term}`;
           return first.id === server.id
             ? {
-                kind: `the log of ${server.id} up to ${which} differs from what it was before`,
+                kind:
+                  `the log of ${server.id} up to ${indexAndTerm} ` +
+                  'differs from what it was before',
                 message:
                   `${server.id} has an entry at index ${index} with term ${term}, as it had ` +
                   'before, but its log up to that entry has changed',
@@ -57,7 +63,7 @@ export function logMatching(): RaftInvariant {
             : {
                 kind:
                   `the logs of ${first.id} and ${server.id} share ` +
-                  `${which} and differ up to there`,
+                  `${indexAndTerm} and differ up to there`,
                 message:
                   `${first.id} and ${server.id} both have an entry at index ${index} with term ` +
                   `${term}, but their logs differ at or before that entry`,

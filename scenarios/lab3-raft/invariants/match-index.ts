@@ -29,11 +29,14 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
     for (let i = 0; i < this.all.length; i++) {
       const index = matchIndex[i] ?? 0;
       const server = this.all[i];
-      // Skip crashed servers, because changes made in the event that crashed them are not observed.
+      // Skip crashed servers. A server can append entries in the same event in which it crashes, so
+      // the last log that was observed may be incomplete.
       if (server?.isUp() !== true || holds(server, leader, index)) continue;
-      const who = `${leader.id}, leader of term ${currentTerm},`;
+      const leaderText = `${leader.id}, leader of term ${currentTerm},`;
       return {
-        kind: `${who} takes ${server.id} to have its log up to index ${index}, which it has not`,
+        kind:
+          `${leaderText} takes ${server.id} to have its log up to index ${index}, ` +
+          'which it has not',
         message:
           `${leader.id}, the leader of term ${currentTerm}, has matchIndex ${index} for ` +
           `${server.id}, but the log of ${server.id} does not match the leader's up to that ` +

@@ -1,8 +1,8 @@
 import type { RaftInvariant } from './invariant.ts';
 
 /**
- * Checks that terms and indices never decrease between restarts, and that a vote does not change
- * within a term (Figure 2).
+ * Checks that a server's term, commitIndex, lastApplied and snapshot index never decrease while it
+ * is running, and that its vote does not change within a term (Figure 2).
  */
 export function monotone(): RaftInvariant {
   return {
@@ -18,8 +18,8 @@ export function monotone(): RaftInvariant {
             `${commitIndex}`,
         };
       if (before === undefined) return undefined;
-      const down = (what: string, from: number, to: number): string =>
-        `the ${what} of ${id} went back from ${from} to ${to}`;
+      const down = (field: string, from: number, to: number): string =>
+        `the ${field} of ${id} went back from ${from} to ${to}`;
       if (currentTerm < before.currentTerm) return down('term', before.currentTerm, currentTerm);
       if (commitIndex < before.commitIndex) {
         return down('commitIndex', before.commitIndex, commitIndex);

@@ -35,7 +35,10 @@ interface Start extends Pick<ObservedServer, 'id' | 'view' | 'isUp'> {
 export class ObservedServer {
   readonly id: string;
   readonly view: RaftView;
-  /** Returns false after a crash. Changes made in the event that crashed are not observed. */
+  /**
+   * Returns false once this incarnation has crashed. State changes in the simulator event during
+   * which it crashed are not observed.
+   */
   readonly isUp: () => boolean;
   /** The messages that the server has sent and received since its last inspection. */
   readonly spoken: ObservedMessage[] = [];
@@ -68,8 +71,9 @@ export class ObservedServer {
   }
 
   /**
-   * Returns the lowest index that may have been truncated since the last inspection, or undefined
-   * if there was no truncation. Also works after a crash, whose last event is not inspected.
+   * Returns the lowest index that may have been truncated since the last call of {@link look}, or
+   * undefined if there was no truncation. It can be called after a crash, to detect a truncation
+   * just before the crash.
    */
   cutFrom(): number | undefined {
     const { seen, view } = this;
@@ -94,7 +98,8 @@ export class ObservedServer {
   }
 
   /**
-   * Returns the first index to recheck. Committed entries are skipped if the last one is intact.
+   * Returns the first index whose entry a truncation may have changed. If the last committed entry
+   * is unchanged, that is the index after it. Otherwise it is the first index after the snapshot.
    */
   private firstUnstable(before: ServerSnapshot): number {
     const { log, commitIndex } = this.view;
@@ -121,8 +126,8 @@ export class ObservedServer {
     // Drop the hashes of entries that a snapshot has replaced.
     const kept = this.seen?.snapshotIndex ?? log.snapshotIndex;
     for (let index = kept; index < log.snapshotIndex; index++) hashes.delete(index);
-    // Drop the hashes of truncated entries, or a received snapshot could be mistaken for a local
-    // one.
+    // Drop the hashes of truncated entries. If a snapshot from the leader later ended at one of
+    // these indices, a leftover hash could make it look like a snapshot of this log.
     const held = this.seen?.lastIndex ?? log.lastIndex;
     for (let index = log.lastIndex + 1; index <= held; index++) hashes.delete(index);
   }

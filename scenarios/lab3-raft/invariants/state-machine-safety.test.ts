@@ -87,7 +87,7 @@ test('different entries at one index are reported, whichever server has committe
       ['s1', [1, 2], 2],
     ]),
   ).toBe('s1 and s0 committed different entries at or before index 2');
-  // The conflict must be reported at once, before s0 has committed as far as s1.
+  // s0 has committed fewer entries than s1. The conflicting entry must be reported anyway.
   expect(
     problemOf([
       ['s0', [1, 1], 2],

@@ -46,8 +46,9 @@ const COMMAND_ROOM = 80;
 /** Checks the Raft invariants on all servers that expose their state through a view. */
 export class Watch {
   /**
-   * False once a view's log is unreliable, or entries were committed and discarded before they
-   * could be read. From then on only the invariants on terms and votes are checked.
+   * True while the invariants on logs are checked. It becomes false if a server's log cannot be
+   * read reliably, or if a snapshot replaced entries before the checker saw them. From then on,
+   * only the invariants on terms and votes are checked.
    */
   checksLog = true;
   private readonly t: Judge;
@@ -74,7 +75,8 @@ export class Watch {
       matchIndex,
       leaderAppendOnly(),
       logMatching(),
-      // Must precede Leader Completeness, which reads the commits that this invariant records.
+      // State Machine Safety records the committed entries, so it must run before Leader
+      // Completeness, which reads them.
       stateMachineSafety(this.committed),
       leaderCompleteness(this.committed),
       commitRule(ids.length),
@@ -111,7 +113,9 @@ export class Watch {
       this.look(server);
       revealTimer();
     });
-    // Skip single-server clusters, which can commit an entry and then crash before saving it.
+    // Also inspect the server in the middle of an event, just before it compacts its log. Do not do
+    // so in a single-server cluster, where an entry can be committed at that point and yet be lost
+    // in a crash before it is saved.
     if (this.ids.length > 1) view.beforeCuts?.(() => this.look(server));
   }
 
@@ -142,8 +146,8 @@ export class Watch {
       }
     }
     if (look !== undefined) this.judge(look);
-    // This runs after every event. Setting the length to 0 would free the array's storage each
-    // time.
+    // Empty the array with `pop`, because setting its length to 0 would free its storage, and this
+    // code runs after every event.
     while (spoken.length > 0) spoken.pop();
   }
 
@@ -156,7 +160,9 @@ export class Watch {
   }
 
   /**
-   * Counts a snapshot that was taken or installed, for a service that cannot be observed directly.
+   * Counts a new snapshot if the test cannot observe the service that runs on top of Raft. The
+   * snapshot counts as installed if the server has just received a snapshot RPC, and otherwise as
+   * taken locally.
    */
   private countSnapshot({ spoken }: ObservedServer): void {
     const isSent = spoken.some(

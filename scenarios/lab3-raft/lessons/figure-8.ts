@@ -2,7 +2,10 @@ import type { Challenge, Lesson, Move, RunSpec } from '../../../harness/index.ts
 
 const [S1, S2, S3, S4, S5] = ['s0', 's1', 's2', 's3', 's4'] as const;
 
-/** With this seed, the election timers expire in the order that the figure needs. */
+/**
+ * With this seed, the election timers expire in the order that reproduces Figure 8 of the Raft
+ * paper.
+ */
 const run: RunSpec = {
   scenario: 'raft/quiet',
   seed: '8',
@@ -38,7 +41,8 @@ const c: readonly Move[] = [
   { do: 'crash', node: S5, atMs: 1750 },
   { do: 'heal', atMs: 1750 },
   { do: 'restart', node: S1, atMs: 1750 },
-  // The delayed request tells S1 about term 3, so that its first election is for term 4.
+  // Delay S5's vote request until S1 has restarted. S1 learns of term 3 from it, so S1's next
+  // election is for term 4, as in the figure.
   { do: 'delay', from: S5, to: S1, type: 'RequestVote', n: 0, delayMs: 36 },
   { do: 'partition', sides: [[S4], [S1]], atMs: 2164.2 },
   { do: 'partition', sides: [[S1], [S2, S3, S4, S5]], atMs: 2170 },
@@ -81,7 +85,7 @@ const challenge: Challenge = {
   hints: [
     'Voters compare the terms of the last log entries. Whose last entry beats term 2?',
     'S5 must restart, catch up with the current term, and then time out before the others.',
-    'S1 is cut off, so the others will hold an election. If S2 would win it, pause S2.',
+    'S1 is cut off, so the other servers will hold an election. If S2 would win it, pause S2.',
   ],
   diff: {
     file: 'raft/core/rules.ts',
@@ -93,14 +97,15 @@ const challenge: Challenge = {
     { do: 'pause', node: S2, atMs: 2200 },
   ],
   debrief:
-    'S1 reported entry 2 as committed, and yet S5 became leader without it. A majority protects ' +
-    'an entry only once an entry of the current term is on that majority too.',
+    'S1 reported entry 2 as committed, and yet S5 became leader without it. An entry from an ' +
+    "earlier term is safe only once a majority also stores an entry of the leader's current " +
+    'term.',
 };
 
 /** Figure 8 of the Raft paper, with the paper's server names and terms. */
 export const figure8: Lesson = {
   name: 'figure-8',
-  title: 'Figure 8: on a majority, and still lost',
+  title: 'Figure 8: an entry on a majority can still be lost',
   source: 'Raft §5.4.2, Figure 8',
   text:
     'A leader commits an entry once a majority stores it, unless the entry is from an earlier ' +
@@ -136,8 +141,8 @@ export const figure8: Lesson = {
       },
       windowMs: [1235, 1740],
       say:
-        'S2 rejects S5, but the votes of S3 and S4 are enough for term 3. S5 accepts a different ' +
-        'command at index 2, and is cut off before it can replicate it.',
+        'S2 denies S5 its vote, but the votes of S3 and S4 make S5 the leader of term 3. S5 ' +
+        'accepts a different command at index 2, and is cut off before it can replicate it.',
       highlight: [
         { panel: 'Logs', ids: [S5], indexes: [2], note: 'a different entry at index 2' },
         { message: 'AppendEntries', from: S5 },
@@ -195,19 +200,19 @@ export const figure8: Lesson = {
       shows: [{ node: S5, fields: { role: 'leader', term: 5 }, byMs: 2710 }],
     },
     {
-      act: '(e) An entry of the current term protects it',
+      act: '(e) An entry of the current term protects entry 2',
       change: { moves: e },
       ask: {
         question:
-          'Back to (c). This time S1 copies entry 3, from term 4, to S2 and S3 before it ' +
-          'crashes. Can S5 win now?',
+          'Go back to step (c), where S1 leads term 4. This time S1 copies entry 3, from term ' +
+          '4, to S2 and S3 before it crashes. Can S5 win an election now?',
         options: ['Yes', 'No'],
         answer: 'No',
       },
       windowMs: [2185, 2705],
       say:
-        'S1 commits entry 3, and entry 2 with it. S2 and S3 now end in term 4, so they reject ' +
-        'S5. Every future leader must have both entries.',
+        'S1 commits entry 3, and entry 2 with it. The logs of S2 and S3 now end in term 4, so ' +
+        'they deny S5 their votes. Every future leader must have both entries.',
       highlight: [
         { panel: 'Logs', ids: [S1, S2, S3], indexes: [2, 3], note: 'committed together' },
         { node: S5, note: 'log ends in term 3' },

@@ -34,8 +34,8 @@ export const splitVote: Lesson = {
       },
       windowMs: [380, 472],
       say:
-        'The timer of s0 expires first. Its requests arrive within a millisecond, long before ' +
-        'any other timer expires, so both servers vote for it.',
+        'The timer of s0 expires first. Its vote requests arrive within a millisecond, long ' +
+        'before any other timer expires, so s1 and s2 both vote for s0.',
       highlight: [{ node: 's0' }, { message: 'RequestVote.reply' }],
       shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 472 }],
     },
@@ -49,8 +49,8 @@ export const splitVote: Lesson = {
       },
       windowMs: [460, 900],
       say:
-        'Before those requests arrive, all three servers have become candidates and voted for ' +
-        'themselves. Every request is rejected, so term 1 has no leader.',
+        'Before the delayed vote requests arrive, all three servers have become candidates and ' +
+        'voted for themselves. Every request is rejected, so term 1 has no leader.',
       highlight: [
         { panel: 'Election', note: 'one vote each, and two are needed' },
         { message: 'RequestVote.reply' },
@@ -67,8 +67,8 @@ export const splitVote: Lesson = {
       },
       windowMs: [900, 1140],
       say:
-        'The new timeouts differ, so s0 starts term 2 alone and wins. No server had to ' +
-        'coordinate this.',
+        'The new timeouts differ, so s0 is the only candidate in term 2 and wins. Randomness ' +
+        'broke the tie without any coordination between the servers.',
       highlight: [{ node: 's0' }, { message: 'RequestVote.reply', to: 's0' }],
       shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 1140 }],
     },
@@ -82,8 +82,8 @@ export const splitVote: Lesson = {
       },
       windowMs: [400, 1510],
       say:
-        'All three timers expire together, so every server votes for itself in every term. ' +
-        'Nothing wrong is committed, but nothing is committed at all.',
+        'All three timers expire together, so every server votes for itself in every term. No ' +
+        'leader is ever elected, so the cluster stays safe but commits nothing.',
       highlight: [
         { panel: 'Election', note: 'the third split vote in a row' },
         { message: 'RequestVote.reply' },

@@ -27,7 +27,9 @@ export const votesAreKept: Lesson = {
         answer: 'Yes',
       },
       windowMs: [420, 480],
-      say: 'Its own vote and that of s1 are a majority, so s0 leads term 1. s2 is still in term 0.',
+      say:
+        's0 has its own vote and the vote of s1, which is a majority, so s0 leads term 1. s2 ' +
+        'is still in term 0.',
       highlight: [
         { message: 'RequestVote.reply', from: 's1' },
         { node: 's2', note: 'missed the election' },
@@ -86,10 +88,10 @@ export const votesAreKept: Lesson = {
     startMs: 300,
     hints: [
       'Two majorities of five share at least one server. That server must vote twice.',
-      'Before the first election, split the network into two pairs, and leave one server on ' +
-        'both sides.',
-      'Crash and restart the shared server after it has voted, and before the other pair times ' +
-        'out.',
+      'Before the first election, split four servers into two pairs, and let the fifth server ' +
+        'reach both pairs.',
+      'Crash and restart the server that reaches both pairs after it has voted for one pair, ' +
+        'and before the other pair starts an election.',
     ],
     diff: {
       file: 'raft/core/step.ts',
@@ -108,7 +110,7 @@ export const votesAreKept: Lesson = {
       ...reboot,
     ],
     debrief:
-      'Any two majorities overlap, and Raft relies on the shared server to remember its vote. ' +
-      'Without that, the overlap protects nothing.',
+      'Any two majorities share a server, and Raft relies on that server to remember its vote. ' +
+      'If it forgets the vote, two candidates can win the same term.',
   },
 };

@@ -8,7 +8,10 @@ interface Applied {
   readonly index: number;
   /** A lower bound for the term of the entry at `index`. */
   readonly entryTerm: number;
-  /** The server's term. Requests of this term or earlier may have been prepared before. */
+  /**
+   * The server's term when its last applied entry was recorded. Vote requests up to this term are
+   * not checked, because the server may have created them before it applied the entry.
+   */
   readonly currentTerm: number;
 }
 
@@ -19,7 +22,10 @@ interface Applied {
  */
 export class CandidacyCheck {
   private readonly cluster: Cluster;
-  /** The term that each command's server was in before it got the command. */
+  /**
+   * Maps each command to the term of the server to which it was submitted, read just before the
+   * submission. The command's entry has that term or a later one.
+   */
   private readonly terms = new Map<string, number>();
   private readonly applied = new Map<string, Applied>();
 
@@ -31,7 +37,10 @@ export class CandidacyCheck {
     this.terms.set(commandText(command), term);
   }
 
-  /** Notes what a server has applied. Its vote requests in later terms are checked against that. */
+  /**
+   * Records the last entry that server `i` has applied. Its vote requests in later terms are
+   * checked against that entry.
+   */
   async watch(i: number): Promise<void> {
     const server = this.cluster.server(i);
     if (server === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * Steers any Raft from outside. It uses only connections, crashes, `start` and `getState`, so it
- * depends on neither the implementation's fields nor the names of its messages.
+ * Controls elections and replication in any Raft implementation. It only connects, disconnects and
+ * crashes servers, and calls `start` and `getState`, so it does not depend on internal fields or
+ * message names.
  */
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';
@@ -9,17 +10,29 @@ import { CandidacyCheck } from './candidacy-check.ts';
 
 const POLL_MS = 10;
 
-/** How long the preferred server gets to win. It cannot win if its log is not up to date. */
+/**
+ * The time, in ms, during which only the preferred candidate of an election can collect votes.
+ * After that, any server may win, because the log of the preferred one may be out of date.
+ */
 const PREFERENCE_MS = 2500;
 
-/** The limits are three times the course's, because the logs diverge further than in its tests. */
+/**
+ * The time limits for an election and for catching up, in ms. They are three times the course's
+ * limits, because the logs diverge further than in the course's tests.
+ */
 const ELECTION_LIMIT_MS = 15_000;
 const CATCH_UP_LIMIT_MS = 30_000;
 
-/** Ends a repair that loops. Backing up one entry at a time needs far fewer requests. */
+/**
+ * Maximum number of requests while followers catch up. It stops a leader that retries forever. Even
+ * a leader that decrements nextIndex by one per request needs far fewer.
+ */
 const CATCH_UP_LIMIT_REQUESTS = 20_000;
 
-/** A command that is not applied in this time is replaced, since its leader may be deposed. */
+/**
+ * Time to wait for a command to be applied, in ms. After that, a new command is submitted, because
+ * the leader that accepted the first may have been deposed.
+ */
 const RETRY_MS = 3000;
 
 /** Number of commands that are submitted without a pause. */
@@ -29,7 +42,10 @@ export class Director {
   private readonly official: Official;
   private readonly cluster: Cluster;
   private readonly candidacies: CandidacyCheck;
-  /** Set while a repair is to be interrupted. */
+  /**
+   * The server that {@link interruptRepair} will disconnect, and the number of requests that it may
+   * still receive before that. Undefined if no interruption is pending.
+   */
   private countdown: { readonly server: number; messages: number } | undefined;
 
   /** Number of requests that servers have received. */
@@ -56,7 +72,8 @@ export class Director {
    */
   async elect(preferred: number, voters: readonly number[]): Promise<number> {
     const { t, ids } = this.cluster;
-    // A leader of an earlier term still claims to lead. Only a new term counts as an election.
+    // A disconnected leader of an earlier term may still claim to be the leader. Read all current
+    // terms, so that only a leader of a higher term counts as the winner.
     const terms = await Promise.all(ids.map((_, i) => this.cluster.state(i)));
     const after = Math.max(...terms.map((state) => state?.term ?? 0));
     for (const [i, state] of terms.entries()) if (state?.isLeader === true) await this.reboot(i);
@@ -109,7 +126,8 @@ export class Director {
     const appliedBy = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
     const behind = (index: number): number[] =>
       cluster.connected().filter((i) => appliedBy(i) < index);
-    // An index that is not committed yet, so that the first attempt cannot be skipped.
+    // Wait for the first index that is not committed yet, so that at least one new command must
+    // commit.
     const goal = cluster.chosen.commands.length;
     let last = goal;
     while (behind(goal).length > 0 && !isOver()) {
@@ -144,7 +162,8 @@ export class Director {
     const { t } = cluster;
     const applied = (): number => cluster.server(server)?.service.lastApplied ?? 0;
     const before = applied();
-    // Slow replies keep the leader from sending its next request before the server is isolated.
+    // Delay the server's replies, so that the leader cannot send its next request before the server
+    // is disconnected again.
     const [id, from] = [`slow replies at ${t.world.now()}`, cluster.ids[server]!];
     t.world.begin({ id, kind: 'delay', from, extraMs: [2 * POLL_MS, 2 * POLL_MS] });
     cluster.connect(server);
@@ -182,7 +201,10 @@ export class Director {
     return leader ?? 0;
   }
 
-  /** Waits for a connected leader of a term above `after`, and returns the latest one. */
+  /**
+   * Waits up to `ms` for a connected leader whose term is greater than `after`. Returns the one
+   * with the highest term, or undefined if there is none.
+   */
   private async leaderWithin(ms: number, after: number): Promise<number | undefined> {
     const { cluster } = this;
     for (let waited = 0; waited < ms; waited += 2 * POLL_MS) {

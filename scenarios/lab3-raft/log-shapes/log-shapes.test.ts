@@ -1,4 +1,7 @@
-/** Bugs that need a rare log shape, in an independent Raft that exposes no internal state. */
+/**
+ * Tests that black-box checks find bugs which show only if logs diverge in rare ways. The bugs are
+ * inserted into an example Raft that exposes no internal state.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../source-changes.ts';
 import { failedCheck, loadChanged } from '../../testing/node-changed-example.ts';

@@ -1,7 +1,8 @@
 /**
- * Builds logs like those in Figure 7 of the Raft paper, and interrupts their repair. Random faults
- * rarely produce such logs, because a leader has to accept many commands just as it loses its
- * majority. Each round elects a chosen server, may commit entries, and leaves an uncommitted tail.
+ * Builds divergent logs like those in Figure 7 of the Raft paper, and disconnects followers while
+ * the leader is repairing their logs. Random faults rarely produce such logs, because a leader has
+ * to accept many commands just as it loses its majority. Each round elects a chosen server, may
+ * commit entries, and leaves uncommitted entries at the end of its log.
  */
 import type { Random } from '../../../sim/index.ts';
 import type { Official } from '../assertions.ts';
@@ -12,7 +13,10 @@ import { Director } from './director.ts';
 const SERVERS = 5;
 const ROUNDS = 6;
 
-/** Lengths of runs of entries. They lie on both sides of common batch limits, such as 64 or 100. */
+/**
+ * The ranges, as [min, max], for the number of commands that are submitted in a row. Some are below
+ * and some above common limits on the entries per request, such as 64 or 100.
+ */
 const LENGTHS: readonly (readonly [number, number])[] = [
   [1, 2],
   [3, 12],
@@ -21,13 +25,16 @@ const LENGTHS: readonly (readonly [number, number])[] = [
   [70, 140],
 ];
 
-/** Once this many commands were submitted, only short runs follow, to keep a seed cheap. */
+/** After this many commands, only a few are submitted at a time, so that the run stays fast. */
 const COMMAND_BUDGET = 350;
 
-/** A repair is interrupted after at most this many requests. */
+/** Maximum number of requests that a lagging follower receives before it is disconnected again. */
 const MAX_REPAIR_MESSAGES = 4;
 
-/** Longer than the usual election timeouts, so that an isolated server becomes a candidate. */
+/**
+ * How long a server is left isolated, in ms. It exceeds the usual election timeouts, so that the
+ * server becomes a candidate.
+ */
 const CAMPAIGN_MS = 1000;
 
 class LogShaper {
@@ -36,7 +43,7 @@ class LogShaper {
   private readonly random: Random;
   private readonly takesSnapshots: boolean;
   private readonly servers: readonly number[];
-  /** The servers of the previous round that hold its uncommitted tail. */
+  /** The servers whose logs end with the uncommitted entries of the previous round. */
   private deposed: readonly number[] = [];
   private commands = 0;
 
@@ -63,7 +70,10 @@ class LogShaper {
     await this.director.catchUp();
   }
 
-  /** Usually leaves out the servers with the latest tail, so that their logs diverge. */
+  /**
+   * Picks the majority for the next round. It usually excludes the servers that hold the previous
+   * round's uncommitted entries, so that their logs diverge from the new leader's.
+   */
   private drawMajority(): number[] {
     const { random, deposed } = this;
     const excluded = random.chance(3, 4) ? deposed : [];
@@ -78,7 +88,10 @@ class LogShaper {
     return length;
   }
 
-  /** Commits a run of entries on all connected servers, which may take a snapshot within it. */
+  /**
+   * Commits a random number of entries on all connected servers. If snapshots are enabled, some
+   * servers may take a snapshot at one of these entries.
+   */
   private async commitEntries(leader: number): Promise<void> {
     const { cluster, random } = this;
     await this.director.catchUp();
@@ -96,13 +109,15 @@ class LogShaper {
   private async repairAbsentServer(): Promise<void> {
     const { cluster, director, random } = this;
     const server = random.pick(this.servers.filter((i) => !cluster.isConnected(i)));
-    // A restart resets commitIndex, so the server no longer knows which entries are safe.
+    // Sometimes restart the server. That resets its commitIndex, so it no longer knows which of its
+    // entries are committed.
     if (random.chance(1, 2)) await director.reboot(server);
     if (random.chance(1, 4)) {
       cluster.connect(server);
       return director.catchUp();
     }
-    // The server may have a higher term. If so, it first causes an election.
+    // The disconnected server may have a higher term than the leader. In that case, reconnecting it
+    // causes an election before its log is repaired.
     if (random.chance(1, 2)) await director.interruptAtFirstApply(server);
     else await director.interruptRepair(server, random.between(1, MAX_REPAIR_MESSAGES));
     if (random.chance(1, 3)) await director.reboot(server);
@@ -128,7 +143,7 @@ const atLeast = { 'chosen leaders': 2, 'interrupted repairs': 1, truncations: 1 
 
 export const logShapes: ScriptedTest = {
   name: 'raft/log-shapes',
-  description: 'chosen leaders leave logs like those in Figure 7, whose repair is interrupted',
+  description: 'logs diverge as in Figure 7, and followers are disconnected while they catch up',
   servers: SERVERS,
   atLeast,
   script: (official) => new LogShaper(official, false).run(),
@@ -136,7 +151,8 @@ export const logShapes: ScriptedTest = {
 
 export const snapshotShapes: ScriptedTest = {
   name: 'raft/snapshot-shapes',
-  description: 'like raft/log-shapes, with snapshots before, inside and after the conflicts',
+  description:
+    'like raft/log-shapes, with snapshots before, among and after the conflicting entries',
   servers: SERVERS,
   atLeast: { ...atLeast, 'snapshots installed': 1 },
   script: (official) => new LogShaper(official, true).run(),

@@ -1,7 +1,7 @@
 /**
- * A follower compacts entries that the leader still regards as unacknowledged. The leader's next
- * request then starts inside the follower's snapshot, or is itself an older snapshot. The follower
- * must neither reject the request forever, nor skip its new entries, nor go back in time.
+ * A follower takes a snapshot of entries for which the leader has received no acknowledgement. The
+ * leader then resends entries that this snapshot covers, or sends an older snapshot. The follower
+ * must not reject such requests forever, ignore the new entries in them, or roll back its state.
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
@@ -18,7 +18,10 @@ const HEARTBEAT_MS = 120;
 /** Time for entries to reach the follower, and then for their commit index to reach it, in ms. */
 const REPLICATION_MS = 3 * HEARTBEAT_MS;
 
-/** The two servers of a round. The third server works normally, so that entries commit. */
+/**
+ * The leader and the follower between which messages are lost or delayed in one round. The third
+ * server works normally, so that entries still commit.
+ */
 interface Pair {
   readonly leader: number;
   readonly follower: number;
@@ -52,17 +55,22 @@ class SnapshotRacer {
     await this.director.catchUp();
   }
 
-  /** The follower compacts entries for which its acknowledgements were lost. */
+  /**
+   * Drops the follower's acknowledgements, and then makes the follower take a snapshot of the
+   * entries that it acknowledged.
+   */
   private async compactAhead(pair: Pair): Promise<void> {
     const { cluster, director, random } = this;
     const { leader, follower } = pair;
     const acknowledged = this.applied(follower);
     this.drop(follower, leader);
-    // One heartbeat, with an old commit index, may arrive only after the follower's snapshot.
+    // Sometimes delay one heartbeat, so that its old commit index arrives after the follower has
+    // taken its snapshot.
     if (random.chance(1, 2)) await this.delayHeartbeat(pair);
     for (let commands = random.between(4, 8); commands > 0; commands--) {
       await director.submit(leader, 1);
-      // Keep the requests in order, because the leader would not learn of a rejection.
+      // Pause so that the leader's requests arrive in order. The follower would reject one that
+      // arrives too early, and the leader would never learn of it, because the replies are dropped.
       await cluster.t.sleep(2);
     }
     await cluster.t.sleep(REPLICATION_MS);
@@ -99,7 +107,8 @@ class SnapshotRacer {
     await cluster.t.sleep(REPLICATION_MS);
     await this.compactWithoutFollower(pair);
     await cluster.t.sleep(stallMs);
-    // The restart reveals whether the older snapshot has replaced the newer one.
+    // Restart the follower after it has caught up. The restart reveals whether it saved the older
+    // snapshot over the newer one.
     await director.catchUp();
     await director.reboot(follower);
   }
@@ -113,7 +122,10 @@ class SnapshotRacer {
     lift();
   }
 
-  /** Delays the leader's next request to the follower until after one round of replication. */
+  /**
+   * Delays the leader's next request to the follower for so long that later entries can be
+   * replicated and committed before it arrives.
+   */
   private async delayHeartbeat({ leader, follower }: Pair): Promise<void> {
     const { t, ids } = this.cluster;
     const lateMs = HEARTBEAT_MS + REPLICATION_MS;

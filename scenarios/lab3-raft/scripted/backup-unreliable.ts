@@ -35,7 +35,8 @@ export const backupUnreliable: ScriptedTest = {
     const second = await official.checkOneLeader();
     await pile(second);
     await official.agree(others.length);
-    // The next leader starts by assuming that every log is as long as its own.
+    // Force another election. The new leader initializes nextIndex to the end of its own log, so it
+    // has to back up over all conflicting entries.
     cluster.disconnect(second);
     for (const i of wrong) cluster.connect(i);
     await official.checkOneLeader();

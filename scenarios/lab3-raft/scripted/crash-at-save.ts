@@ -5,10 +5,16 @@ import type { ScriptedTest } from '../scripted.ts';
 const SERVERS = 3;
 const COMMANDS = 60;
 const SAVED = 'saved';
-/** Number of crashes per server. Each incarnation crashes after one of its first `SAVES` saves. */
+/**
+ * Number of crashes per server. After each start, a server crashes at a random one of its first
+ * `SAVES` saves.
+ */
 const CRASHES = 5;
 const SAVES = 25;
-/** Downtime, in ms. It is long enough for the other servers to compact the missed entries. */
+/**
+ * Minimum and maximum time for which a crashed server stays down, in ms. It is long enough for the
+ * other servers to compact the entries that the crashed server misses.
+ */
 const DOWN_MS = [50, 500] as const;
 
 /**

@@ -16,7 +16,8 @@ export const deafLeader: ScriptedTest = {
     const old = await official.checkOneLeader();
     cluster.disconnect(old);
     await official.agree(size - 1);
-    // On the labs' network this blocks only requests. A reply uses the link of its request.
+    // Cut the links to the old leader. On the labs' network, this blocks only incoming requests.
+    // Replies to the old leader's own requests still arrive.
     t.world.begin({ id: 'deaf', kind: 'cut', to: ids[old]! });
     cluster.connect(old);
     await t.sleep(1000);

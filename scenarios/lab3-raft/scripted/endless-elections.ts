@@ -4,13 +4,14 @@ import { Voters } from './voters.ts';
 const DURATION_MS = 30_000;
 
 /**
- * No server can win, so the servers of each pair keep voting for each other, at every phase of
- * their election timers. A server that does not reset its timer when it grants a vote soon becomes
- * a candidate right after a vote.
+ * Checks that granting a vote resets the election timer. The servers are partitioned into pairs, so
+ * none can win and the two servers of a pair keep voting for each other. Without the reset, a
+ * server sometimes starts an election right after it has voted, which the test detects.
  */
 export const endlessElections: ScriptedTest = {
   name: 'raft/endless-elections',
-  description: 'pairs of servers vote for each other for 30 s; a vote restarts the election timer',
+  description:
+    'pairs of servers vote for each other for 30 s; each vote must reset the election timer',
   servers: 5,
   atLeast: { leaders: 1 },
   async script(official, cluster, t) {

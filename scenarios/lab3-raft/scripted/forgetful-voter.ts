@@ -2,7 +2,10 @@ import type { ScriptedTest } from '../scripted.ts';
 
 type Script = Parameters<ScriptedTest['script']>;
 
-/** Speeds up the restarted server's clock, so that it is the first to request votes. */
+/**
+ * Clock drift that makes a restarted server's clock run 50% fast, so that the server is the first
+ * to start an election.
+ */
 const DRIFT_PPM = 500_000;
 const FAST_MS = 2000;
 
@@ -45,7 +48,8 @@ async function voteAgain(...[official, cluster, t]: Script): Promise<void> {
   cluster.restart(voter);
   cluster.restart(behind);
   t.world.begin({ id: 'fast', kind: 'clock', node: ids[behind]!, driftPpm: DRIFT_PPM });
-  // The fast server may be unable to win, and would then keep the other one from winning.
+  // End the clock drift after a while. If the server with the fast clock cannot win, its frequent
+  // elections would keep the other server from winning.
   void t.sleep(FAST_MS).then(() => t.world.lift('fast'));
   const next = await official.checkOneLeader();
   const [old, young] = [await cluster.state(leader), await cluster.state(next)];

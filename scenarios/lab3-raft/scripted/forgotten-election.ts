@@ -1,15 +1,20 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Speeds up a restarted server's clock, so that it is the first to request votes. */
+/**
+ * Clock drift that makes a restarted server's clock run 50% fast, so that the server is the first
+ * to start an election.
+ */
 const DRIFT_PPM = 500_000;
 const FAST_MS = 1000;
-/** Long enough for a restarted server to reply to a heartbeat, in ms. */
+/** Time to wait for a restarted server to reply to a heartbeat, in ms. */
 const HEARTBEATS_MS = 250;
 
 /**
- * Servers crash in a term in which they have stored no entry and granted no vote to a peer, so no
- * other write has saved the term for them. A leader must still remember its vote for itself, and a
- * follower must remember the term of a heartbeat. The cluster's own checks judge the run.
+ * Checks that a new term is persisted even if nothing else changes. A leader crashes right after
+ * its election, and must remember its vote for itself. A follower crashes after a heartbeat, and
+ * must remember the heartbeat's term. Neither has stored an entry or voted for a peer in that term,
+ * which would have saved the term as a side effect. The invariants that `Cluster` always checks
+ * detect a violation.
  */
 export const forgottenElection: ScriptedTest = {
   name: 'raft/forgotten-election',
@@ -35,7 +40,8 @@ export const forgottenElection: ScriptedTest = {
     reboot(leader);
     cluster.restart(behind);
     t.world.begin({ id: 'fast', kind: 'clock', node: cluster.ids[behind]!, driftPpm: DRIFT_PPM });
-    // The fast server may be unable to win, and would then keep the other one from winning.
+    // End the clock drift after a while. If the server with the fast clock cannot win, its frequent
+    // elections would keep the other server from winning.
     await t.sleep(FAST_MS);
     t.world.lift('fast');
     await official.checkOneLeader();

@@ -3,8 +3,9 @@ import type { ScriptedTest } from '../scripted.ts';
 const UNCOMMITTED_COMMANDS = 3;
 
 /**
- * A follower overwrites entries with one that commits only thanks to its acknowledgement, and then
- * crashes. After the restart it must have the new entry, not the overwritten ones.
+ * Checks that overwriting log entries is persisted. A follower replaces its conflicting entries
+ * with a new entry, which commits with the follower's acknowledgement. The follower then crashes,
+ * and must restart with the new entry instead of the old ones.
  */
 export const forgottenEntry: ScriptedTest = {
   name: 'raft/forgotten-entry',

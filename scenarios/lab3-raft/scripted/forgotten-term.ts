@@ -16,7 +16,8 @@ export const forgottenTerm: ScriptedTest = {
     const old = await official.checkOneLeader();
     const place = (offset: number): number => (old + offset) % size;
     const witness = place(1);
-    // Isolate the old leader and give it a command while the witness is down.
+    // Isolate the old leader and give it a command. Keep `witness`, the server under test, down so
+    // that it does not vote in the next election.
     cluster.disconnect(old);
     cluster.crash(witness);
     await cluster.start(old, official.command());
@@ -25,7 +26,7 @@ export const forgottenTerm: ScriptedTest = {
     cluster.disconnect(absent!);
     cluster.restart(witness);
     await official.agree(3);
-    // Restart the witness so that it can reach only the old leader.
+    // Restart the server under test, and connect it only to the old leader.
     cluster.crash(witness);
     for (const i of [young, helper!]) cluster.disconnect(i);
     cluster.connect(old);

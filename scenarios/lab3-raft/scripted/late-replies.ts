@@ -1,9 +1,15 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Number of commands lost with the leader's first term. It exceeds the number submitted later. */
+/**
+ * Number of commands that the first leader accepts but never commits. It exceeds the number of
+ * later commands, so that a stale reply appears to acknowledge all of the later ones.
+ */
 const LOST = 20;
 
-/** Skews the clocks so that the first leader times out before the others and is re-elected. */
+/**
+ * Clock drift, in parts per million. It speeds up the first leader and slows down the other
+ * servers, so that the first leader times out first and is re-elected.
+ */
 const DRIFT_PPM = 500_000;
 
 /**
@@ -32,7 +38,8 @@ export const lateReplies: ScriptedTest = {
     for (const i of others) cluster.connect(i);
     await official.agree(3);
     for (const i of [follower, first]) cluster.connect(i);
-    // If the follower becomes the leader, it cannot reach `first`, and the case cannot be built.
+    // Expect only four servers to apply the command, because `follower` may now be the leader, and
+    // its messages to `first` are held back. In that case the test ends early.
     await official.agree(size - 1);
     const second = await official.checkOneLeader();
     if (second === follower) return;

@@ -1,15 +1,19 @@
 import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Skews the clocks so that one chosen server is the first to request votes. */
+/**
+ * Clock drift, in parts per million. It speeds up one server and slows down the others, so that the
+ * fast server is the first to start an election.
+ */
 const DRIFT_PPM = 500_000;
 
 const POLL_MS = 5;
 const TIMEOUT_MS = 5000;
 
 /**
- * A candidate receives votes from one election during the next, which another server has won. It
- * must ignore them, because winning takes "votes from a majority ... for the same term" (§5.2).
+ * The votes for a candidate are delayed until the candidate is in a later term, which another
+ * server has won. The candidate must ignore those votes, because winning takes "votes from a
+ * majority ... for the same term" (§5.2).
  */
 export const lateVotes: ScriptedTest = {
   name: 'raft/late-votes',

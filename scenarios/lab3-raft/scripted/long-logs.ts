@@ -1,14 +1,18 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Number of entries that all logs share. It exceeds the usual batch limits of 64, 100 and 256. */
+/**
+ * Number of entries that all logs share. It exceeds the usual limits on the entries per
+ * AppendEntries request, such as 64, 100 and 256.
+ */
 const SHARED = 300;
 const LOST = 20;
 const AT_ONCE = 10;
 
 /**
- * A leader that backs up to the start of a long term first sends entries that the follower already
- * has, with a commit index far beyond them. The follower must not commit its own later entries:
- * "set commitIndex = min(leaderCommit, index of last new entry)" (Figure 2).
+ * Checks "set commitIndex = min(leaderCommit, index of last new entry)" (Figure 2). A leader backs
+ * up to the start of a term with hundreds of entries. If it limits its batch size, its first batch
+ * contains only entries that the follower already has, and leaderCommit is far beyond them. The
+ * follower must not commit the conflicting entries that follow the batch in its own log.
  */
 export const longLogs: ScriptedTest = {
   name: 'raft/long-logs',
@@ -32,7 +36,8 @@ export const longLogs: ScriptedTest = {
     const second = await official.checkOneLeader();
     await start(second, LOST / 2);
     await official.agree(2);
-    // Force a third leader, which does not know where the logs diverge.
+    // Force another election, so that the new leader has to search for the index at which the first
+    // leader's log diverges.
     cluster.disconnect(second);
     cluster.connect(first);
     await official.agree(2);

@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { Official } from '../assertions.ts';
 import type { Cluster } from '../cluster.ts';
 import { isPositive, termOf } from '../invariants/observed-message.ts';
@@ -15,7 +16,7 @@ const SETTLE_MS = 8000;
  */
 export const manyTerms: ScriptedTest = {
   name: 'raft/many-terms',
-  description: 'a server that is leader for the fifth time sends no more than in its first term',
+  description: 'after 12 leader changes, an idle cluster sends about as many RPCs as before',
   servers: 3,
   atLeast: { leaders: TERMS },
   async script(official, cluster, t) {
@@ -40,8 +41,9 @@ export const manyTerms: ScriptedTest = {
 };
 
 /**
- * Checks "Reply false if term < currentTerm" (Figure 2, both RPCs). A deposed leader has not voted
- * in the new term and all logs are equal, so the term is its only reason to reject an old request.
+ * Checks "Reply false if term < currentTerm" (Figure 2, both RPCs) by delivering requests again in
+ * later terms. All logs are equal, and a deposed leader has not voted in the new term. A deposed
+ * leader that omits the term check therefore has no other reason to reject such a request.
  */
 export const oldRequests: ScriptedTest = {
   name: 'raft/old-requests',
@@ -54,15 +56,21 @@ export const oldRequests: ScriptedTest = {
   async script(official, cluster, t) {
     const { ids } = cluster;
     const terms = new Map<string, number>();
-    // Mark requests as stale when they arrive, because the term may change before the reply is
-    // sent.
-    const old = new Map<unknown, string>();
+    // The requests that were from an earlier term when they arrived, each with the failure to
+    // report if the server accepts it. This is decided on arrival, because the server's term may
+    // change before it replies.
+    const old = new Map<unknown, Problem>();
     cluster.whenSpoken = (id, message) => {
       const { method, args, reply, isOwn } = message;
       const [term = Infinity, own = 0] = [termOf(message), terms.get(id)];
       if (!isOwn && reply === undefined && term < own) {
         t.count('old requests');
-        old.set(args, `${id} is in term ${own} at least, and grants ${method} of term ${term}`);
+        old.set(args, {
+          kind: `${id} is in term ${own} at least, and grants ${method} of term ${term}`,
+          message:
+            `${id} accepted a stale ${method} request from term ${term}, although it had ` +
+            `already reached term ${own}`,
+        });
       } else if (isOwn && (isPositive(reply, 'voteGranted') || isPositive(reply, 'success'))) {
         t.expect('requests of earlier terms are refused', !old.has(args), () => old.get(args)!);
       }
@@ -76,7 +84,10 @@ export const oldRequests: ScriptedTest = {
   },
 };
 
-/** Forces an election by disconnecting the leader. A crash would also stop any leaked tasks. */
+/**
+ * Forces an election by disconnecting the leader. It does not crash the leader, because a crash
+ * would also stop the leftover background tasks that the test looks for.
+ */
 async function deposeLeader(official: Official, cluster: Cluster): Promise<void> {
   const leader = await official.checkOneLeader();
   cluster.disconnect(leader);

@@ -8,8 +8,10 @@ const TIMEOUT_MS = 10_000;
 const POLL_MS = 50;
 
 /**
- * Checks that a follower applies a snapshot even if no command follows it. In other tests, the next
- * command wakes the applier. In one round here, the snapshot is all that the follower lacks.
+ * Checks that a follower delivers a snapshot to its service even if no command follows. In other
+ * tests, the next command wakes the task that applies entries, which hides a missing wake-up. The
+ * rounds end at different indices, so that in one of them the leader's snapshot covers its whole
+ * log.
  */
 export const onlySnapshot: ScriptedTest = {
   name: 'raft/only-snapshot',

@@ -3,16 +3,19 @@ import type { ScriptedTest } from '../scripted.ts';
 /** Maximum time that the service takes to apply one entry, in ms of its server's clock. */
 const APPLY_MS = 20;
 
-/** Slows one server's clock and speeds up the others, so that its service falls behind. */
+/**
+ * Clock drift, in parts per million. It slows down one server and speeds up the others, so that the
+ * slow server's service falls behind.
+ */
 const DRIFT_PPM = 500_000;
 
 const FIRST = 60;
 const SECOND = 30;
 
 /**
- * A follower's service is far behind when the leader's snapshot arrives. Before it gets to that
- * snapshot, the service takes its own at indices that the log no longer holds. Raft must ignore
- * them.
+ * A follower installs the leader's snapshot while its service is still applying much older entries.
+ * The service then takes its own snapshots at indices that the log no longer contains. Raft must
+ * ignore these older snapshots.
  */
 export const slowService: ScriptedTest = {
   name: 'raft/slow-service',

@@ -5,7 +5,8 @@ const SNAPSHOT_EVERY = 8;
 /** Maximum time that a service takes to write a snapshot, in ms. */
 const SNAPSHOT_MS = 200;
 /**
- * Delay of the follower's replies, in ms. It keeps the leader's view of the follower out of date.
+ * Delay of the follower's replies, in ms. It makes the leader believe that the follower is further
+ * behind than it is.
  */
 const LATE_MS = 300;
 
@@ -35,7 +36,8 @@ export const slowSnapshots: ScriptedTest = {
       for (let n = 1; n < SNAPSHOT_EVERY; n++) await cluster.start(leader, official.command());
       await official.agree();
       await t.sleep(SNAPSHOT_MS);
-      // Make the leader send the snapshot now, before the follower's replies arrive.
+      // Submit another command, so that the leader sends its new snapshot before the follower's
+      // delayed replies show that the follower does not need it.
       await official.agree();
       await t.sleep(2 * LATE_MS);
     }

@@ -7,16 +7,20 @@ const SERVERS = 5;
 /** Time at which the two stale servers are reconnected and two others crash, in ms. */
 const TURN_MS = 8000;
 
-/** The maximum clock drift. It shortens the stale servers' election timeouts to two thirds. */
+/**
+ * Clock drift that makes the servers with stale logs run 50% fast, which is the maximum. It
+ * shortens their election timeouts to two thirds.
+ */
 const DRIFT_PPM = 500_000;
 
 /** Number of commands that the stale servers miss. */
 const COMMANDS = 5;
 
 /**
- * Two of the three running servers have stale logs and fast clocks, so they keep starting elections
- * that they cannot win. The third can only become a candidate if it resets its election timer when
- * it grants a vote, and not on every request (Figure 2, followers).
+ * Checks that a denied vote request does not reset the election timer (Figure 2, followers). Two of
+ * the three running servers have stale logs and fast clocks, so they keep starting elections that
+ * they cannot win. If their requests reset the timer of the third server, it never becomes a
+ * candidate, and no leader is elected.
  */
 export const staleCandidates: ScriptedTest = {
   name: 'raft/stale-candidates',

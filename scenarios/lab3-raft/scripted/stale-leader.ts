@@ -17,7 +17,8 @@ export const staleLeader: ScriptedTest = {
     cluster.disconnect(old);
     await official.agree(size - 1);
     const next = await official.checkOneLeader();
-    // Use a clog to hold back replies too. On the labs' network, a cut would block only requests.
+    // Use a `clog` fault, which holds back all messages to the old leader. On the labs' network, a
+    // `cut` would block only requests and let replies through.
     t.world.begin({ id: 'deaf', kind: 'clog', from: ids, to: ids[old]! });
     cluster.connect(old);
     cluster.crash(next);

@@ -1,13 +1,13 @@
 import type { ScriptedTest } from '../scripted.ts';
 
-/** Length of the idle period. */
+/** Length of the period in which no commands are submitted, in ms. */
 const QUIET_MS = 20_000;
-/** Length of the window in which RPCs are counted. */
+/** Length of the window in which RPCs are counted, in ms. */
 const SPAN_MS = 5000;
 const COMMANDS = 20;
 const POLL_MS = 1;
-/** Timeout for one command to commit. It allows for waiting until the next heartbeat. */
 const SPAN_S = SPAN_MS / 1000;
+/** Timeout for one command to commit, in ms. It allows for a leader that waits for a heartbeat. */
 const TIMEOUT_MS = 2000;
 
 /**
@@ -48,21 +48,21 @@ export const steady: ScriptedTest = {
     await official.agree();
     const atFirst = await pace();
     const calls = await callsMade();
-    const expectPace = async (when: string): Promise<void> => {
+    const expectPace = async (phaseInKind: string, phase: string): Promise<void> => {
       const state = await cluster.state(leader);
       const isLeading = state?.isLeader === true && state.term === term;
       t.expect('a leader stays without failures', isLeading, () => ({
         kind: `s${leader} led term ${term}; it is in ${state?.term} by now`,
         message:
-          `s${leader} was the leader of term ${term}, but lost leadership although nothing ` +
-          `failed; it is now in term ${state?.term}`,
+          `s${leader} was the leader of term ${term}, but lost leadership although it never ` +
+          `crashed or lost its majority; it is now in term ${state?.term}`,
       }));
       const now = await pace();
       t.expectWithin('commands keep their pace', now <= 3 * atFirst + 20, () => {
         const [first, later] = [atFirst, now].map(Math.round);
         return {
-          kind: `a command took ${first} ms at first, and ${later} ms ${when}`,
-          message: `committing a command took ${first} ms at the start, but ${later} ms ${when}`,
+          kind: `a command took ${first} ms at first, and ${later} ms ${phaseInKind}`,
+          message: `committing a command took ${first} ms at the start, but ${later} ms ${phase}`,
         };
       });
     };
@@ -75,7 +75,7 @@ export const steady: ScriptedTest = {
         `the idle cluster sent ${calls} RPCs in ${SPAN_S} s at the start, but only ` +
         `${callsLater} after a long idle period`,
     }));
-    await expectPace('after a quiet time');
+    await expectPace('after a quiet time', 'after a long idle period');
 
     cluster.crash((leader + 1) % cluster.size);
     const callsToDead = await callsMade();
@@ -87,6 +87,6 @@ export const steady: ScriptedTest = {
         `after a crash, the number of RPCs per ${SPAN_S} s grew from ${callsToDead} ` +
         `to ${callsToDeadLater}`,
     }));
-    await expectPace('with a server that is down');
+    await expectPace('with a server that is down', 'after a follower crashed');
   },
 };

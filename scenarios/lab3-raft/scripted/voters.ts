@@ -2,21 +2,22 @@ import type { Cluster } from '../cluster.ts';
 import { isPositive, termOf, type ObservedMessage } from '../invariants/observed-message.ts';
 
 /**
- * A vote request this soon after voting is premature, in ms. Any valid election timeout is longer,
- * since the labs send a heartbeat every 100 ms.
+ * If a server starts an election less than this many ms after it granted a vote, its vote request
+ * counts as premature. Any valid election timeout is longer, because the labs send a heartbeat
+ * every 100 ms.
  */
 const AT_ONCE_MS = 40;
 
 /** Number of premature vote requests that are tolerated, because a few can occur by chance. */
 const CHANCE = 2;
 
-/** Number of premature vote requests that a failure lists. */
+/** Maximum number of premature vote requests that are listed in the failure message. */
 const SHOWN = 5;
 
 /** Detects servers that request votes right after voting for another server. */
 export class Voters {
-  /** A description of each premature vote request. */
-  private readonly hasty: string[] = [];
+  /** The premature vote requests: the sender, its new term, and the time since its last vote. */
+  private readonly hasty: { id: string; term: number; afterMs: number }[] = [];
   private readonly cluster: Cluster;
   /** The last vote of each server. */
   private readonly votes = new Map<string, { readonly term: number; readonly atMs: number }>();
@@ -25,12 +26,24 @@ export class Voters {
     this.cluster = cluster;
   }
 
-  /** Fails the run if more vote requests were premature than chance can explain. */
+  /**
+   * Fails the run if there were more than `CHANCE` premature vote requests, which are those sent
+   * right after the sender granted a vote.
+   */
   expectPatience(): void {
     const { hasty, cluster } = this;
-    cluster.t.expectWithin('who has voted waits', hasty.length <= CHANCE, () =>
-      hasty.slice(0, SHOWN).join('; '),
-    );
+    cluster.t.expectWithin('who has voted waits', hasty.length <= CHANCE, () => {
+      const shown = hasty.slice(0, SHOWN);
+      const kinds = shown.map(
+        ({ id, term, afterMs }) =>
+          `${id} asks for votes in term ${term}, ${afterMs} ms after it has voted`,
+      );
+      const messages = shown.map(
+        ({ id, term, afterMs }) =>
+          `${id} started an election for term ${term} only ${afterMs} ms after it granted a vote`,
+      );
+      return { kind: kinds.join('; '), message: messages.join('; ') };
+    });
   }
 
   onMessage(id: string, message: ObservedMessage): void {
@@ -44,8 +57,7 @@ export class Voters {
       const isNew =
         vote !== undefined && term > vote.term && (view?.role ?? 'candidate') === 'candidate';
       if (isNew && now - vote.atMs < AT_ONCE_MS) {
-        const after = Math.round(now - vote.atMs);
-        this.hasty.push(`${id} asks for votes in term ${term}, ${after} ms after it has voted`);
+        this.hasty.push({ id, term, afterMs: Math.round(now - vote.atMs) });
       }
     } else if (term > (vote?.term ?? 0) && this.hasVoted(id, message)) {
       votes.set(id, { term, atMs: now });
@@ -53,7 +65,8 @@ export class Voters {
   }
 
   /**
-   * Returns true if the server has voted for a peer. Also uses the view, since reply formats vary.
+   * Returns true if the server has voted for a peer. Checks both the reply and the server's
+   * `votedFor`, because a user's Raft may name the fields of its replies differently.
    */
   private hasVoted(id: string, { reply }: ObservedMessage): boolean {
     const vote = this.cluster.viewOf(id)?.votedFor;

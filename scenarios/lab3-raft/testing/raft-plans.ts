@@ -3,7 +3,7 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import type { Scenario } from '../../../harness/define/scenario.ts';
 import { clientIntents, faultActions, plans } from '../../../testing/index.ts';
 
-/** Length of the fault phase. It begins with the first election, while commands are submitted. */
+/** Length of the fault phase, in ms. The phase overlaps the first election and the commands. */
 const CHAOS_MS = 2000;
 const params = fc.constant({
   servers: 3,
@@ -19,7 +19,8 @@ const params = fc.constant({
 export function raftPlans(scenario: Scenario): fc.Arbitrary<Plan> {
   return plans(scenario, {
     params,
-    // Only servers are fault targets, because the clients run inside the tester.
+    // Inject faults only into servers. The clients are part of the test script, not simulated
+    // nodes.
     faults: faultActions({ nodes: ['s0', 's1', 's2'], untilMs: CHAOS_MS, most: 8 }),
     clients: clientIntents(fc.record({ op: fc.constant('append'), thinkMs: fc.nat(300) }), {
       clients: 2,
