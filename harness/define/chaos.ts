@@ -10,7 +10,10 @@ import type { Phases } from './phases.ts';
 import type { ClientPlan, Decisions } from './plan.ts';
 import type { DrawStream } from './scenario.ts';
 
-/** Names of the profiles that a run may use. Each run draws one from each list. */
+/**
+ * The network, disk, clock and hardware profiles that a run may use, by name. Each run picks one
+ * profile from each list at random. `profiles` lists the network profiles.
+ */
 export interface Worlds {
   readonly profiles: readonly string[];
   /** Disk profiles. Default: `perfect`. */
@@ -21,7 +24,10 @@ export interface Worlds {
   readonly hardware?: readonly string[] | undefined;
 }
 
-/** Draws the profiles and the event order of a run, each from its own random stream. */
+/**
+ * Picks a run's network, disk, clock and hardware profiles, and the order of simultaneous events
+ * (FIFO or random). Each choice uses its own random stream.
+ */
 export function drawWorld(
   stream: DrawStream,
   { profiles, disks = ['perfect'], clocks = ['perfect'], hardware = ['ideal'] }: Worlds,
@@ -84,8 +90,8 @@ export function chaosWindow({ warmUpMs, chaosMs }: Pick<Phases, 'warmUpMs' | 'ch
 }
 
 /**
- * Returns a fault target that picks one of the named roles per fault. Roles are defined in {@link
- * Scenario.selectors}.
+ * Returns a fault target that picks one of the named roles, such as `leader`, for each fault.
+ * {@link Scenario.selectors} maps each role name to nodes.
  */
 export function roles(...names: readonly string[]): AimedFaults['node'] {
   return { oneOf: names.map((select) => ({ select })) };
@@ -94,7 +100,10 @@ export function roles(...names: readonly string[]): AimedFaults['node'] {
 /** Options of {@link planChaos}. */
 export interface ChaosPlan extends Worlds, Omit<Chaos, 'clients'> {
   readonly clients: readonly ClientPlan[];
-  /** Additional nodes that suffer the same faults as the clients. Default: none. */
+  /**
+   * Nodes that are neither servers nor clients, but suffer the same faults as the clients. Default:
+   * none.
+   */
   readonly others?: readonly string[] | undefined;
   /** Faults to inject in addition to the random ones. Default: none. */
   readonly faults?: readonly FaultAction[] | undefined;
@@ -133,8 +142,9 @@ export function planChaos(
 }
 
 /**
- * Draws the faults of a run: a random subset of the fault kinds, plus the faults aimed at roles.
- * The faults stay within the budget, unless `safetyOnly` is set.
+ * Draws the faults of a run: faults of a random subset of the kinds, plus the faults that target a
+ * role such as the leader. Unless `safetyOnly` is set, the faults stay within `budget`, which
+ * limits them to what the system can tolerate.
  */
 export function drawChaos(
   stream: DrawStream,

@@ -112,7 +112,11 @@ function checkFigure(file: string, figure: Figure, pack: Pack): void {
   );
   throwIfProblem(file, `figure ${name}: "brokenBy"`, unknownBug);
   if (kind === 'calibrated' && calibratedOn === undefined) {
-    throwIfProblem(file, `figure ${name}`, '"calibratedOn" is missing: say what was fitted');
+    throwIfProblem(
+      file,
+      `figure ${name}`,
+      '"calibratedOn" is missing: name the results that the constants were fitted to',
+    );
   }
   const { params } = scenarioOf(file, `figure ${name}: "scenario"`, scenario, pack);
   const known = Object.keys(params.shape);
@@ -146,7 +150,8 @@ function scenarioOf(file: string, what: string, name: string, { scenarios }: Pac
 }
 
 /**
- * Checks that a known bug names scenarios of its own pack and replaces only layers that they have.
+ * Checks that a known bug names only scenarios of its own pack, and that every layer (replaceable
+ * component) that the bug replaces exists in those scenarios.
  */
 function checkBug(file: string, { id, scenarios, layers = {} }: Specimen, pack: Pack): void {
   for (const name of scenarios) {
@@ -172,8 +177,9 @@ class UniqueNames {
     const key = `${of} ${name}`;
     const other = this.taken.get(key);
     if (other !== undefined) {
-      const where = other === file ? '' : `; the other is in ${other}`;
-      throw new PackError(file, `two ${of} are called "${name}"${where}`);
+      const duplicate = `two ${of} are called "${name}"`;
+      const problem = other === file ? duplicate : `${duplicate}; the other is in ${other}`;
+      throw new PackError(file, problem);
     }
     this.taken.set(key, file);
   }

@@ -5,7 +5,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /** The state of all nodes after one event. Do not keep it, because the next event modifies it. */
 export interface ClusterState<F = Fields> {
-  /** The virtual time of the event, in ms. */
+  /** The virtual time at which this state was captured, in ms. */
   readonly nowMs: number;
   /** The scenario's parameters. */
   readonly params: Readonly<Record<string, unknown>>;
@@ -17,8 +17,8 @@ export interface ClusterState<F = Fields> {
   /** The client operations that have started so far, oldest first. */
   readonly operations: readonly ClientOperation[];
   /**
-   * Returns a node by ID, or an empty state if there is no such node. The ID `''` holds the state
-   * that the scenario revealed for no particular node.
+   * Returns the state of the node with this ID, or an empty state if there is no such node. Pass
+   * `''` to get the cluster-wide state, which the scenario reports with `t.reveal(view, '', ...)`.
    */
   node(id: string): NodeState<F>;
 }
@@ -29,8 +29,8 @@ export interface NodeState<F = Fields> {
   readonly status: 'up' | 'down' | 'paused';
   readonly isClient: boolean;
   /**
-   * The latest value of each field that the node has shown. A node that is down keeps its last
-   * values, and a restart clears them.
+   * The latest value of each field that the node has published with `env.show`. A node that is down
+   * keeps its last values, and a restart clears them.
    */
   readonly fields: Partial<F>;
   /**
@@ -38,7 +38,7 @@ export interface NodeState<F = Fields> {
    * that report events, such as `{ accepted: { n, value } }`.
    */
   readonly updates: readonly FieldUpdate<F>[];
-  /** Returns the entries of the node's `log` view with this name, without compacted ones. */
+  /** Returns the node's entries in the `log` view named `view`. Compacted entries are omitted. */
   log(view: string): readonly StoredEntry[];
   /** Returns the rows of the node's `table` view with this name, by key. */
   table(view: string): ReadonlyMap<string, Readonly<Record<string, string | number>>>;
@@ -52,9 +52,11 @@ export interface NodeState<F = Fields> {
 /** The effect of one `env.show` call that changed at least one field. */
 export interface FieldUpdate<F = Fields> {
   readonly atMs: number;
-  /** The fields that changed. A field that was shown again with an identical value is omitted. */
+  /**
+   * The fields that this `env.show` call changed. A field whose value stayed the same is omitted.
+   */
   readonly changed: Partial<F>;
-  /** All of the node's fields after the call. */
+  /** All of the node's fields after the `env.show` call. */
   readonly fields: Partial<F>;
 }
 

@@ -29,9 +29,11 @@ export interface NodeLook {
   readonly role?: string | undefined;
   /** A second line inside the node, such as `term 4`. Keep it under 10 characters. */
   readonly detail?: string | undefined;
-  /** The emphasis of the role. `strong` draws a heavy outline, and `bad` a red one. */
+  /** How the node is emphasized. `strong` draws a heavy outline, and `bad` draws a red outline. */
   readonly tone?: Tone | undefined;
-  /** The fill colour, such as the node's term. Default: the colour of the tone. */
+  /**
+   * A value that selects the fill colour, such as the node's term. Default: the colour of `tone`.
+   */
   readonly color?: ColorKey | undefined;
   /** A timeout or lease, drawn as an arc around the node that shrinks as the time runs out. */
   readonly timer?: NodeTimer | undefined;
@@ -51,7 +53,7 @@ export interface NodeTimer {
 export interface ClientRequest {
   /** The menu entry, such as `Append to k0`. */
   readonly label: string;
-  /** The operation, in the form that the scenario's `plan` gives to its clients. */
+  /** The operation to send, in the same form as the client operations in the scenario's plans. */
   readonly intent: Intent;
 }
 
@@ -66,7 +68,7 @@ export interface ClusterView<F = Fields> {
    * first cluster view of its pack that matches. Default: all scenarios.
    */
   readonly scenarios?: readonly string[];
-  /** Default: `ring`. */
+  /** How the servers are arranged in the diagram. Default: `ring`. */
   readonly layout?: Layout;
   /** Returns the title of a server's box in a `groups` or `regions` layout, such as `Group 1`. */
   groupOf?(id: string): string | undefined;
@@ -75,14 +77,15 @@ export interface ClusterView<F = Fields> {
   /** Returns true for a node that is not drawn, such as an auditor. Its messages are hidden too. */
   isHidden?(id: string): boolean;
   /**
-   * Returns the appearance of a server or client. Default: the role is the field that colours the
-   * strip of the pack's `fields` view, or else the field `role`.
+   * Returns the appearance of a server or client. By default, the node's caption is the value of
+   * the field named in `strip` of the pack's `fields` view, or else the value of the field `role`.
    */
   node?(node: NodeState<F>, state: ClusterState<F>): NodeLook;
   /**
    * Returns a sentence about an event that changed a node's fields, such as `s0 won the election
-   * for term 2.` The sentence appears under "What just happened", and the Step button stops there.
-   * If this returns undefined, the viewer uses the `told` text of the messages that the event sent.
+   * for term 2.` The sentence appears under "What just happened", and the Step button stops at the
+   * event. If `narrate` returns undefined, the viewer describes the messages that the event sent
+   * instead, using their `MessageLabel.told` text.
    * @param before the node's fields before the event
    */
   narrate?(node: NodeState<F>, before: Partial<F>, state: ClusterState<F>): string | undefined;
@@ -96,8 +99,9 @@ export interface ClusterView<F = Fields> {
   /** The requests that a user can send. Default: the first operation of the plan's first client. */
   readonly requests?: readonly ClientRequest[];
   /**
-   * The run that opens for free play. It should have no faults of its own and a long fault phase.
-   * Default: the run of the pack's first lesson, or else the pack's first scenario.
+   * The run that the playground opens when the user experiments outside of a lesson. The user
+   * injects the faults, so the run should have none of its own, and a long fault phase. Default:
+   * the run of the pack's first lesson, or else the pack's first scenario.
    */
   readonly playground?: RunSpec;
 }

@@ -39,7 +39,10 @@ export function runtimeDifferences(
   ].filter((setting) => setting.first !== setting.second);
 }
 
-/** Says whose code runs as one layer of a lab. */
+/**
+ * Records whether one component of a lab, such as Raft, runs the user's code or Faultlab's
+ * reference implementation.
+ */
 export interface LayerOrigin {
   /** The number of the lab, as in the current edition of the course. */
   readonly lab: number;

@@ -5,17 +5,26 @@ import type { Pack } from './pack.ts';
 import type { Layers, Scenario } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
-/** Replacements for some layers. A layer that is an object, such as the rules, may be partial. */
+/**
+ * Replacements for some of a scenario's layers (its replaceable components). If a layer is an
+ * object of functions, the replacement may contain only some of those functions.
+ */
 type Replaced<L extends Layers> = {
   readonly [Name in keyof L]?: L[Name] extends (...args: never[]) => unknown
     ? L[Name]
     : Partial<L[Name]>;
 };
 
-/** Defines a known bug. By default it replaces a rule and causes a safety violation. */
+/**
+ * Defines a known bug. Unless stated otherwise, the bug replaces one of the protocol's decision
+ * functions (`seam: 'rule'`) and causes a safety violation (`class: 'safety'`).
+ */
 export interface Bug<L extends Layers = Layers>
   extends Omit<Specimen, 'seam' | 'class' | 'layers'>, Partial<Pick<Specimen, 'seam' | 'class'>> {
-  /** The buggy layers. Omitted parts are taken from the first of {@link Specimen.scenarios}. */
+  /**
+   * The buggy components that replace the correct ones. If a component is an object of functions,
+   * the functions that are not given come from the first scenario in {@link Specimen.scenarios}.
+   */
   readonly layers?: Replaced<L>;
 }
 
@@ -25,7 +34,10 @@ export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
   readonly title?: string;
   /** Known bugs that `--bug` can enable. Default: none. */
   readonly bugs?: readonly Bug[];
-  /** The wording that reports use instead of some check names, in all scenarios. Default: none. */
+  /**
+   * Titles that reports print instead of the checks' stored names, keyed by check name. They apply
+   * to all scenarios of the pack. Default: none.
+   */
   readonly checkTitles?: CheckTitles;
 }
 
@@ -64,8 +76,8 @@ export function definePack({ bugs = [], checkTitles, ...definition }: PackDefini
 }
 
 /**
- * Returns an error message if a bug replaces nothing or misspells a rule's name. Such a bug would
- * silently run the correct code.
+ * Returns an error message if a bug's `layers` is empty, or names a function that the replaced
+ * object does not have. Such a bug would silently run the correct code.
  */
 function layerProblem({ layers }: Bug, scenario: Scenario): string | undefined {
   if (layers === undefined) return undefined;

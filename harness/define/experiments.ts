@@ -24,6 +24,7 @@ export function experiments<S extends ParamsSchema, L extends Layers, C>(
   shared: Omit<ScenarioDefinition<S, L, C>, 'name' | 'description'>,
 ): (own: Experiment<S, L, C>) => TypedScenario<S, L, C> {
   const { setup } = shared;
-  // `setup` comes last because `own` may be a copy of a scenario with a different `setup`.
+  // The shared `setup` must override `own.setup`, which exists if the caller built `own` by
+  // spreading another scenario.
   return (own) => defineScenario<S, L, C>({ ...shared, ...own, setup });
 }

@@ -16,7 +16,10 @@ export interface FigureCurve {
   readonly name: string;
   /** The scenario parameters that distinguish this curve from the others. */
   readonly set: JsonObject;
-  /** Allowed deviation from the paper's value, as a fraction (0.04) or as separate bounds. */
+  /**
+   * The allowed deviation from the paper's value, as a fraction: 0.04 allows 4% in either
+   * direction. A pair gives separate fractions for deviations below and above the paper's value.
+   */
   readonly tolerance: number | readonly [below: number, above: number];
   /** The x values of the points that must be within the tolerance. Default: all points. */
   readonly judged?: readonly number[] | undefined;
@@ -35,9 +38,15 @@ export interface Figure {
   readonly title: string;
   /** Citation for the reference values. */
   readonly source: string;
-  /** How much the figure proves. Figures of the built-in systems must state it. */
+  /**
+   * Where the reference values come from, and whether the simulation was fitted to them. Required
+   * for the figures of built-in systems.
+   */
   readonly kind?: FigureKind | undefined;
-  /** For a `calibrated` figure, the end of the sentence "Calibrated on ...": what was fitted. */
+  /**
+   * For a `calibrated` figure, the paper's results that the constants were fitted to. The text
+   * completes the sentence "Calibrated on ...".
+   */
   readonly calibratedOn?: string | undefined;
   /**
    * The ID of a known bug that pushes the figure out of tolerance. This shows that the figure
@@ -51,9 +60,9 @@ export interface Figure {
   /** Labels of the axes. */
   readonly axes: { readonly x: string; readonly y: string };
   /**
-   * The parameter on the x axis. Each point is the mean of its own runs. If unset, the figure is a
-   * distribution: each curve has one set of runs, and x is the percentage of them that measure less
-   * than y.
+   * The scenario parameter on the x axis. Each point is the mean of the runs with that value. If
+   * unset, each curve shows the distribution of one set of runs: the point (x, y) means that x% of
+   * the runs measured less than y.
    */
   readonly vary?: string | undefined;
   /** Number of runs per point (per curve for a distribution), unless the curve overrides it. */
@@ -61,12 +70,15 @@ export interface Figure {
   readonly curves: readonly FigureCurve[];
 }
 
-/** Returns the label of a figure's reference values. Only the paper's own are called "paper". */
+/**
+ * Returns the label for a figure's reference values: `paper` if they are the paper's measurements,
+ * and otherwise the figure's kind.
+ */
 export function referenceLabel({ kind }: Pick<Figure, 'kind'>): 'paper' | 'formula' | 'bound' {
   return kind === 'formula' || kind === 'bound' ? kind : 'paper';
 }
 
-/** Returns a sentence that says how much a figure proves, or undefined if it has no kind. */
+/** Returns a sentence that explains the figure's `kind`, or undefined if it has no kind. */
 export function describeKind({ kind, calibratedOn }: Figure): string | undefined {
   const sentences: Readonly<Record<FigureKind, string>> = {
     predicted: "Predicted: no constant was fitted to the paper's results.",

@@ -15,9 +15,11 @@ export interface HistoryLine {
   status: 'ok' | 'pending' | 'failed';
   readonly input: unknown;
   output?: unknown;
-  /** Virtual times of the call and the return, in µs, and the event in which it returned. */
+  /** The virtual time of the call, in µs. */
   readonly invokedUs: number;
+  /** The virtual time of the return, in µs. */
   completedUs?: number;
+  /** The number of the simulator event in which the operation returned. */
   event?: number;
   /** System-specific metadata, such as a log index or a commit timestamp. */
   tags?: Readonly<Record<string, string | number>>;

@@ -1,17 +1,23 @@
 import type { Layers } from './scenario.ts';
 import type { Specimen } from './specimen.ts';
 
-/** The code under test, which may replace any subset of a scenario's layers. */
+/**
+ * The code under test. It may replace any of a scenario's layers, which are the scenario's
+ * replaceable components.
+ */
 export interface Implementation {
   /** The path of the user's file, or the ID of a known bug. */
   readonly name: string;
-  /** True if its events take a lot of real time. Such code gets a lower event limit. */
+  /**
+   * True if the code needs much wall-clock time per simulator event. Runs of such code are stopped
+   * after fewer events.
+   */
   readonly isSlow?: boolean | undefined;
   /** Evaluates the code with fresh module state. Called once per incarnation of each node. */
   evaluate(): Layers;
 }
 
-/** The reference implementation, which replaces no layer. */
+/** The reference implementation. It replaces none of the scenario's own components. */
 export const ours: Implementation = { name: 'ours', evaluate: () => ({}) };
 
 /** Returns the reference implementation, with the known bug enabled if one is given. */
@@ -24,9 +30,9 @@ export function withSpecimen(specimen: Specimen | undefined): Implementation {
 /** A run with more events than this is assumed never to end. */
 const MAX_EVENTS = 20_000_000;
 /**
- * The event limit for slow code, so that an endless run is stopped after minutes instead of an
- * hour. It is many times what a correct solution of any lab needs. Long runs get
- * `MAX_SLOW_EVENTS_PER_MS` events per ms of their time limit instead.
+ * The event limit for an implementation that sets `isSlow`. It stops an endless run after minutes
+ * instead of an hour, and is still many times what a correct solution of any lab needs. If a run's
+ * virtual time limit in ms times `MAX_SLOW_EVENTS_PER_MS` is higher, that product is the limit.
  */
 const MAX_SLOW_EVENTS = 2_000_000;
 const MAX_SLOW_EVENTS_PER_MS = 2;

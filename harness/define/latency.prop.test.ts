@@ -39,7 +39,7 @@ test('each percentile is the nearest-rank latency of the completed operations', 
           const within = (bound: (ms: number) => boolean): number =>
             (100 * times.filter(bound).length) / times.length;
           expect(within((ms) => ms <= told)).toBeGreaterThanOrEqual(percent);
-          // No smaller latency satisfies the percentile.
+          // The reported value is the smallest latency that covers `percent` of the operations.
           expect(within((ms) => ms < told)).toBeLessThan(percent);
         }
       }

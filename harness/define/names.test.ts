@@ -11,7 +11,7 @@ import { VERSION } from './version.ts';
 
 const registry = new Registry(packs);
 
-test('the version is that of the package', () => {
+test('VERSION matches package.json', () => {
   const { version } = JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as {
     version: string;
   };

@@ -8,16 +8,17 @@ import type { WorldChoices } from './world-choices.ts';
 /** The course's published measurements of an official test, run in Go and in real time. */
 export interface CourseFigure {
   readonly seconds: number;
-  /** Number of RPCs sent. */
+  /** Number of RPCs that the test sent. */
   readonly calls: number;
 }
 
 /** How often the course's own Go test suite caught a known bug. */
 export interface CourseCatch {
+  /** Number of times that the whole suite was run against the bug. */
   readonly passes: number;
-  /** Number of passes in which a test failed. */
+  /** Number of runs of the suite in which at least one test failed. */
   readonly caught: number;
-  /** Wall-clock time until the first failure. */
+  /** Wall-clock time from the start of the suite until the first test failed. */
   readonly seconds?: number;
 }
 
@@ -25,15 +26,15 @@ export interface CourseCatch {
 export interface Beyond {
   /** Name of a scenario of the same pack. */
   readonly scenario: string;
-  /** The part of the lab that the scenario requires, such as `3C`. */
+  /** The lab part that a solution must have completed to pass the scenario, such as `3C`. */
   readonly part: string;
   /** Parameter overrides, each as `key=value`. Default: none. */
   readonly set?: readonly string[];
   /** The event order, as for `--schedule`. Default: the scenario's own. */
   readonly schedule?: WorldChoices['schedule'];
   /**
-   * Number of seeds to run per seed of an official test. Use more for scenarios whose seeds differ
-   * widely. Default: 1.
+   * With weight 3, `grade` runs this scenario with three times as many seeds as an official test.
+   * Use a higher weight if runs differ widely between seeds. Default: 1.
    */
   readonly weight?: number;
 }
@@ -54,7 +55,10 @@ export interface HintedRun {
 export interface Hint {
   /** Names of the checks that the hint applies to. */
   readonly checks: readonly string[];
-  /** The hint also applies to errors thrown in these contract functions. Default: none. */
+  /**
+   * Names of functions in the student's code. The hint also applies if an error's stack trace
+   * contains one of them. Default: none.
+   */
   readonly thrownIn?: readonly string[];
   /** Restricts the hint to some runs. The first matching hint is shown. Default: all runs. */
   when?(run: HintedRun): boolean;
@@ -97,13 +101,16 @@ export interface Pack {
    */
   readonly beyond?: readonly Beyond[];
   /**
-   * For each layer, the members that a user's implementation must return, as paths such as `submit`
-   * or `handlers.get`.
+   * For each replaceable factory function, such as `makeRaft`, the members that its return value
+   * must have. Members are paths such as `submit` or `handlers.get`.
    */
   readonly contracts?: Readonly<Record<string, readonly string[]>>;
   /** Hints that `grade` prints for failed checks. */
   readonly hints?: readonly Hint[];
-  /** Results of the course's suite, by bug ID, for the bugs on which it was tried. */
+  /**
+   * How often the course's own Go test suite caught each known bug, by bug ID. Bugs on which the
+   * suite was not run are omitted.
+   */
   readonly courseCatches?: Readonly<Record<string, CourseCatch>>;
 }
 

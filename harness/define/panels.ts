@@ -14,7 +14,10 @@ export type Tone = 'strong' | 'warn' | 'quiet' | 'good' | 'bad';
  */
 export type ColorKey = number | string;
 
-/** The optional styling of an item in a panel. If both fields are set, `color` is the fill. */
+/**
+ * The optional styling of an item in a panel. If both `tone` and `color` are set, `color`
+ * determines the fill.
+ */
 export interface Styled {
   readonly tone?: Tone | undefined;
   readonly color?: ColorKey | undefined;
@@ -33,14 +36,20 @@ export interface PanelContents {
 
 export type PanelKind = keyof PanelContents;
 
-/** A panel of one kind. */
+/** A panel of kind `K`, such as a log grid or a table. */
 export interface PanelOf<K extends PanelKind, F = Fields> {
   readonly kind: K;
-  /** The heading. Lessons refer to the panel by it, so it must be unique within the view. */
+  /**
+   * The panel's heading. Lessons refer to the panel by its title, so the title must be unique
+   * within the view.
+   */
   readonly title: string;
   /** A legend below the panel, such as `number = term, solid = committed`. */
   readonly caption?: string;
-  /** Computes the content. It must also work at the start, before any node has shown a field. */
+  /**
+   * Computes the panel's content. It must also work at the start of the run, before any node has
+   * published a field with `env.show`.
+   */
   read(state: ClusterState<F>): PanelContents[K];
 }
 
@@ -58,7 +67,7 @@ export interface LogGrid {
 export interface LogRow {
   /** The row's label, usually a node ID. The row is dimmed while that node is down. */
   readonly id: string;
-  /** The entries. Gaps between indexes are allowed. */
+  /** The entries of this replica's log. Gaps between indexes are allowed. */
   readonly cells: readonly LogCell[];
   /** The last index that a snapshot has replaced. Default: no snapshot. */
   readonly snapshot?: number | undefined;
@@ -86,7 +95,7 @@ export interface QuorumCounter {
   readonly members: readonly string[];
   /** The members that have agreed. */
   readonly yes: readonly string[];
-  /** The members that have rejected. Default: none. */
+  /** The members that have voted against. Default: none. */
   readonly no?: readonly string[] | undefined;
   /** The number of `yes` votes that makes a quorum. */
   readonly needed: number;
@@ -136,7 +145,7 @@ export interface DataTable {
 export interface DataRow {
   /** The first cell of the row, such as a key or a node ID. */
   readonly id: string;
-  /** The other cells. */
+  /** The cells of the row that follow the `id` cell. */
   readonly cells: readonly DataCell[];
 }
 
@@ -150,7 +159,7 @@ export interface Tree {
    * boxes, and abridges a deep tree to its forks and last levels. Default: `outline`.
    */
   readonly shape?: 'outline' | 'branches' | undefined;
-  /** The items. Siblings are drawn in this order. */
+  /** The items of the tree. Items with the same parent are drawn in this order. */
   readonly items: readonly TreeItem[];
 }
 
@@ -158,7 +167,7 @@ export interface TreeItem extends Styled {
   readonly id: string;
   /** The ID of the parent. If it is undefined or not in the list, the item is a root. */
   readonly parent?: string | undefined;
-  /** Default: the ID. */
+  /** The text to display. Default: the ID. */
   readonly label?: string | undefined;
   /** Smaller text next to the label, such as a value or an owner. */
   readonly detail?: string | undefined;
@@ -182,7 +191,10 @@ export interface OwnedShard extends Styled {
   readonly id: string;
   /** A word below the ID, such as `frozen` or `v2`. */
   readonly detail?: string | undefined;
-  /** If true, the chip has a dashed outline, because the shard is not being served here. */
+  /**
+   * True if this owner stores the shard but does not serve it. The shard is then drawn with a
+   * dashed outline.
+   */
   readonly isInactive?: boolean | undefined;
 }
 
@@ -198,7 +210,7 @@ export interface Graph {
 
 export interface GraphVertex extends Styled {
   readonly id: string;
-  /** Default: the ID. */
+  /** The text to display. Default: the ID. */
   readonly label?: string | undefined;
   /** A second line, such as the worker that runs the task. */
   readonly detail?: string | undefined;

@@ -19,7 +19,10 @@ export class ParamsError extends Error {
   }
 }
 
-/** Caches strict schemas, because building one takes longer than validating with it. */
+/**
+ * Caches the strict version of each schema, which rejects unknown keys. Building a strict schema
+ * takes longer than validating with it.
+ */
 const strictSchemas = new WeakMap<ParamsSchema, z.ZodObject>();
 
 function strictSchemaOf({ params }: Parameterized): z.ZodObject {

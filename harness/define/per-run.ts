@@ -3,7 +3,10 @@ import type { Env } from '../../sim/index.ts';
 /** The run that each node belongs to, as an opaque key. */
 const runs = new WeakMap<Env, object>();
 
-/** Records the run that a node belongs to. The tester calls it when it hands out layers. */
+/**
+ * Records the run that a node belongs to. Called by `Tester.layers` when the node asks for its
+ * implementation.
+ */
 export function assignToRun(env: Env, run: object): void {
   runs.set(env, run);
 }
@@ -11,9 +14,9 @@ export function assignToRun(env: Env, run: object): void {
 const runEnds = new WeakMap<object, (() => void)[]>();
 
 /**
- * Returns the list of functions to call when a node's run has been checked, to which the caller can
- * add its own. They are not called if the run throws, or if the node is not part of a scenario, so
- * use them only to recycle resources.
+ * Returns the list of cleanup callbacks of the node's run, to which the caller may add. The
+ * callbacks are called after the run has been checked. They are not called if the run throws or if
+ * the node is not part of a scenario, so use them only to recycle resources.
  */
 export function runEndOf(env: Env): (() => void)[] {
   const run = runs.get(env) ?? env;
@@ -21,15 +24,19 @@ export function runEndOf(env: Env): (() => void)[] {
   return runEnds.get(run)!;
 }
 
-/** Calls the functions of {@link runEndOf}. Nothing may use the run's nodes afterwards. */
+/**
+ * Calls the run's cleanup callbacks (see {@link runEndOf}). The run's nodes must not be used
+ * afterwards.
+ */
 export function endRun(run: object): void {
   for (const callback of runEnds.get(run)?.splice(0) ?? []) callback();
 }
 
 /**
- * Returns a function that gives all nodes of a run the same value, and creates a new one for each
- * run. It models state that really is shared, such as the file system of processes on one machine.
- * A node that has not asked the tester for its layers gets a value of its own.
+ * Returns a getter for a value that all nodes of one run share. Each run gets a new value from
+ * `create`. Use it to model state that really is shared, such as the file system of processes on
+ * one machine. A node is linked to its run by `Tester.layers`, so a node that has not called that
+ * method gets a private value.
  */
 export function perRun<T>(create: () => T): (env: Env) => T {
   const values = new WeakMap<object, T>();

@@ -51,15 +51,15 @@ export function refuseLong<Name extends string>(
 ): void {
   const { convergeMs, [name]: ms } = t.params;
   if (2 * ms <= convergeMs) return;
-  const time =
-    `convergeMs (${convergeMs} ms), the time allowed for recovery; lower ${name} or raise ` +
-    'convergeMs';
-  t.refuse(`${name}: ${ms} is more than half of ${time}`);
+  t.refuse(
+    `${name}: ${ms} is more than half of convergeMs (${convergeMs} ms), the time allowed for ` +
+      `recovery; lower ${name} or raise convergeMs`,
+  );
 }
 
 /**
- * Waits through the warm-up and fault phases, then heals the world and waits for `work`.
- * @param core the nodes to heal; all others are paused permanently. Default: all nodes
+ * Sleeps through the warm-up and fault phases, then ends all faults and waits for `work`.
+ * @param core the nodes that recover; all other nodes are paused permanently. Default: all nodes
  * @returns false if the work did not finish within `convergeMs`
  */
 export async function throughPhases<P extends Phases, L>(
@@ -74,7 +74,10 @@ export async function throughPhases<P extends Phases, L>(
   return await t.inTime(convergeMs, work());
 }
 
-/** Heals the world after the fault phase, and asserts that all clients then finish in time. */
+/**
+ * Ends all faults after the fault phase, and asserts that all clients then finish within
+ * `convergeMs`.
+ */
 export async function finishAfterHealing(t: Tester<Phases, unknown>): Promise<void> {
   expectClientsDone(t, await throughPhases(t, () => t.clientsDone()));
 }

@@ -35,7 +35,10 @@ export interface Plan extends Decisions {
   /** Version of Faultlab that wrote the plan. */
   readonly faultlab: string;
   readonly scenario: string;
-  /** The seed that the plan was drawn from. It only labels the run; `streamSeed` drives it. */
+  /**
+   * The seed that the plan was drawn from. It is only a label: the random choices during the run
+   * come from `streamSeed`.
+   */
   readonly seed: string;
   readonly streamSeed: string;
   readonly params: JsonObject;
@@ -53,6 +56,6 @@ export interface PlanCode {
   readonly specimen?: string | undefined;
   /** Hash of the code under test. */
   readonly hash?: string | undefined;
-  /** Set only for code in Go. */
+  /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
 }

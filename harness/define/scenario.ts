@@ -23,12 +23,15 @@ export type Layers = object;
  */
 export type DrawStream = (name: string) => Random;
 
-/** Returns the nodes that currently have a role, such as the leader, or undefined if none does. */
+/**
+ * Returns the nodes that currently hold a given role, such as leader, so that a fault can target
+ * them. Returns undefined if no node holds the role.
+ */
 export type Selector<C = unknown> = Selecting<C>['select'];
 
 /**
- * Declares the selector as a method, because TypeScript checks method parameters bivariantly. That
- * lets a selector accept a specific cluster type.
+ * Exists only to declare {@link Selector} as a method. TypeScript checks method parameters
+ * bivariantly, so a selector for a specific cluster type is assignable to `Selector<unknown>`.
  */
 interface Selecting<C> {
   select(t: RunState, cluster: C): string | readonly string[] | undefined;
@@ -54,7 +57,10 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly isChaos?: boolean | undefined;
   readonly description: string;
   readonly params: ParamsSchema;
-  /** The reference implementation of every layer. A user's file may replace some of them. */
+  /**
+   * The reference implementation of every replaceable component, by name. A user's file may replace
+   * some of them.
+   */
   readonly layers: L;
   /** If set, `--impl` is rejected for this scenario, and this string gives the reason. */
   readonly onlyOurs?: string | undefined;
@@ -68,17 +74,27 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly once?: boolean | undefined;
   readonly expect: Verdict;
   readonly checks: readonly Check<C>[];
-  /** The wording that reports use instead of some check names. Default: the pack's. */
+  /**
+   * Titles that reports print instead of the checks' stored names, keyed by check name. Default:
+   * the pack's titles.
+   */
   readonly checkTitles?: CheckTitles | undefined;
   readonly probes: readonly Probe<C>[];
-  /** Names of the checks that the parameter `rules=course` turns off. Default: none. */
+  /**
+   * Names of the checks that are stricter than the course's own test. The parameter `rules=course`
+   * turns them off. Default: none.
+   */
   readonly stricter?: readonly string[] | undefined;
   /**
-   * Minimum medians of activity counters. A sweep with the default settings that stays below them
-   * is `vacuous`, because too little happened for a pass to mean anything.
+   * For each activity counter, the minimum that its median over a sweep's runs must reach. If a
+   * sweep with the default settings stays below a minimum, its verdict is `vacuous`: too little
+   * happened for a pass to mean anything.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
-  /** Properties of the state that nodes show. They are checked whenever that state changes. */
+  /**
+   * Properties of the state that nodes publish with `env.show`. They are checked whenever that
+   * state changes.
+   */
   readonly invariants?: readonly ClusterInvariant<C>[] | undefined;
   /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
   readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
@@ -101,10 +117,13 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   unchecked?(cluster: C): readonly string[];
 }
 
-/** The layers of a scenario that make up its system's contract. */
+/** The functions that a user's implementation of a system must export together. */
 export interface ScenarioContract {
   readonly exports: readonly string[];
-  /** True if the scenario replaces one of these layers itself, so that a user's file must not. */
+  /**
+   * True if the scenario runs a variant of the protocol by replacing one of `exports` itself. Such
+   * a scenario cannot run a user's implementation.
+   */
   readonly isVariant: boolean;
 }
 
@@ -193,8 +212,9 @@ const NO_DECISIONS: Omit<Decisions, 'clients'> = {
 };
 
 /**
- * Returns a run's limit of virtual time, in ms. The default limit is extended if the requested
- * phases would not fit into it. A limit that the scenario chose is never changed.
+ * Returns a run's limit of virtual time, in ms. If `maxSimMs` is the default limit and the warm-up,
+ * fault and recovery phases in `params` would not fit into it, their length is added to the limit.
+ * A limit that the scenario chose is never changed.
  */
 export function timeLimit(maxSimMs: number, params: Readonly<Record<string, unknown>>): number {
   const phases = [params['warmUpMs'], params['chaosMs'], params['convergeMs']];

@@ -15,7 +15,7 @@ export function fieldName(path: readonly PropertyKey[]): string {
  * @param input the whole value that was validated
  */
 export function describeIssue(issue: z.core.$ZodIssue, input: unknown): string {
-  // A schema's own message may already show the value or the unknown name.
+  // If the schema's custom message already shows the rejected value or name, use it unchanged.
   if (/, got |^unknown /.test(issue.message)) return issue.message;
   if (issue.code === 'unrecognized_keys') {
     return `unknown name ${issue.keys.map((key) => JSON.stringify(key)).join(', ')}`;

@@ -2,7 +2,7 @@
 export interface Span {
   /** The timeline row that the span belongs to, usually a node's name. */
   readonly row: string;
-  /** A short description for the legend, such as `map` or `map again`. */
+  /** A short description of the work for the timeline's legend, such as `map`. */
   readonly what: string;
   /** The character that draws the span in a text timeline. */
   readonly mark: string;
@@ -11,7 +11,7 @@ export interface Span {
    * start.
    */
   readonly label?: string;
-  /** Start and end in ms of virtual time. */
+  /** The start of the span, in ms of virtual time. `toMs` is its end. */
   readonly fromMs: number;
   readonly toMs: number;
 }

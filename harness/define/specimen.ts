@@ -11,8 +11,8 @@ export interface Edit {
 }
 
 /**
- * A known bug: a deliberately wrong version of exactly one rule, port or contract. The scenarios
- * must catch it, which shows that their checks work.
+ * A known bug: a deliberately wrong version of exactly one part of an implementation. The scenarios
+ * must catch the bug, which shows that their checks work.
  */
 export interface Specimen {
   /** The ID that `--bug` takes, such as `KV3`. */
@@ -20,6 +20,10 @@ export interface Specimen {
   /** The number of the course lab. Unset if the bug belongs to no lab. */
   readonly lab?: number;
   readonly title: string;
+  /**
+   * The part that the bug replaces: a pure decision function (`rule`), a function with an effect
+   * such as saving state (`port`), or the implementation of a whole interface (`contract`).
+   */
   readonly seam: 'rule' | 'port' | 'contract';
   /** The guarantee that the bug violates, in one sentence. */
   readonly guarantee: string;
@@ -30,6 +34,9 @@ export interface Specimen {
   readonly scenarios: readonly string[];
   /** Buggy layers that replace the reference ones. Set either this or {@link edit}. */
   readonly layers?: Layers;
-  /** An edit that introduces the bug into an independent implementation. */
+  /**
+   * A find-and-replace edit that introduces the bug into the source file of an implementation. Set
+   * either this or {@link layers}.
+   */
   readonly edit?: Edit;
 }

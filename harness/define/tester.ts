@@ -5,7 +5,7 @@ import type { History } from './history.ts';
 import type { ClientPlan, Plan } from './plan.ts';
 import type { Span } from './span.ts';
 
-/** The parts of a run that selectors and probes may inspect. */
+/** The parts of a run that fault-target selectors and coverage probes may inspect. */
 export type RunState = Pick<Tester<unknown, unknown>, 'plan' | 'clients' | 'world' | 'history'>;
 
 /** The API that a scenario uses to build a cluster, drive its clients and make assertions. */
@@ -23,8 +23,8 @@ export interface Tester<P, L> {
    */
   layers(env: Env): L;
   /**
-   * Returns a copy of the implementation that belongs to no node. Use it in `setup` to read
-   * declared properties. Do not call its functions.
+   * Returns an instance of the implementation under test that belongs to no node. Use it in `setup`
+   * to read the properties of the exported functions and objects. Do not call the functions.
    */
   declaredLayers(): L;
   /** Adds a node of the system under test. */
@@ -51,13 +51,13 @@ export interface Tester<P, L> {
   /** Sends an RPC over the network from the tester's own node; see {@link Env.call}. */
   call(to: string, method: string, args: unknown): Promise<unknown>;
   /**
-   * Runs `work` in an event of node `id`, and resolves with its result in an event of the tester.
+   * Runs `work` on node `id`, as an event of that node, and passes the result back to the scenario.
    * Resolves with undefined if the node is down or crashes before `work` returns.
    */
   enter<T>(id: string, work: () => T): Promise<T | undefined>;
   /**
-   * Like {@link enter}, for asynchronous work. `work` must call `done` once, in an event of the
-   * node.
+   * Runs asynchronous `work` on node `id`, like {@link enter}. `work` must call `done` once with
+   * its result, from code that runs on that node.
    */
   ask<T>(id: string, work: (done: (answer: T) => void) => void): Promise<T | undefined>;
   /** Runs one client operation and records it in the history; see {@link History.record}. */
@@ -97,7 +97,10 @@ export interface Tester<P, L> {
    * @throws Error if the file cannot be read, or the host has no file system
    */
   readInput(file: string, from: number, to: number): string;
-  /** Adds a span to the run's timeline. */
+  /**
+   * Adds a span to the run's timeline. A span is an interval during which a node worked on
+   * something.
+   */
   span(span: Span): void;
   /**
    * Adds a span that starts now.

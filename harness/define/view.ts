@@ -19,7 +19,7 @@ export interface FieldsView {
   readonly title: string;
   /** The fields in display order. Other fields that a node shows are listed after them. */
   readonly fields: readonly ShownField[];
-  /** The field that colours each node's strip. Default: no strip. */
+  /** The field to draw as a coloured strip along each node's timeline. Default: no strip. */
   readonly strip?: StripView;
   /** The field changes that appear in the story, which is the viewer's summary of a run. */
   readonly story?: readonly StoryRule[];
@@ -33,20 +33,26 @@ export interface ShownField {
 
 export interface StripView {
   readonly field: string;
-  /** The tone for each value of the field. By default each value gets its own colour. */
+  /**
+   * The emphasis, such as `strong` or `bad`, with which each value of the field is drawn. By
+   * default each value gets its own colour.
+   */
   readonly tones?: Readonly<Record<string, Tone>>;
   /** A second field to print after the value, as in `term 3`. */
   readonly beside?: ShownField;
 }
 
-/** Selects a change of a field for the story of a run. */
+/** Selects the changes of a field that are listed in the story, the viewer's summary of a run. */
 export interface StoryRule {
   readonly field: string;
-  /** The new value to report. By default, any number higher than all earlier ones is reported. */
+  /**
+   * A change is listed when the field takes this value. If unset, a change is listed when the field
+   * reaches a number higher than all of its earlier values.
+   */
   readonly becomes?: string;
   /** The phrase that describes the change, such as `is leader` or `commits`. */
   readonly words: string;
-  /** A second field to report with the change. */
+  /** A second field whose value is printed with the change, such as the term. */
   readonly beside?: ShownField;
 }
 
@@ -56,7 +62,10 @@ export interface LogView {
   /** The view name to pass to {@link Tester.reveal}. */
   readonly name: string;
   readonly title: string;
-  /** Fields that hold log indexes, with their labels: for example `commitIndex`, `committed`. */
+  /**
+   * Node fields whose values are log indexes to mark on the log, each with a label. For example,
+   * the field `commitIndex` may have the label `committed`.
+   */
   readonly marks: readonly Required<ShownField>[];
   /** The label of the number that colours an entry, such as `term`. */
   readonly group: string;
@@ -68,7 +77,10 @@ export interface LogChange {
   readonly base: number;
   /** The first index that changed. */
   readonly from: number;
-  /** The entries from `from` to the end, each with its colour group and its text. */
+  /**
+   * The entries from index `from` to the end of the log. Each has the number that selects its
+   * colour, such as its term, and its text.
+   */
   readonly entries: readonly (readonly [group: number, text: string])[];
 }
 
@@ -95,7 +107,10 @@ export interface RowChange {
 export interface OwnershipView {
   readonly kind: 'ownership';
   readonly title: string;
-  /** The row that shows the configuration numbers. Default: no such row. */
+  /**
+   * The name of the timeline row whose spans show configuration numbers instead of owners, such as
+   * `config`. Default: no such row.
+   */
   readonly numbers?: string;
 }
 
@@ -126,8 +141,8 @@ export interface MessageLabel {
   /** The label on the arrow, such as `entry 5`. */
   readonly short: string;
   /**
-   * The text that follows the sender's name in the story, such as `votes for s1 in term 3`. If
-   * unset, the story omits the message.
+   * The text that follows the sender's name in the viewer's summary of the run, such as `votes for
+   * s1 in term 3`. If unset, the summary omits the message.
    */
   readonly told?: string | undefined;
 }

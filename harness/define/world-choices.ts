@@ -1,6 +1,6 @@
 /**
- * The settings that a user can fix instead of leaving them to the seed. Each has the same name as a
- * command-line option and as a plan override.
+ * The settings that a user can choose explicitly, instead of having them drawn from the seed. Each
+ * name is also the name of a command-line option and of a field of `PlanOverrides`.
  */
 export const worldChoices = ['profile', 'disk', 'clocks', 'hardware', 'schedule'] as const;
 

@@ -71,11 +71,12 @@ test('each variant is tried once, those with the fewest changes first', async ()
 
   expect(counts).toEqual(counts.toSorted((a, b) => a - b));
   expect(new Set(changes.map((each) => JSON.stringify(each))).size).toBe(reports.length);
-  // Each message is on time, late or lost, but losing the first also cuts the link for the second.
+  // Each of the two messages is on time, late or lost. That gives 7 variants instead of 9, because
+  // losing the first message cuts the link, so the second is always lost too.
   expect(reports).toHaveLength(7);
 });
 
-test('a message that comes late is overtaken', async () => {
+test('a delayed message is overtaken by the next one', async () => {
   const inOrder = telling((told) => told[0] === 'one' || told.length === 1);
 
   expect(await firstFailure(inOrder, scope)).toEqual(['late 0']);

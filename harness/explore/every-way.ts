@@ -32,10 +32,11 @@ interface Variant {
 export type RunAll = (plans: Iterable<Plan>) => AsyncIterable<JobReport | undefined>;
 
 /**
- * Runs every variant of a plan within a scope. Variants with fewer changes run first, so the first
- * failure has no unnecessary change. Other messages overtake a late one, so message order varies
- * too.
- * @param runAll must record the fates of messages and the env calls
+ * Runs every combination of the message delays, message losses and crashes that `scope` allows.
+ * Variants with fewer changes run first, so the first failure has no unnecessary change. Delaying a
+ * message lets other messages overtake it, so the order of messages varies too.
+ * @param runAll must record each message's delay or loss (`recordFates`) and each node's calls to
+ *   its env (`recordCalls`)
  */
 export async function* everyWay(
   plan: Plan,
@@ -66,7 +67,8 @@ function applyVariant(plan: Plan, { overrides, faults }: Variant): Plan {
 }
 
 /**
- * Returns the variants with one more change. Adding changes only after the last avoids duplicates.
+ * Returns the variants that add one change to `variant`. The new change always comes later in the
+ * run than the existing ones, so that no combination is generated twice.
  */
 function extendVariant(variant: Variant, report: JobReport, scope: Scope): Variant[] {
   const { fates, calls = [] } = report;
@@ -78,7 +80,8 @@ function extendVariant(variant: Variant, report: JobReport, scope: Scope): Varia
   const variants: Variant[] = [];
   for (let i = variant.next; i < end; i++) {
     const message = fates[i]!;
-    // The last env call before the sent count increased is the call that sent this message.
+    // Find the time at which message `i` was sent. Each env call records how many messages were
+    // sent before it, so the last call with the count `i` is the one that sent the message.
     const atMs = calls.findLast(({ sent }) => sent === i)?.atMs;
     const id = `cut ${message.link}`;
     // Skip the message if its link has already been cut.

@@ -10,7 +10,9 @@ export interface JsonFormat<T> {
   readonly kind: string;
   /** The format version that this version of Faultlab reads and writes. */
   readonly format: number;
-  /** A short example of the format, for the error message about a file of another kind. */
+  /**
+   * A short example of the format. It is shown in the error message if a file has the wrong `kind`.
+   */
   readonly shape: string;
   readonly schema: z.ZodType<T>;
 }
@@ -69,7 +71,10 @@ export function validate<T>(schema: z.ZodType<T>, value: unknown, file: string, 
   throw new FileError(file, problems.join('; '));
 }
 
-/** Returns `line N: `, or an empty string if the line is unknown or the text has only one. */
+/**
+ * Returns the prefix `line N: ` for an error message. Returns an empty string if `line` is
+ * undefined or `text` has only one line.
+ */
 export function linePrefix(text: string, line: number | undefined): string {
   return line === undefined || !text.trimEnd().includes('\n') ? '' : `line ${line}: `;
 }

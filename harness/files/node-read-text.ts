@@ -114,7 +114,8 @@ export class TextPieces {
    */
   text(): string {
     const bytes = Buffer.concat(this.pieces);
-    // Free the chunks, so that a large input is not in memory three times.
+    // Free the chunks before decoding. Otherwise the input would be in memory three times: as
+    // chunks, as `bytes` and as the decoded string.
     this.pieces.length = 0;
     return decodeText(bytes, this.name);
   }

@@ -22,7 +22,7 @@ export const messageOverride: z.ZodType<MessageOverride> = z.strictObject({
   fate: z.union([
     z.enum(['drop', 'duplicate']),
     z.strictObject({
-      // The upper limit of virtual time.
+      // A delay cannot exceed 1e15 µs, which is the upper limit of virtual time.
       delayUs: z.int().min(1).max(1e15),
       and: z.enum(['drop', 'duplicate']).optional(),
     }),
@@ -31,7 +31,10 @@ export const messageOverride: z.ZodType<MessageOverride> = z.strictObject({
 
 const json: z.ZodType<Json> = z.json();
 
-/** `op` is not required here, because a scenario that was not type-checked may omit it. */
+/**
+ * The schema of a planned client operation. It does not require the `op` field, because a scenario
+ * that was not type-checked may omit that field.
+ */
 const intent = z.record(z.string(), json) as unknown as z.ZodType<Intent>;
 
 const plan = z.strictObject({

@@ -19,14 +19,15 @@ export interface SweepHeader {
   readonly target: string;
   /** Hash of the code under test. Undefined for the reference implementation. */
   readonly code?: string | undefined;
-  /** Set only for code in Go. */
+  /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
   /** The command-line arguments of the sweep, other than the scenario and the seeds. */
   readonly options: readonly string[];
   /** Hash of the resolved options. It differs if, for example, the `--faults` file has changed. */
   readonly settings: string;
-  /** The seeds of this shard, such as `4f2c/1..50`. `whole` has the seeds of all shards. */
+  /** The seeds of this shard of the sweep, such as `4f2c/1..50`. */
   readonly seeds: string;
+  /** The seeds of all shards of the sweep together. */
   readonly whole: string;
   /** The shard that this file holds, such as `2/8`. */
   readonly shard?: string | undefined;

@@ -36,7 +36,7 @@ const REQUIRED: readonly (readonly [keyof ResultLine, string])[] = [
   ['probes', 'object'],
 ];
 
-/** The schema of the fields that only failing runs have. */
+/** The schema of the result fields that are set only if the run failed. */
 const otherFields = z.object({
   verdict: z.enum(verdicts),
   expected: z.enum(verdicts).optional(),

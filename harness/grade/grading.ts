@@ -20,8 +20,9 @@ export interface GradedTest {
 }
 
 /**
- * Returns the labs and systems that a solution with these exported layers implements. Each layer
- * counts for the first lab that uses it, because later labs build on earlier ones.
+ * Returns the labs and systems that a solution implements, given the names of its exports. An
+ * export such as `makeRaft` selects only the first lab that uses it, although later labs build on
+ * it too.
  */
 export function labsOf(packs: readonly Pack[], exported: readonly string[]): readonly string[] {
   const labs = exported.flatMap((layer) => {
@@ -68,7 +69,8 @@ export function gradedTests(
 }
 
 /**
- * The seeds of a system's scenarios differ widely, so each runs more of them than a course test.
+ * A scenario of a system is graded with this many times as many seeds as a course test, because its
+ * runs differ much more from seed to seed.
  */
 const SYSTEM_WEIGHT = 4;
 

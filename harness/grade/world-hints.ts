@@ -10,13 +10,13 @@ export const worldHints: readonly Hint[] = [
     tests: [],
     questions: [
       'What is the goroutine that holds the lock waiting for?',
-      'Does the code that would unblock it need the same lock?',
+      "Does the code that would unblock the lock's holder need the same lock?",
     ],
   },
   {
     checks: ['uncaught error', 'stray rejection', 'the scenario throws'],
     guarantee: 'no exception escapes from a handler or task of the code under test',
-    source: 'in Go: a panic, which ends the process',
+    source: 'in Go, an uncaught panic ends the process',
     tests: [],
     questions: [
       'Which request, or which state after a restart, does the code fail to handle?',

@@ -35,19 +35,25 @@ export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf
   readonly history: History;
   /** The operations that are recorded as having had no effect. */
   readonly failed: History;
-  /** Set if `history` omits the keys that are already known to be linearizable. */
+  /**
+   * The size of the complete history, and a function that builds it. Set only if `history` omits
+   * the keys that are already known to be linearizable.
+   */
   readonly whole?:
     { readonly operations: number; readonly partitions: number; build(): History } | undefined;
   /** One of the model's {@link levelsOf}. Default: the strongest. */
   readonly level?: string | undefined;
   readonly algorithm: 'auto' | 'search';
-  /** Returns the limits for the next phase of the check. */
+  /**
+   * Returns the search limits, such as the maximum number of steps. It is called again before each
+   * search.
+   */
   limits(): LevelLimits;
 }
 
 /** The result for the consistency or isolation levels of a history. */
 export interface HistoryLevels extends LevelResult {
-  /** The operations that the result's indices refer to. */
+  /** The checked operations. The operation indexes in this result refer to this list. */
   readonly operations: History;
 }
 
@@ -55,18 +61,24 @@ export interface HistoryLevels extends LevelResult {
 export interface HistoryOutcome {
   readonly model: AnyModel;
   readonly history: History;
-  /** The level that `verdict` refers to. */
+  /** The consistency or isolation level that the user asked for. `verdict` refers to this level. */
   readonly requested: string;
   readonly verdict: Verdict;
   /** The result for linearizability, or for the requested level if the history has transactions. */
   readonly result: CheckResult<unknown, unknown>;
   /** The smallest set of results that contradict linearizability, if there is such a set. */
   readonly minimal: MinimalHistory<unknown, unknown> | undefined;
-  /** Undefined if the model has only one level, or if the other levels were not examined. */
+  /**
+   * The results for all consistency or isolation levels. Undefined if the model has only one level,
+   * or if only the requested level was checked.
+   */
   readonly levels: HistoryLevels | undefined;
 }
 
-/** For a longer history, only the requested level is checked. */
+/**
+ * The maximum number of operations for which all consistency levels are checked. A longer history
+ * is checked only for the requested level.
+ */
 export const MAX_OPERATIONS_FOR_LEVELS = 200_000;
 
 const VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'unknown' } as const;
@@ -111,7 +123,8 @@ type Results = Pick<HistoryOutcome, 'result' | 'levels'>;
 function checkLevels(request: HistoryRequest, level: ConsistencyLevel): Results {
   const { model, history, whole, algorithm, limits } = request;
   const size = whole?.operations ?? history.length;
-  // Levels other than the requested one only add information, so they get a small budget.
+  // The verdict depends only on the requested consistency level. The other levels are checked just
+  // for the report, so their searches get a low step limit.
   const smallBudget = (): LevelLimits => {
     const { maxSteps = Infinity, ...others } = limits();
     return { ...others, maxSteps: Math.min(maxSteps, 1_000_000 + 20 * size) };
@@ -157,7 +170,10 @@ function checkIsolation(request: HistoryRequest, level: IsolationLevel): Results
   return { result: { ...result, violation }, levels: all };
 }
 
-/** Improves the reason if the violation is caused by an operation that was recorded as failed. */
+/**
+ * If the violation is caused by an operation that was recorded as failed but took effect, returns
+ * the result with a reason that names that operation. Otherwise returns the result unchanged.
+ */
 function blameFailedOperation(
   { model, failed }: HistoryRequest,
   result: CheckResult<unknown, unknown>,

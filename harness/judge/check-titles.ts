@@ -5,7 +5,10 @@
  */
 export type CheckTitles = Readonly<Record<string, string>>;
 
-/** Prefix for the name of a check that is only guaranteed without the run's extra faults. */
+/**
+ * The prefix of a check's name if the check is only an assumption of the test. Faults that the user
+ * adds can make such a check fail without breaking a safety guarantee.
+ */
 export const PREMISE = 'premise: ';
 
 /** The titles of the checks that the harness and its workloads define. */

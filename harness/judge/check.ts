@@ -25,7 +25,10 @@ export interface Check<C = unknown> {
    * Returns the problem found, or undefined if the run passes. The runner adds the check's name.
    */
   judge(run: FinishedRun, cluster: C): Omit<Finding, 'check'> | undefined;
-  /** Optionally describes the check if it had to be skipped. `defineSystem` prints that note. */
+  /**
+   * Returns a note for the run's report if the check had to be skipped, and otherwise undefined.
+   * Only scenarios made by `defineSystem` call this method.
+   */
   unchecked?(cluster: C): string | undefined;
   /**
    * Optionally checks the history while the run is in progress. The watcher calls `violated` as
@@ -41,12 +44,13 @@ export interface CheckedHistory {
   /** Name of the check. */
   readonly check: string;
   readonly info: LinearizationInfo;
-  /** The history line ID of each operation in `info`. */
+  /** For each operation in `info`, the ID of the corresponding `HistoryLine`. */
   readonly ids: readonly number[];
 }
 
 /**
- * A coverage point that a sweep must reach within `within` seeds. Otherwise the sweep is `vacuous`.
+ * A probe is a named situation that measures coverage. If no run reaches the probe in `within`
+ * seeds, the sweep's verdict is `vacuous` instead of `pass`.
  */
 export interface ProbeBound {
   readonly name: string;
@@ -56,12 +60,13 @@ export interface ProbeBound {
 /** A {@link ProbeBound} with optional rules for when it applies and when it counts as reached. */
 export interface Probe<C = unknown> extends ProbeBound {
   /**
-   * Returns true if the plan can reach the probe, such as a plan with crashes. Default: all plans.
+   * Returns true if a run of this plan can reach the probe. For example, a probe about recovery
+   * needs a plan with crashes. Default: true for all plans.
    */
   when?(plan: Plan): boolean;
   /**
-   * Called when the run ends; returns true if the probe was reached. Default: use {@link
-   * Tester.probe}.
+   * Called when the run ends. Returns true if the run reached the probe. By default, a probe is
+   * reached if {@link Tester.probe} or `env.probe` is called with its name.
    */
   seen?(run: RunState, cluster: C): boolean;
 }

@@ -17,7 +17,7 @@ const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>>
   memory: 'the search reached its memory limit',
   time: 'the search reached --timeout',
   aborted: 'the search was aborted',
-  duplicates: 'a read returned a value that was written twice, so its write is unknown',
+  duplicates: 'a read returned a value that was written twice, so it may have seen either write',
 };
 
 /** Explains why the verdict is `unknown`. Returns undefined for any other verdict. */
@@ -41,7 +41,8 @@ export function describeBottleneck({
     `${subject} has ${operations} operations. Up to ${concurrency} completed ones overlap, ` +
       `${pending} never returned, and the search reached ${states} different states.`,
   ];
-  if (hasLargeStates) sentences.push('Those states, and not the overlap, used most of the memory.');
+  if (hasLargeStates)
+    sentences.push("The model's states are large, and they used most of the memory.");
   if (duplicate !== undefined) {
     const [first, second] = duplicate.map((index) => lineOf(history[index]!));
     sentences.push(
@@ -52,7 +53,10 @@ export function describeBottleneck({
   return sentences.join(' ');
 }
 
-/** Names the strongest level that holds. Undefined if there is nothing to add to the verdict. */
+/**
+ * Returns a sentence that names the strongest consistency or isolation level that the history
+ * satisfies. Returns undefined if that would add nothing to the verdict.
+ */
 export function describeStrongestLevel(outcome: HistoryOutcome): string | undefined {
   const { levels, verdict, model, requested } = outcome;
   if (verdict === 'vacuous' || (verdict === 'pass' && requested === levelsOf(model)[0]))
@@ -70,7 +74,10 @@ export function describeStrongestLevel(outcome: HistoryOutcome): string | undefi
   );
 }
 
-/** Returns a warning with both lines for each value that was written twice. */
+/**
+ * Returns a warning for each value that was written twice. The warning names the lines of both
+ * writes in the history file.
+ */
 export function duplicateWarnings({ levels }: HistoryOutcome): HistoryWarning[] {
   if (levels === undefined) return [];
   const advice = levels.reason === 'duplicates' ? '; use unique values to decide every level' : '';

@@ -111,12 +111,19 @@ function toFinding(
   };
 }
 
-/** @param isGuarantee - true if the anomaly's kind names a guarantee and not a phenomenon */
+/**
+ * Formats an anomaly as a failure message.
+ * @param isGuarantee - true if `kind` names a guarantee that was broken, such as monotonic reads.
+ *   False if it names an anomaly that occurred, such as write skew
+ */
 function describeFailure({ kind, level, reason }: Anomaly, isGuarantee: boolean): string {
   return isGuarantee ? `not ${level} (${kind}): ${reason}` : `${kind}, ${reason}`;
 }
 
-/** Spells out an anomaly's digit, because a failure's signature omits numbers. */
+/**
+ * Returns the anomaly's kind with its digit spelled out, so that `G1c` becomes `G-one-c`. Failure
+ * signatures omit numbers, and would otherwise not distinguish `G0` from `G2`.
+ */
 function kindOf({ kind }: Anomaly): string {
   return kind.replace(/\d/, (digit) => `-${['zero', 'one', 'two'][Number(digit)]}-`);
 }

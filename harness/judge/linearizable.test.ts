@@ -92,7 +92,7 @@ describe('the check of linearizability', () => {
     ]);
   });
 
-  test('one that takes too many steps is unknown, never a pass', async () => {
+  test('a search that exceeds its step limit is unknown, never a pass', async () => {
     const result = await judged('abcdefghijkl', 'nonsense', { maxSteps: 10_000 });
 
     expect(result).toMatchObject({

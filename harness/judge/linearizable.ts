@@ -69,7 +69,8 @@ export function linearizable<S, I, O>(
         story: story(model, violation, lines),
       };
     },
-    // Watch only if the model has a fast online checker. The general one would save no time.
+    // Check operations during the run only if the model has its own fast online checker. With the
+    // general online checker, stopping a failing run early would save no time.
     ...(model.online !== undefined && {
       watch: (run, violated) => watcher(model, () => reading?.(run) ?? unchanged, violated),
     }),
@@ -84,7 +85,10 @@ export function linearizable<S, I, O>(
   };
 }
 
-/** The limits for naming the strongest level. They are low, because shrinking repeats the check. */
+/**
+ * Limits on the search for the strongest consistency level that a non-linearizable history
+ * satisfies. They are low because shrinking a failure repeats that search many times.
+ */
 const NOTE_LIMITS = { operations: 5000, steps: 100_000 };
 
 /** Names the strongest level that a history still satisfies, given that it is not linearizable. */
@@ -175,7 +179,7 @@ export function toOperation<I, O>(line: HistoryLine): Operation<I, O> {
   const { client: clientId, invoked: call, completed } = line;
   // The cast relies on the scenario having recorded inputs of the model's type.
   const input = line.input as I;
-  // The checker uses these to quote virtual times in its messages.
+  // The checker quotes the virtual times of the call and the return in its messages.
   const metadata = { invokedUs: line.invokedUs, completedUs: line.completedUs };
   if (completed === undefined) return { clientId, input, call, metadata };
   return { clientId, input, call, output: line.output as O, return: completed, metadata };

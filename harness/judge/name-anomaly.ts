@@ -13,7 +13,8 @@ import { storyOf } from './levels.ts';
 import { toOperation } from './linearizable.ts';
 
 /**
- * The search steps to spend on naming an anomaly. The limit is low, because shrinking repeats it.
+ * The maximum number of search steps for identifying an anomaly. The limit is low because shrinking
+ * a failure repeats the search many times.
  */
 const MAX_STEPS = 200_000;
 
@@ -24,8 +25,9 @@ export interface RegisterView {
   /** The value of every key before its first write. */
   readonly initialValue: string | number | null;
   /**
-   * Returns the steps of each transaction. It may omit any read, and any write whose value no
-   * remaining read returned. That can hide an anomaly, but cannot create one.
+   * Returns the reads and writes of each transaction. The result may omit any read, and any write
+   * whose value none of the included reads returned. Such omissions can hide an anomaly, but cannot
+   * create a false one.
    */
   stepsOf(lines: readonly HistoryLine[]): MicroOperation[][];
 }
@@ -33,7 +35,7 @@ export interface RegisterView {
 /**
  * Wraps a check of strict serializability, so that its violations start with the name of the
  * anomaly, such as write skew, and show the transactions involved. The verdict and the failure
- * signature stay the same. If no anomaly can be identified, so does the message.
+ * signature stay the same. If no anomaly can be identified, the violation is returned unchanged.
  */
 export function namingAnomalies<C>(check: Check<C>, view: RegisterView): Check<C> {
   return {
@@ -58,7 +60,8 @@ export function namingAnomalies<C>(check: Check<C>, view: RegisterView): Check<C
       const cycle = anomaly.cycle.map(({ from, kind, reason }) => {
         return `  ${lines[from]!.client}, ${kind}: ${reason}`;
       });
-      // Omitted reads may hide further anomalies, so only the violated levels are certain.
+      // `stepsOf` may have omitted reads, so an isolation level that seems to hold might not.
+      // Report only the violated level, unless the history satisfies no level at all.
       const isComplete = result.level === 'none';
       const level = isComplete ? describeLevel(result) : `The history violates ${anomaly.level}.`;
       return {

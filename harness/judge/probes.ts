@@ -2,7 +2,10 @@ import type { FaultAction } from '../../sim/index.ts';
 import type { RunState } from '../define/tester.ts';
 import type { Probe } from './check.ts';
 
-/** Returns a {@link Probe.when} that accepts plans with at least one fault of these kinds. */
+/**
+ * Returns a predicate for {@link Probe.when}. It is true for plans that have at least one fault of
+ * the given kinds.
+ */
 export function withFault(...kinds: readonly FaultAction['kind'][]): NonNullable<Probe['when']> {
   return ({ faults }) => faults.some(({ kind }) => kinds.includes(kind));
 }

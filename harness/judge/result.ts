@@ -22,7 +22,10 @@ export interface RunResult {
   readonly class?: ViolationClass | undefined;
   /** Name of the check that failed. */
   readonly check?: string | undefined;
-  /** The wording that reports use for that check. Unset if they print its name. */
+  /**
+   * The title that reports print instead of the failed check's name. Unset if the check has no
+   * title.
+   */
   readonly checkTitle?: string | undefined;
   readonly signature?: string | undefined;
   readonly reason?: string | undefined;
@@ -54,7 +57,10 @@ export interface RunResult {
   readonly table?: readonly TableRow[] | undefined;
   /** How often each probe was hit. */
   readonly probes: Readonly<Record<string, number>>;
-  /** The probes that this run's plan could reach. Undefined means all probes. */
+  /**
+   * The names of the coverage probes that this run's plan is able to reach. Undefined if it can
+   * reach all probes.
+   */
   readonly awaited?: readonly string[] | undefined;
   /** IDs of the faults from `--faults` that had no effect in this run. */
   readonly idleFaults?: readonly string[] | undefined;

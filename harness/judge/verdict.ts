@@ -3,11 +3,14 @@ export const verdicts = [
   'pass',
   /** A guarantee was violated; see {@link ViolationClass}. */
   'violation',
-  /** Node code threw an error, rejected a promise, escaped from the simulation or hung. */
+  /**
+   * A node's code threw an error, left a promise rejection unhandled, used a host API such as
+   * `Date` instead of the simulator, or hung.
+   */
   'crash',
   /** The checker reached its step limit. This never counts as a pass. */
   'unknown',
-  /** A required event never happened, so the sweep proves nothing. */
+  /** An event that the scenario requires for coverage never happened, so passing proves nothing. */
   'vacuous',
   'nondeterministic',
 ] as const;
@@ -28,7 +31,10 @@ export interface Finding {
   readonly check: string;
   /** One sentence that describes the failure, with the relevant values. */
   readonly message: string;
-  /** Background that is printed after the story, such as the strongest level that still holds. */
+  /**
+   * Background that is printed after the failure's timeline, such as the strongest consistency
+   * level that still holds.
+   */
   readonly note?: string | undefined;
   /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
   readonly kind?: string | undefined;

@@ -3,7 +3,7 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Check } from './check.ts';
 import type { Finding } from './verdict.ts';
 
-/** The position that the servers gave to one client operation. */
+/** The position of one client operation in the order in which the servers applied operations. */
 export interface Witnessed {
   readonly client: string;
   /** The 0-based index of the operation among its client's operations. */
@@ -42,7 +42,9 @@ export function witnessed<S, I, O, C>(
       }
       const seen = new Set<HistoryLine>();
       let state = model.init();
-      /** Among the operations so far, the one that was called last. */
+      /**
+       * Of the operations that this loop has replayed so far, the one that its client called last.
+       */
       let latest: HistoryLine | undefined;
       for (const { client, number } of order.toSorted((a, b) => a.at - b.at)) {
         const line = byClient.get(client)?.[number];

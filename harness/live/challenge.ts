@@ -14,24 +14,34 @@ export interface Challenge {
    */
   readonly text: string;
   /**
-   * The run that the user starts from, without the bug. With the bug it must still pass. Its own
-   * `moves` set the scene, and do not count as the user's.
+   * The run that the user starts from. Do not enable the bug in this spec. The run must pass even
+   * with the bug, as long as the user has made no move. Any `moves` in the spec prepare the
+   * exercise, and do not count as the user's moves.
    */
   readonly run: RunSpec;
-  /** The ID of the known bug. It must replace `layers`, because a browser cannot edit sources. */
+  /**
+   * The ID of the known bug. The bug must be defined with `layers` rather than with a source
+   * `edit`, because a browser cannot recompile sources.
+   */
   readonly bug: string;
   readonly goal: Goal;
-  /** The maximum number of moves. Default: no limit. */
+  /**
+   * The maximum number of moves (actions such as a crash or a partition) that the user may make.
+   * Default: no limit.
+   */
   readonly maxMoves?: number;
-  /** The cursor's initial position, in ms. Default: 0. */
+  /**
+   * The virtual time at which playback is positioned when the challenge opens, in ms. Default: 0.
+   */
   readonly startMs?: number;
   /** Hints that the user reveals one at a time, from vague to specific. */
   readonly hints: readonly string[];
   /** The lines that the bug changes, for the "Show the bug" button. */
   readonly diff: BugDiff;
   /**
-   * Moves that reach the goal. Tests play them in Node.js and in a browser, and the user can ask to
-   * see them. A person must be able to find them, so avoid moves that need exact timing.
+   * A sequence of user actions that solves the challenge. Tests play it in Node.js and in a
+   * browser, and the user can ask to see it. A person must be able to find the solution, so avoid
+   * moves that need exact timing.
    */
   readonly solution: readonly Move[];
   /** The explanation that is shown after a successful attempt. */

@@ -18,7 +18,7 @@ export interface SpecOutcome {
   readonly remarks: readonly string[];
 }
 
-/** Whether to record everything that the viewer needs, or only the verdict. */
+/** What a run must produce: all data that the viewer needs (`picture`), or only the verdict. */
 export type Wanted = 'picture' | 'verdict';
 
 /**
@@ -51,7 +51,7 @@ export async function executeSpec(
     if (scenario.test !== undefined && drawn !== asDrawn && isBlamed) {
       remarks.push(
         'This is an official test. Its assertions assume its own faults, so it may fail with ' +
-          'others.',
+          'different faults.',
       );
     }
     const plan = bug === undefined ? report.plan : { ...report.plan, code: { specimen: bug.id } };
@@ -81,7 +81,8 @@ function scenarioOf(registry: Registry, name: string): Scenario {
     const near = error.nearest.join(', ');
     throw new RunSpecError(`There is no scenario "${name}". Similar names: ${near}.`);
   }
-  // Most single-seed scenarios measure memory or a figure, but a scripted lesson may also be one.
+  // Scenarios that set `once` usually measure memory or a paper's figure, and are not offered in a
+  // browser. The exception is a scripted scenario that a lesson uses.
   if (scenario.once === true && !isInLesson(registry, name)) {
     throw new RunSpecError(`${name} cannot run in a browser. Use "faultlab run ${name}" instead.`);
   }

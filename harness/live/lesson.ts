@@ -33,15 +33,21 @@ export interface LessonStep {
   readonly change?: Partial<RunSpec>;
   /** A question that the reader answers before the step plays. Default: it plays at once. */
   readonly ask?: Prediction;
-  /** The explanation of the outcome. If the step has a question, it is hidden until the answer. */
+  /**
+   * The explanation of the step's outcome. If the step has a question, the explanation is hidden
+   * until the reader has answered.
+   */
   readonly say: string;
   /**
-   * The part of the run that the step plays, in ms. The question is asked at `from`, and playback
-   * stops at `until`, so the state at `until` must show what `say` describes. Default: the whole
-   * run.
+   * The interval of the run that the step plays, in ms. The step's question is asked at `from`.
+   * Playback stops at `until`, so the state at that time must match the explanation in `say`.
+   * Default: the whole run.
    */
   readonly windowMs?: readonly [from: number, until: number];
-  /** The things that `say` mentions. They are marked when playback stops. Default: none. */
+  /**
+   * The nodes, messages and panel items that the step's explanation mentions. They are highlighted
+   * when playback stops. Default: none.
+   */
   readonly highlight?: readonly Highlight[];
   /** The nodes whose logs and tables are expanded in the timeline. Default: none. */
   readonly nodes?: readonly string[];
@@ -78,11 +84,11 @@ export interface NodeHighlight {
 export interface MessageHighlight {
   /** The message type or RPC method. Replies have the type `<method>.reply`. */
   readonly message: string;
-  /** Default: any sender. */
+  /** The ID of the message's sender. Default: any sender. */
   readonly from?: string;
-  /** Default: any receiver. */
+  /** The ID of the message's receiver. Default: any receiver. */
   readonly to?: string;
-  /** Replaces the message's label. */
+  /** Text to print on the arrow instead of the message's usual label. */
   readonly note?: string;
 }
 
@@ -91,11 +97,15 @@ export interface PanelHighlight {
   /** The panel's title. */
   readonly panel: string;
   /**
-   * The IDs of rows, tree items, vertices, owners or shards, or the labels of quorum counters.
-   * Default: all rows if `indexes` is set, and otherwise nothing but the note.
+   * The items to outline: IDs of rows, tree items, vertices, owners or shards, or labels of quorum
+   * counters. By default, all rows are selected if `indexes` is set. Otherwise nothing is outlined,
+   * and only `note` is shown.
    */
   readonly ids?: readonly string[];
-  /** For a log grid, the indexes to outline in those rows. Default: the whole rows. */
+  /**
+   * For a log panel, the log indexes to outline in the rows that `ids` selects. By default the
+   * whole rows are outlined.
+   */
   readonly indexes?: readonly number[];
   /** A few words to print below the panel, such as `on 3 of 5 servers, not committed`. */
   readonly note?: string;

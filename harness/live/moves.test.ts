@@ -42,7 +42,7 @@ test.each<[Move, string]>([
   expect((await run('raft/quiet', move)).remarks.join()).toContain(warning);
 });
 
-// The clients of the first scenario are nodes, and those of the second run on the tester.
+// In kv/chaos each client is a node of its own. In raft/quiet the clients run on the tester node.
 test.each(['kv/chaos', 'raft/quiet'])(
   'a request in %s starts on time, and changes nothing before',
   async (scenario) => {

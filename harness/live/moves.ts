@@ -19,7 +19,8 @@ export interface NodeMove {
 
 /**
  * Splits the network into two sides, replacing any earlier split. A node that is on neither side
- * can still reach both, so two sides of one node each cut a single link.
+ * can still reach both sides. For example, the sides `[s0]` and `[s1]` cut only the link between s0
+ * and s1.
  */
 export interface PartitionMove {
   readonly do: 'partition';
@@ -103,7 +104,10 @@ export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string 
   return `${link} ${type} ${n}`;
 }
 
-/** Returns the faults after a move, or undefined if the move should end a fault but finds none. */
+/**
+ * Returns the list of faults with the move applied. Returns undefined if the move ends a fault (a
+ * restart, resume or heal), but no matching fault is active.
+ */
 function faultsAfter(
   faults: readonly FaultAction[],
   move: NodeMove | PartitionMove | HealMove,
@@ -114,7 +118,8 @@ function faultsAfter(
     const isEnded = (fault: FaultAction): boolean =>
       matches(fault) && fault.atMs <= atMs && atMs < (fault.untilMs ?? Infinity);
     if (!faults.some(isEnded)) return undefined;
-    // A fault must last for some time, so one that ends as it starts lasts for a microsecond.
+    // A fault's duration must be positive. If the move ends a fault at the moment that the fault
+    // starts, let the fault last 1 µs.
     return faults.map((fault) =>
       isEnded(fault) ? { ...fault, untilMs: Math.max(atMs, fault.atMs + 0.001) } : fault,
     );

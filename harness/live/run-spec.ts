@@ -20,7 +20,7 @@ export interface RunSpec {
 
 /** A user's changes to the plan that a seed produces. */
 export interface Edits {
-  /** If true, removes all faults that the seed drew, which makes a chaos scenario a quiet one. */
+  /** If true, removes all faults that were drawn from the seed. */
   readonly withoutFaults?: boolean | undefined;
   /** Replaces the plan's clients and their operations. */
   readonly clients?: readonly ClientPlan[] | undefined;

@@ -14,7 +14,7 @@ const CHOSEN = ['profile', 'disk', 'clocks', 'hardware'] as const;
 /** The fields of a fault that can hold a node selector. */
 const TARGETS: ReadonlySet<string> = new Set(['node', 'from', 'to', 'between']);
 
-/** A run that a page can repeat and modify. */
+/** A run that a viewer page can rerun in the browser, with or without changes. */
 export interface Repeatable {
   readonly wish: RunSpec;
   /** The faults as originally drawn, which may target roles such as the leader. */
@@ -22,8 +22,9 @@ export interface Repeatable {
 }
 
 /**
- * Returns the spec of a finished run. The spec holds only the seed if that reproduces the plan, and
- * otherwise the whole plan. Returns undefined if the run needs a user's code or a compiler.
+ * Returns a spec with which a browser can repeat a finished run. If the seed reproduces the plan,
+ * the spec holds only the seed. Otherwise it holds the whole plan. Returns undefined if a browser
+ * cannot repeat the run, for example because the run needs a user's code or a compiler.
  */
 export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
   const { code = {}, ...rest } = plan;

@@ -34,7 +34,10 @@ export interface TargetSpec {
   readonly isStrict?: boolean | undefined;
 }
 
-/** Facts about a loaded target that the worker reports to the main thread. */
+/**
+ * Facts about a loaded scenario and its code under test, which the worker reports to the main
+ * thread.
+ */
 export interface TargetInfo {
   readonly name: string;
   readonly test?: string | undefined;
@@ -47,7 +50,7 @@ export interface TargetInfo {
   readonly sizes: readonly string[];
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
-  /** Set only for code in Go. */
+  /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
   /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */
   readonly remarks?: readonly string[];
@@ -58,9 +61,12 @@ export interface CodeInfo {
   readonly hash: string;
   /** A short description of the code; see {@link UserCode.about}. */
   readonly about?: string | undefined;
-  /** The names of its exports. */
+  /** The names that the code exports. */
   readonly exported: readonly string[];
-  /** For a solution in Go: whose code runs as each layer in the scenarios of each lab. */
+  /**
+   * For each component of each lab, whether the user's code or the reference implementation runs.
+   * Set only for a solution in Go.
+   */
   readonly origins?: readonly LayerOrigin[] | undefined;
   /** Module-level variables that the code appears to modify. */
   readonly variables: readonly ModuleVariable[];
@@ -104,22 +110,25 @@ export interface JobReport {
   readonly unmatchedOverrides: number;
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
-  /** Empty unless the job set `isTraced`. */
+  /** The client operations of the run. Empty unless the job set `isTraced`. */
   readonly history: readonly HistoryLine[];
   /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
-  /** Set only if the job set `isMetered`. */
+  /** The run's metrics. Set only if the job set `isMetered`. */
   readonly metrics?: MetricsData | undefined;
-  /** Overrides that reproduce the fate of every message. Empty unless the job set `recordFates`. */
+  /**
+   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
+   * unless the job set `recordFates`.
+   */
   readonly fates: readonly MessageOverride[];
-  /** Filled only if the job set `recordCalls`. */
+  /** Every call that a node made to its env. Filled only if the job set `recordCalls`. */
   readonly calls?: readonly EnvCall[] | undefined;
   /** The scenario's output files, as pairs of name and content. */
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
-  /** Set only if the job set `isPictured`. */
+  /** The extra data that the viewer needs. Set only if the job set `isPictured`. */
   readonly picture?: Picture | undefined;
   /**
    * Names added to globalThis since the code was loaded. Set only if the job set `seeksGlobals`.
@@ -172,7 +181,7 @@ export async function runJob(
       job.recordCalls === true
         ? (node, life, _name, call, time) => void calls.push({ node, life, call, ...time! })
         : undefined,
-    // Do not measure the heap while tracing, because the trace itself fills it.
+    // Do not measure the heap while tracing, because the trace's own memory would be counted.
     heapBytes: isTraced ? () => undefined : platform.heapBytes,
   });
   const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;

@@ -34,7 +34,8 @@ test('a run stops early at the wanted violation, and at no other', async () => {
   const short = await run(signature);
 
   expect(signature).toMatch(/linearizable/);
-  // The eleventh read is the violation, and the twelfth starts in the same event.
+  // The run stops early with 12 operations: the eleventh read is the violation, and the twelfth
+  // read starts in the event in which the eleventh returns.
   expect([whole.history.length, short.history.length]).toEqual([100, 12]);
   expect(short.result.signature).toBe(signature);
   expect((await run('another')).result).toEqual(whole.result);

@@ -16,7 +16,10 @@ export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding |
   return finding === undefined || judged?.class === 'safety' ? judged : finding;
 }
 
-/** Returns the failure that ended the run, or that it never finished, before any check has run. */
+/**
+ * Returns the failure that stopped the simulation, or a liveness violation if the scenario never
+ * finished. Returns undefined if the run ended normally. The scenario's checks are not run here.
+ */
 function findingOf(tester: ScenarioTester): Finding | undefined {
   const { world } = tester;
   const { failure } = world;
@@ -106,7 +109,10 @@ function judgeOne(
   }
 }
 
-/** Checks the history during the run, and ends the run as soon as it has this failure signature. */
+/**
+ * Checks the history while the run is in progress, and ends the run as soon as a check finds a
+ * failure with the given signature.
+ */
 export function stopAt(signature: string, scenario: Scenario, tester: ScenarioTester): void {
   const { history } = tester;
   const violated = (): void => {
@@ -121,7 +127,8 @@ export function stopAt(signature: string, scenario: Scenario, tester: ScenarioTe
     try {
       watchers.forEach(event);
     } catch {
-      // Stop watching. The final check will report the operation that the model cannot read.
+      // A watcher threw, because its model cannot interpret an operation. Stop watching, and leave
+      // it to the check at the end of the run to report the error.
       history.watcher = undefined;
     }
   };

@@ -50,7 +50,8 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     streamSeed: seed,
     params,
     profile: profile ?? drawn.profile,
-    // Network settings modify the drawn profile, so drop them if the user chose another one.
+    // `drawn.network` adjusts the network profile that the scenario drew. Omit it if the user chose
+    // the profile instead.
     ...(profile === undefined && drawn.network !== undefined && { network: drawn.network }),
     disk: disk ?? drawn.disk,
     clocks: clocks ?? drawn.clocks,
@@ -64,8 +65,8 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
 }
 
 /**
- * Faults that make goroutines yield when they release a lock. Each is active in a quarter of the
- * runs.
+ * Four identical faults that make goroutines yield when they release a lock. Each fault is active
+ * in a quarter of the runs.
  */
 const SWITCHES = Array.from({ length: 4 }, (_, i): FaultAction => {
   return { id: `switches ${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };

@@ -13,7 +13,10 @@ const FRAMES_PER_TASK = 2;
 /** Matches the stack frames of the mutex and condition classes, and of the runtime. */
 const INTERNAL_FRAME =
   /\b_?(?:Mutex|Condition)\d*\.\w+ |\(<anonymous>\)|\(index \d+\)|node:internal/;
-/** Matches the first stack frame of the simulator that is below the task's own frames. */
+/**
+ * Matches a stack frame of the simulator. The first such frame marks the end of a task's own
+ * frames.
+ */
 const SIMULATOR_FRAME = /\b_?(?:Kernel|StepLoop|Incarnation|NodeEnv|Rpc\w*)\d*\.\w+ /;
 
 /**
@@ -30,8 +33,8 @@ export function stuckMutexes(world: World, isIdle: boolean): BlockedMutex[] {
 }
 
 /**
- * Adds the stuck mutexes to a finding, without changing its signature.
- * @param mutexes from a run in which the mutexes recorded their callers' stacks
+ * Adds a description of the stuck mutexes to a finding, without changing its failure signature.
+ * @param mutexes the stuck mutexes, from a run that recorded the stack of each `lock` call
  */
 export function withMutexWaits(finding: Finding, mutexes: readonly BlockedMutex[]): Finding {
   if (mutexes.length === 0) return finding;
@@ -39,7 +42,8 @@ export function withMutexWaits(finding: Finding, mutexes: readonly BlockedMutex[
   if (mutexes.length > MAX_MUTEXES)
     lines.push(`${mutexes.length - MAX_MUTEXES} more mutexes are stuck.`);
   const note = [...(finding.note === undefined ? [] : [finding.note]), ...lines].join('\n');
-  // A stuck mutex is a likely cause only if the failure is that something did not happen.
+  // Suggest a deadlock only for a liveness failure. For other failures, a stuck mutex is unlikely
+  // to be the cause.
   if (finding.class !== 'liveness') return { ...finding, note };
   const nodes = [...new Set(mutexes.map(({ node }) => node))].join(', ');
   const tasks = mutexes.reduce((sum, { waiters }) => sum + waiters.length, 0);

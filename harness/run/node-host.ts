@@ -1,7 +1,8 @@
 import { promiseHooks } from 'node:v8';
 import type { Host } from '../../sim/index.ts';
 
-// Captured at load time, so that neither the guards nor a test's fake timers intercept them.
+// Capture the real scheduling functions at load time. The simulator's determinism guards, or a
+// test's fake timers, may replace the global ones later.
 const tick = process.nextTick.bind(process);
 const macrotask = setImmediate;
 const settled = Promise.resolve();
@@ -18,14 +19,16 @@ export function nodeHost(): Host {
   let release: () => void = () => {};
   let others: RejectionListener[] = [];
   let own: RejectionListener = () => {};
-  // One callback serves every drain, because allocating a closure per event is measurably slower.
+  // Reuse one callback for every call of `drain`, because allocating a closure per event is
+  // measurably slower.
   let afterDrain: () => void = () => {};
   const tickAfterDrain = (): void => tick(afterDrain);
 
   return {
-    // A tick that is queued from a microtask runs once the microtask queue is empty. (A tick queued
-    // from a tick would run before the microtasks.) This costs a sixth of a macrotask, and half of
-    // queueMicrotask, which allocates an async-hooks resource on every call.
+    // Calls `next` once the microtask queue is empty. Node runs a `nextTick` callback after all
+    // microtasks only if a microtask queued it, so the tick is queued from a promise callback. This
+    // takes a sixth of the time of a macrotask, and half the time of using `queueMicrotask`, which
+    // allocates an async-hooks resource on every call.
     drain(next) {
       afterDrain = next;
       void afterMicrotasks(tickAfterDrain);

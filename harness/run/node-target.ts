@@ -153,7 +153,8 @@ export class Target {
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await this.runJob(run, plan, job);
     for (const code of this.code) code.rejectUnsupported?.(report.result);
-    // Report faults without effect only if the user wrote them. Random faults often miss.
+    // Report faults that had no effect only if the user supplied the faults. It is normal for a
+    // randomly drawn fault to have no effect.
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
     const { idleFaults } = report;
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
@@ -267,7 +268,10 @@ function scenarioOf(code: UserCode, path: string): Scenario {
   return scenario as Scenario;
 }
 
-/** Builds an implementation from the exports of a user's file that match the scenario's layers. */
+/**
+ * Builds an implementation from a user's file. It uses the exports whose names match the scenario's
+ * replaceable components (`layers`).
+ */
 function asImplementation(code: UserCode, scenario: Scenario, registry: Registry): Implementation {
   if (scenario.onlyOurs !== undefined) {
     throw new UserCodeError(
@@ -311,7 +315,10 @@ function asImplementation(code: UserCode, scenario: Scenario, registry: Registry
   return { name: code.name, isSlow: code.isSlow, evaluate };
 }
 
-/** Rejects a file that implements only a part of a contract, which would mix two protocols. */
+/**
+ * Rejects a file that has only some of the exports that the system requires. The missing parts
+ * would come from the reference implementation, which may speak a different protocol.
+ */
 function requireWholeContract(code: UserCode, scenario: Scenario, given: readonly string[]): void {
   const { exports = [], isVariant = false } = scenario.contract ?? {};
   const missing = exports.filter((name) => !given.includes(name));

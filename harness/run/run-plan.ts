@@ -73,22 +73,28 @@ export interface Picture {
 /** A finished run with its result and recordings. */
 export interface Run {
   readonly plan: Plan;
-  /** The caller must fill in `wallMs` and `repro`. */
+  /** The run's result. The caller must fill in `wallMs` and `repro`. */
   readonly result: RunResult;
   readonly history: readonly HistoryLine[];
-  /** Number of the plan's overrides that matched no message. */
+  /**
+   * Number of the plan's message overrides (drops, delays, duplicates) whose message was never
+   * sent.
+   */
   readonly unmatchedOverrides: number;
   /** IDs of the faults that never started or had no effect. */
   readonly idleFaults: readonly string[];
   /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
-  /** Overrides that reproduce the fate of every message. Empty unless `recordFates` was set. */
+  /**
+   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
+   * unless `recordFates` was set.
+   */
   readonly fates: readonly MessageOverride[];
   /** The scenario's output files, as pairs of name and content. */
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
-  /** Set only if `isPictured` was set. */
+  /** The extra data that the viewer needs. Set only if `isPictured` was set. */
   readonly picture: Picture | undefined;
 }
 
@@ -105,9 +111,9 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (budget !== undefined) checkBudget(plan.faults, budget);
   let tester = await execute(scenario, plan, options, YIELD_EVERY);
   if (tester.world.hasStrayRejection) {
-    // The host reports an unhandled rejection late and does not say which node caused it. Repeat
-    // the run, yielding after every event, to find that node and the first failure. How often the
-    // run yields changes nothing else.
+    // Node.js reports an unhandled rejection only when the simulator yields to the event loop, and
+    // does not say which simulated node caused it. Repeat the run and yield after every event, to
+    // find that node and the first failure. Yielding more often does not otherwise change the run.
     (options.metrics ?? options.trace)?.restart?.();
     tester = await execute(scenario, plan, options, 1);
   }
@@ -138,8 +144,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
 }
 
 /**
- * Adds to a failure where tasks are stuck waiting for a mutex, if any are. Recording a stack at
- * every `lock` would slow down all runs, so this repeats the run to get the stacks.
+ * If tasks are stuck waiting for a mutex, adds their stack traces to the finding. Recording a stack
+ * at every `lock` would slow down all runs, so this function repeats the run to get the stacks.
  */
 async function explainStuckMutexes(
   finding: Finding,
@@ -154,7 +160,10 @@ async function explainStuckMutexes(
   return withMutexWaits(finding, stuckMutexes(again.world, isIdle));
 }
 
-/** The reference implementation reports every event, so only other code leaves checks out. */
+/**
+ * Describes the checks that were skipped because the code under test did not report the events that
+ * they need. Always empty for the reference implementation, which reports every event.
+ */
 function uncheckedOf(
   scenario: Scenario,
   { cluster }: ScenarioTester,
@@ -261,8 +270,8 @@ function resultOf(
 }
 
 /**
- * Collects the viewer's data. A check that throws is omitted, because its verdict reports the
- * error.
+ * Collects the data that the viewer draws. If a check's `picture` method throws, that check is left
+ * out, because the run's verdict already reports the error.
  */
 function pictureOf(scenario: Scenario, tester: ScenarioTester): Picture {
   const run = finished(tester);
@@ -294,7 +303,10 @@ function hitProbes({ probes }: Scenario, tester: ScenarioTester): Record<string,
   ]);
 }
 
-/** Returns true if the plan is expected to reach the probe. A `when` that throws counts as true. */
+/**
+ * Returns true if a run of the plan is expected to reach the coverage probe. Also returns true if
+ * `probe.when` throws.
+ */
 function appliesTo(probe: Probe, plan: Plan): boolean {
   try {
     return probe.when?.(plan) !== false;

@@ -70,7 +70,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly maxEvents: number;
   private readonly scenario: Scenario;
   private readonly implementation: Implementation;
-  /** The evaluated layers of each incarnation, keyed by the incarnation's env. */
+  /** Each incarnation's own instance of the code under test, keyed by the incarnation's env. */
   private readonly evaluated = new WeakMap<Env, Layers>();
   private declared: Layers | undefined = undefined;
   private readonly programs: Machine[] = [];
@@ -191,7 +191,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
       let running = this.programs.length;
       if (running === 0) return resolve();
       for (const machine of this.programs) {
-        // The last client finishes in its own event, so wake the tester in a separate event.
+        // This callback runs on the client's node. `wake` schedules an event on the tester's node,
+        // so that the scenario resumes there.
         machine.whenDone(() => --running === 0 && self?.wake(resolve));
       }
     });

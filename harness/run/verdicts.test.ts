@@ -289,7 +289,7 @@ describe('assertions of a scenario', () => {
             try {
               t.expect('all is well', false, () => 'it is not');
             } catch {
-              // A layer may wrap the exception in its own error, or ignore it.
+              // The code under test may catch the exception. The violation must be reported anyway.
             }
           });
           t.addClient('c0', (env) => env.sleep(50));

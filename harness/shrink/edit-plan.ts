@@ -24,7 +24,10 @@ export function withOverride(plan: Plan, i: number, change: Partial<MessageOverr
   return { ...plan, overrides: plan.overrides.with(i, override) };
 }
 
-/** The assumed duration of a removed operation: one round trip on the steady network. */
+/**
+ * The time that a removed operation is assumed to have taken, in ms. It is one round trip on a
+ * network without jitter or loss.
+ */
 const OPERATION_MS = 1;
 
 /** The position of an operation in a plan. */

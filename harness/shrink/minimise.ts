@@ -29,10 +29,16 @@ export async function minimise<T>(
   return left;
 }
 
-/** If more than this many chunks are needed, the failure probably depends on timing. */
+/**
+ * `minimiseCoarsely` stops if more than this many chunks remain after a round of removals. A
+ * failure that needs so many chunks probably depends on timing.
+ */
 const MAX_NEEDED_CHUNKS = 8;
 
-/** Starts like {@link minimise}, but stops as soon as smaller chunks are unlikely to help. */
+/**
+ * Removes chunks of decreasing size, like {@link minimise}. It stops early if more than
+ * {@link MAX_NEEDED_CHUNKS} chunks remain, because smaller chunks are then unlikely to help.
+ */
 export async function minimiseCoarsely<T>(
   items: readonly T[],
   stillFails: StillFails<T>,
@@ -61,7 +67,10 @@ async function withoutChunks<T>(
   return left;
 }
 
-/** Removes as many names as possible from a list of names, or from nested lists. */
+/**
+ * Removes as many strings, such as node names, as possible from a list or from nested lists, as
+ * long as the run still fails. Any other value is returned unchanged.
+ */
 export async function fewerNames(
   value: unknown,
   stillFails: (value: unknown) => Promise<boolean>,

@@ -5,21 +5,25 @@ import type { Pass } from './passes.ts';
 import type { Trials } from './trials.ts';
 
 /**
- * Replaces the random network with a steady one plus explicit overrides for individual messages,
- * and then minimises the overrides. Keeps the random network if the failure does not survive the
- * switch.
+ * Replaces the plan's random network with a steady one (no jitter or loss), plus overrides that
+ * delay, drop or duplicate individual messages. Then removes as many overrides as possible. Keeps
+ * the random network if the failure does not occur on the steady one.
  */
 export const lessNoise: Pass = async (plan, trials) => {
   const quiet = await withoutStreams(plan, trials);
   const overrides = await minimise(quiet.overrides, (some) =>
     trials.fails({ ...quiet, overrides: some }),
   );
-  // If the runs were used up, keep the profile, which is easier to read than a long override list.
+  // If shrinking reached its limit of runs, many overrides may remain. Keep the original network
+  // profile, which is easier to read than a long list of overrides.
   if (trials.hasGivenUp && quiet !== plan) return plan;
   return { ...quiet, overrides };
 };
 
-/** Returns a failing plan with the steady profile and the overrides it needs, or else `plan`. */
+/**
+ * Returns a plan that still fails, but uses a network without randomness plus per-message
+ * overrides. Returns `plan` itself if no such plan is found.
+ */
 async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
   const { steady } = profileByName(plan.profile);
   if (plan.profile === steady) return plan;
@@ -27,7 +31,8 @@ async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
   if (await trials.fails(calm)) return calm;
   const fates = await trials.fatesOf(plan);
   if (fates === undefined) return plan;
-  // Try first with only the lost and duplicated messages, which are few and often enough.
+  // First override only the lost and duplicated messages. There are few of them, and they often
+  // suffice to reproduce the failure.
   const isOdd = ({ fate }: MessageOverride): boolean => typeof fate === 'string' || 'and' in fate;
   for (const overrides of [fates.filter(isOdd), fates]) {
     const repeated: Plan = { ...calm, overrides };
@@ -37,8 +42,8 @@ async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
 }
 
 /**
- * Removes all faults and network randomness at once, which works if the failure is a race between
- * clients. This runs first, while the plan still has many clients.
+ * Tries to remove all faults and all network randomness at once. The plan still fails if the
+ * failure is a race between clients. This pass runs first, while the plan still has many clients.
  */
 export const onlyClients: Pass = async (plan, { fails }) => {
   const { steady } = profileByName(plan.profile);

@@ -3,7 +3,10 @@ import { lowest, fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './edit-plan.ts';
 
-/** Moves each fault as early as possible, in whole ms, so that earlier steps can be removed. */
+/**
+ * Moves each fault to the earliest whole ms at which the plan still fails. Later passes can then
+ * remove the operations that came before the fault's original time.
+ */
 export const earlierFaults: Pass = async (plan, { fails }) => {
   let earliest = plan;
   for (const [i, { atMs, untilMs }] of plan.faults.entries()) {

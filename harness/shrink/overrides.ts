@@ -4,7 +4,10 @@ import { lowest } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withOverride } from './edit-plan.ts';
 
-/** Simplifies each override: prefers a plain drop, and otherwise the shortest delay in whole ms. */
+/**
+ * Simplifies each message override as long as the plan still fails. It first tries to just drop the
+ * message, and otherwise finds the shortest delay in whole ms.
+ */
 export const simplerOverrides: Pass = async (plan, { fails }) => {
   let simplest = plan;
   for (const [i, { fate }] of plan.overrides.entries()) {
@@ -25,7 +28,8 @@ export const simplerOverrides: Pass = async (plan, { fails }) => {
 };
 
 /**
- * Moves each override to the earliest message on its link, so that earlier steps can be removed.
+ * Moves each override to the earliest message on its link for which the plan still fails. Later
+ * passes can then remove the operations that sent the messages before the original one.
  */
 export const earlierOverrides: Pass = async (plan, { fails }) => {
   let earliest = plan;
@@ -40,7 +44,7 @@ export const earlierOverrides: Pass = async (plan, { fails }) => {
   return earliest;
 };
 
-/** Returns the simpler fates to try instead of this one, simplest first. */
+/** Returns simpler alternatives to an override's effect on its message, simplest first. */
 function plainFates(fate: OverrideFate): OverrideFate[] {
   if (fate === 'drop') return [];
   if (fate === 'duplicate' || fate.and === undefined) return ['drop'];
@@ -51,9 +55,10 @@ function plainFates(fate: OverrideFate): OverrideFate[] {
 const MAX_MESSAGES_PER_INTENT = 4;
 
 /**
- * Removes operations of clients that have overrides. Removing one lowers the numbers of the
- * client's later messages, so the overrides are shifted too. The number of removed messages is
- * unknown, so several shifts are tried.
+ * Removes operations from clients whose messages have overrides. An override identifies its message
+ * by sequence number, and removing an operation lowers the numbers of the client's later messages.
+ * The numbers in the overrides are therefore lowered too. Several amounts are tried, because it is
+ * unknown how many messages the removed operation sent.
  */
 export const earlierIntents: Pass = async (plan, { fails }) => {
   let fewer = plan;

@@ -18,7 +18,7 @@ const runBy =
     return { signature, verdict, events: 1, fates: recordFates ? FATES : [] };
   };
 
-/** The fate of each message in a failing run. */
+/** The delay or loss of each of the 60 messages in a fake failing run. */
 const FATES: readonly MessageOverride[] = Array.from({ length: 60 }, (_, n) => ({
   link: 'c0>s',
   type: 'put',
@@ -58,7 +58,10 @@ const intentsOf = (plan: Plan): string[] =>
   plan.clients.flatMap(({ id, intents }) => intents.map((intent) => `${id} ${intent.op}`));
 const ids = (plan: Plan): string[] => [...plan.faults, ...plan.clients].map(({ id }) => id);
 
-/** Generates a cause that involves a fault, a client and an operation of the plan. */
+/**
+ * Returns a fake failure that occurs only if a plan still has one particular fault, one particular
+ * client operation and enough servers. `pick` selects them.
+ */
 function causeIn(plan: Plan, pick: number): Cause {
   const fault = plan.faults[pick % plan.faults.length]?.id;
   const intent = intentsOf(plan)[pick % intentsOf(plan).length];
@@ -98,7 +101,7 @@ describe('the shrinker', () => {
         expect(small.params['times']).toBe(plan.params['times']);
         expect(small).toMatchObject({ ties: 'fifo', overrides: [] });
         expect(small.profile).toMatch(/steady$/);
-        // The remaining items are fully simplified.
+        // The faults and operations that remain have the smallest possible times.
         for (const fault of small.faults) expect([fault.atMs, fault.untilMs]).toEqual([0, 1]);
         for (const { intents } of small.clients) expect(intents[0]?.['thinkMs']).toBe(0);
         expect(before.faults).toBe(plan.faults.length);
@@ -211,7 +214,8 @@ describe('shrinking network randomness', () => {
       settings: { patienceMs: 5 },
       intents: Array.from({ length: count }, () => ({ op: 'put' })),
     });
-    // Each put sends two messages, and the first one of the last put must be lost.
+    // The fake failure needs the first message of the last put to be lost. Each put sends two
+    // messages.
     const cause: Cause = (plan) => {
       const puts = plan.clients[0]?.intents.length ?? 0;
       return puts > 0 && (isNoisy(plan) || drops(plan, 2 * (puts - 1))) ? 'lost' : undefined;
@@ -240,7 +244,8 @@ describe('shrinking network randomness', () => {
   });
 
   test('keeps the random network if the runs do not suffice to reduce the overrides', async () => {
-    // The losses alone do not cause the failure, so all sixty fates have to be reduced.
+    // The fake failure needs more than 30 overrides. The few dropped messages are not enough, so
+    // the shrinker has to start from the overrides of all 60 messages.
     const cause: Cause = (plan) =>
       isNoisy(plan) || plan.overrides.length > 30 ? 'many' : undefined;
     const few = { ...example, faults: [], clients: [] };
@@ -253,7 +258,7 @@ describe('shrinking network randomness', () => {
 });
 
 describe('a plan', () => {
-  test('that fails in another way, or is refused, does not count as failing', async () => {
+  test('that fails in another way, or is invalid, does not count as failing', async () => {
     const cause: Cause = ({ faults }) => {
       if (faults.length === 1) throw new PlanError('refused');
       return faults.length < 3 ? 'another' : 'wanted';
@@ -281,7 +286,7 @@ describe('a plan', () => {
     await expect(shrunk(example, runBy(cause))).rejects.toThrow('a bug of ours');
   });
 
-  test('with lists of names in its intents keeps only those that matter', async () => {
+  test('with lists of names in its operations keeps only those that matter', async () => {
     const hold = { op: 'hold', locks: ['l0', 'l1', 'l2'] };
     const clients = [{ id: 'c0', settings: {}, intents: [hold] }];
     const { plan } = await shrunk(

@@ -52,7 +52,7 @@ export interface Shrunk {
   readonly after: PlanSize;
   /** Number of runs used. */
   readonly runs: number;
-  /** True if no pass can reduce the plan further. False if shrinking stopped early. */
+  /** True if no shrinking step can make the plan smaller. False if shrinking stopped early. */
   readonly isMinimal: boolean;
 }
 
@@ -105,7 +105,7 @@ export async function shrinkPlan(
   };
 }
 
-/** Returns the passes that remove items from a plan. */
+/** Returns the shrinking passes that remove faults, clients, operations, nodes and overrides. */
 function fewerThings(sizes: readonly string[]): readonly Pass[] {
   return [
     onlyClients,
@@ -115,7 +115,8 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     fewerIntents(minimiseCoarsely),
     thinOut,
     fewerIntents(minimise),
-    // This must run before amounts shrink so far that only the last request matters.
+    // Move crash points before the numbers in operations are reduced. With smaller amounts, the
+    // failure may occur only if the crash hits the last request.
     earlierCrashPoints,
     fewerNodes(sizes),
     plainTies,

@@ -66,7 +66,8 @@ describe('shrink, as a library', () => {
     const [override] = shrunk?.plan.overrides ?? [];
     expect(override).toMatchObject({ n: 0, fate: 'drop' });
     expect(override?.link.split('>')).toContain(client?.id);
-    // Only as many servers remain as are needed to include the one that is called.
+    // Shrinking lowers `servers` as far as it can without removing the server that the client
+    // calls.
     const asked = Number(String(client?.intents[0]?.['to']).slice(1));
     expect(shrunk?.plan.params).toEqual({ servers: asked + 1, other: 5 });
     const again = await runPlan(pings, shrunk?.plan as Plan, { host });
@@ -83,7 +84,7 @@ describe('shrink, as a library', () => {
     expect(await shrink(pings, plan, { host })).toBeUndefined();
   });
 
-  test('refuses a plan that does not fit its scenario', async () => {
+  test('rejects a plan that is invalid for its scenario', async () => {
     const plan = { ...makePlan(pings, '1'), params: { servers: 0 } };
 
     await expect(shrink(pings, plan, { host })).rejects.toThrow(/servers/);

@@ -5,7 +5,8 @@ import type { Pass } from './passes.ts';
 import { withFault } from './edit-plan.ts';
 
 /**
- * Removes unnecessary node names from faults, so that clients that are only named can be removed.
+ * Removes from each fault the node names that the failure does not need. A client can be removed
+ * from the plan only once no fault names it.
  */
 export const fewerTargets: Pass = async (plan, { fails }) => {
   let fewer = plan;

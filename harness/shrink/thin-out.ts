@@ -10,11 +10,16 @@ import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
 import type { Pass } from './passes.ts';
 import { countIntents } from './plan-size.ts';
 
-/** A plan of this size is easy to read, and cheap to minimise item by item. */
+/**
+ * `thinOut` stops at this many faults and operations. Such a plan is easy to read, and cheap to
+ * minimise one item at a time.
+ */
 const FEW_FAULTS = 3;
 const FEW_INTENTS = 20;
 
-/** The pass ends after this many consecutive attempts that do not fail. */
+/**
+ * `thinOut` gives up after this many consecutive smaller plans that do not reproduce the failure.
+ */
 const MAX_MISSES = 80;
 
 /** Repeatedly removes a random third of the faults or of the operations. */

@@ -5,11 +5,14 @@ import type { RunOptions } from '../run/run-plan.ts';
 
 /** The part of a run's result that shrinking needs. */
 export interface TrialRun {
-  /** Undefined if the run passed. */
+  /** The signature of the run's failure. Undefined if the run passed. */
   readonly signature?: string | undefined;
   readonly verdict: Verdict;
   readonly events: number;
-  /** Overrides that reproduce the fate of every message. Empty unless `recordFates` was set. */
+  /**
+   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
+   * unless `recordFates` was set.
+   */
   readonly fates: readonly MessageOverride[];
 }
 
@@ -29,7 +32,10 @@ const REFUSALS: ReadonlySet<string> = new Set(['PlanError', 'ParamsError']);
 export interface TrialOptions {
   readonly run: RunPlan;
   readonly wanted: { readonly signature: string; readonly verdict: Verdict };
-  /** The events of the original run. A longer run is not an improvement, even if it fails. */
+  /**
+   * The number of events in the original run. A candidate plan with more events is rejected, even
+   * if it fails.
+   */
   readonly maxEvents: number;
   /** Maximum total number of runs. */
   readonly maxRuns: number;
@@ -58,8 +64,8 @@ interface Reproduction {
 }
 
 /**
- * Tests whether candidate plans reproduce a failure. No plan is run twice. Once the runs are used
- * up, every new plan counts as passing, so the passes end with the smallest plan so far.
+ * Tests whether candidate plans reproduce a failure. No plan is run twice. After `maxRuns` runs,
+ * every new candidate is treated as not failing, so shrinking ends with the smallest plan so far.
  */
 export class Trials {
   runs = 0;
@@ -68,7 +74,10 @@ export class Trials {
   private readonly options: TrialOptions;
   /** If true, runs stop as soon as the wanted failure occurs, which saves time. */
   private endsEarly = true;
-  /** The plans tried so far, as JSON. The value is undefined if the plan did not fail. */
+  /**
+   * The result of each plan tried so far, keyed by the plan's JSON. The value is undefined if the
+   * plan did not reproduce the failure.
+   */
   private readonly known = new Map<string, Reproduction | undefined>();
 
   constructor(options: TrialOptions) {
@@ -98,8 +107,9 @@ export class Trials {
   }
 
   /**
-   * Runs a failing plan to its end, because a different failure may occur after the early stop. In
-   * that case it returns false and clears the cache, and all later trials run to their end.
+   * Reruns a failing plan to its end, and returns true if it still has the wanted failure. Trials
+   * normally stop at the wanted failure, but a complete run may end with a different one. In that
+   * case the cached results are discarded. All later trials run to their end.
    */
   async confirm(plan: Plan): Promise<boolean> {
     const text = JSON.stringify(plan);

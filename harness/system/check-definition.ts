@@ -94,7 +94,10 @@ function rolesProblem(roles: Fields): string | undefined {
   });
 }
 
-/** Checks the fields whose keys must refer to something that exists. */
+/**
+ * Checks that every key of `contract` is also a key of `layers`, and that every key of `without`
+ * names a standard scenario.
+ */
 function namesProblem({ contract, layers, without = {} }: Fields): string | undefined {
   const keysOf = (value: unknown): string[] => Object.keys(value as object);
   return (

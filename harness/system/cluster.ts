@@ -6,7 +6,10 @@ import type { Tester } from '../define/tester.ts';
 import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
 import { EventDispatcher, type SystemEvent } from './events.ts';
 
-/** A system with the overrides of one scenario applied. Its specific types are erased. */
+/**
+ * A system's definition with the overrides of one scenario applied. Its type parameters are widened
+ * to general types, so that the same code can run any system.
+ */
 export interface ResolvedSystem
   extends
     SystemModel<Phases, Layers, unknown, SystemEvent>,
@@ -16,7 +19,10 @@ export interface ResolvedSystem
   observer?(t: Tester<Phases, Layers>): unknown;
 }
 
-/** Builds the servers and clients of a system, and implements the usual endings of a run. */
+/**
+ * Builds the servers and clients of a system. It also provides the standard ways to end a run:
+ * `audit` and `healAndFinish`.
+ */
 export class SystemCluster implements Cluster {
   readonly observer: unknown;
   private readonly t: Tester<Phases, Layers>;

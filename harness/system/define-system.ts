@@ -12,11 +12,17 @@ import type { Cluster, SystemDefinition, SystemScenario } from './definition.ts'
 import type { SystemEvent } from './events.ts';
 import { type StandardScenario, standardScenarios } from './standard-scenarios.ts';
 
-/** A definition whose specific types are erased. The scenarios validate their parameters. */
+/**
+ * The definition of any system, with its type parameters widened. The parameters need no static
+ * type, because each scenario validates them at run time.
+ */
 type AnyDefinition = SystemDefinition<object, object, unknown, Layers, unknown, SystemEvent> &
   ResolvedSystem;
 
-/** A standard or special scenario, before the system's parts are filled in. */
+/**
+ * A standard or system-specific scenario, before the system's nodes, workload and checks are added
+ * to it.
+ */
 type ScenarioSpec = SystemScenario<Phases, Layers, unknown> &
   Partial<Pick<StandardScenario, 'planFor'>>;
 
@@ -26,7 +32,7 @@ const livenessHint: Hint = {
   source: "the system's handout",
   tests: [],
   questions: [
-    'Does a server reply to every kind of request? A new skeleton does not reply yet.',
+    'Does a server reply to every kind of request? The code from "faultlab init" does not yet.',
     'Which message, if it is lost, is never sent again?',
     'After a restart, does a node resume the work that it had started?',
   ],
@@ -73,7 +79,10 @@ export function defineSystem<
   });
 }
 
-/** Returns the standard scenarios with the system's modifications, followed by its special ones. */
+/**
+ * Returns the standard scenarios, with any changes that the system makes to them, followed by the
+ * system's own scenarios.
+ */
 function scenarioSpecsOf(system: AnyDefinition): ScenarioSpec[] {
   const { prefix = system.name, without = {} } = system;
   const canCrash = Object.values(system.roles).some(({ crashes }) => crashes !== 'never');
@@ -107,7 +116,8 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
   };
   const exports = Object.keys(system.contract);
   const defaults = { ...params.parse({}), ...spec.defaults };
-  // A special scenario may draw any clients, so only the standard ones have a known activity.
+  // Require minimum activity only in standard scenarios, which have a `planFor`. A system's own
+  // scenario may draw any clients, so its activity cannot be predicted.
   const activity = planFor === undefined ? {} : system.workload.minimumActivity(defaults);
   const checks = spec.checks ?? [...(system.checks ?? []), ...system.workload.checks];
   return defineScenario<z.ZodObject, Layers, Cluster>({

@@ -37,7 +37,7 @@ export interface Role<P, L, O, E> {
   nodes(params: P): readonly string[];
   /** Starts a node. It is called once per incarnation. */
   start(env: Env, context: NodeContext<P, L, O, E>): void | Promise<void>;
-  /** Default: `any`. */
+  /** The crashes that the role's nodes tolerate. Default: `any`. */
   readonly crashes?: CrashTolerance | undefined;
   /** The names that the role's code passes to `env.point`. Default: none. */
   readonly crashPoints?: readonly string[] | undefined;
@@ -57,9 +57,10 @@ export interface Cluster<O = unknown> {
   /** Waits for all clients, and then lets the workload read the final state. */
   audit(): Promise<void>;
   /**
-   * Waits until the fault phase is over and heals the world. Then asserts that the clients and the
-   * audit finish within `convergeMs`, and calls {@link SystemDefinition.afterHealing}.
-   * @param atMs when to heal. Default: `warmUpMs + chaosMs`
+   * Waits until the fault phase is over, and ends all faults. Then asserts that the clients and the
+   * final read ({@link audit}) finish within `convergeMs`, and calls
+   * {@link SystemDefinition.afterHealing}.
+   * @param atMs when to end the faults. Default: `warmUpMs + chaosMs`
    */
   healAndFinish(atMs?: number): Promise<void>;
   /** Describes the invariants that this run could not check so far. */
@@ -96,7 +97,10 @@ export interface SystemScenario<
   readonly params?: Partial<ParamFields<P>>;
   /** Overrides the defaults of some parameters. */
   readonly defaults?: Partial<P>;
-  /** Replaces layers, to run a variant of the protocol. `grade` leaves such a scenario out. */
+  /**
+   * Replaces components of the reference implementation, to run a variant of the protocol. `grade`
+   * skips such a scenario.
+   */
   readonly layers?: Partial<L>;
   /** Set this to false if a correct implementation of the contract may fail the scenario. */
   readonly isGraded?: boolean;
@@ -109,7 +113,10 @@ export interface SystemScenario<
   readonly probes?: readonly Probe<Cluster<O>>[];
   /** Draws the faults and the profiles. If it returns no clients, the workload draws them. */
   plan?(stream: DrawStream, params: P): Partial<Decisions>;
-  /** Drives the test. Default: `cluster.audit()`, without healing. */
+  /**
+   * Drives the test. The default is `cluster.audit()`, which waits for the clients and reads the
+   * final state, without first ending the faults.
+   */
   run?(t: Tester<P, L>, cluster: Cluster<O>): Promise<void>;
 }
 
@@ -149,9 +156,10 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /** Returns settings that replace those of the standard `chaos` scenario. */
   chaos?(stream: DrawStream, params: P): Partial<ChaosPlan>;
   /**
-   * Draws plan entries for the servers of a standard scenario, such as the lies of a Byzantine
-   * replica. An entry has the ID of its server, which finds it in `t.clients`. Shrinking removes
-   * its intents like those of a client.
+   * Draws planned behavior for servers in the standard scenarios, such as the false messages that a
+   * Byzantine replica sends. Each entry has the form of a client's plan, but the ID of a server.
+   * The server looks up its entry in `t.clients`. Shrinking removes an entry's operations as it
+   * removes a client's.
    */
   serverPlans?(stream: DrawStream, params: P): readonly ClientPlan[];
   /** Asserts the system's own liveness properties, after the clients have finished. */
@@ -182,24 +190,31 @@ export interface SystemDefinition<Own, W, C, L extends Layers, O, E extends Syst
   readonly defaults?: Partial<NoInfer<W> & Phases>;
   /** The parameters that set the number of nodes. Shrinking tries smaller values. */
   readonly sizes?: readonly (keyof NoInfer<Own> & string)[];
-  /** The reference implementation: the contract's exports, and any rules that bugs replace. */
+  /**
+   * The reference implementation. It contains the functions that `contract` names, and any other
+   * functions that known bugs replace.
+   */
   readonly layers: L;
   /**
-   * The functions that a user's implementation must export. Each maps to the methods that its
-   * result must have. The names must differ from those of other systems, because `grade` detects
-   * the system by them.
+   * The names of the functions that a user's implementation must export. Each name maps to the
+   * methods that the function's return value must have. The names must differ from those of other
+   * systems, because `grade` uses them to detect which system a file implements.
    */
   readonly contract: { readonly [Name in keyof NoInfer<L>]?: readonly string[] };
   /**
-   * Creates the state that the roles, invariants and scenarios of one run share. If it has a method
-   * `onEvent(event, source)`, that receives every reported event before the invariants do.
+   * Creates an object that the nodes, invariants and scenario of one run share. If the object has a
+   * method `onEvent(event, source)`, that method receives every reported event before the
+   * invariants do.
    */
   observer?(t: Tester<NoInfer<SystemParams<Own, W>>, NoInfer<L>>): O;
   /** Scenarios in addition to the standard ones. Default: none. */
   readonly scenarios?: readonly SystemScenario<NoInfer<SystemParams<Own, W>>, NoInfer<L>, O, E>[];
   /** Standard scenarios that the protocol cannot pass, each with the reason. Default: none. */
   readonly without?: Readonly<Partial<Record<StandardScenarioName, string>>>;
-  /** Scenarios with their own setup, such as those of figures. `grade` leaves them out. */
+  /**
+   * Scenarios that have their own `setup`, such as those that reproduce a paper's figures. `grade`
+   * skips them.
+   */
   readonly measurements?: readonly Scenario[];
   /** Known bugs that `--bug` can enable. Default: none. */
   readonly bugs?: readonly Bug<NoInfer<L>>[];

@@ -28,9 +28,9 @@ export interface EventInvariant<Event extends SystemEvent, Observer = unknown, P
   /** The name of the check in results. */
   readonly name: string;
   /**
-   * The event types without which the invariant cannot check a run. Reporting is optional, so a
-   * violation counts only once each of these types has been reported. If one of them never is, the
-   * result says that the invariant was not checked.
+   * The event types that the invariant needs in order to check a run. An implementation need not
+   * report events, so a violation counts only after each of these types has been reported. If a
+   * type is never reported, the result says that the invariant was not checked.
    */
   readonly needs: readonly Event['type'][];
   /** Called once per run. Returns the function that receives every event, in order. */
@@ -42,7 +42,10 @@ interface RunningInvariant<Event extends SystemEvent> {
   readonly check: EventCheck<Event>;
   /** The needed event types that have not been reported yet. */
   readonly missing: Set<string>;
-  /** The first violation. It is held back while event types are missing. */
+  /**
+   * The invariant's first violation. It is not reported until the nodes have reported every event
+   * type that the invariant needs.
+   */
   problem: Problem | undefined;
 }
 

@@ -131,7 +131,8 @@ export const delaysThenCuts: DrawFaults = (random, targets) =>
     const untilMs = cutMs + random.between(longestMs(targets), 3 * longestMs(targets));
     const peers = others.length === 0 ? targets.clients : others;
     const delay = { from: peers, to: node!, extraMs: [extraMs, extraMs] } as const;
-    // The sender's side is cut first, so that the delayed messages are the last that get through.
+    // The server's outgoing links are cut `extraMs` before its incoming links, so that the delayed
+    // messages to the server are the last ones that get through.
     return [
       { id: `${id} delay`, kind: 'delay', ...delay, atMs, untilMs: cutMs },
       { id: `${id} mute`, kind: 'cut', from: node!, to: peers, atMs: cutMs - extraMs, untilMs },
@@ -156,7 +157,9 @@ export const serversReplaced: DrawFaults = (random, targets) => {
   );
   const away = { id: 'away', atMs: awayMs, untilMs: atMs };
   const client = targets.clients[0]!;
-  // A paused client keeps its state. Held requests arrive at servers that have never seen it.
+  // Make the client absent in one of three ways. `pause` preserves the client's outdated state.
+  // `clog` holds its requests, and later delivers them to restarted servers that do not know the
+  // client. `cut` drops its messages.
   const absence = random.pick<FaultAction>([
     { ...away, kind: 'pause', node: client },
     { ...away, kind: 'clog', from: client },

@@ -11,14 +11,17 @@ import type { ResolvedSystem } from './cluster.ts';
 import type { StandardScenarioName, SystemScenario } from './definition.ts';
 import * as schedules from './standard-faults.ts';
 
-/** A standard scenario, before it gets its name. */
+/** A standard scenario without its name, which depends on the system that uses it. */
 export interface StandardScenario extends Omit<
   SystemScenario<Phases, Layers, unknown>,
   'name' | 'plan'
 > {
   /** True if the scenario makes sense only for a system with a role that may crash. */
   readonly needsCrashes?: boolean;
-  /** Draws a plan. It receives the system, because a scenario may replace the workload. */
+  /**
+   * Draws the scenario's plan. `system` is a parameter because a system may override the workload
+   * for this one scenario.
+   */
   planFor(system: ResolvedSystem, stream: DrawStream, params: Phases): Partial<Decisions>;
 }
 
@@ -69,7 +72,10 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   },
 };
 
-/** Returns the parts of a scenario that runs a fault schedule, and heals when it is over. */
+/**
+ * Returns `planFor` and `run` for a scenario that injects the faults from `drawFaults`. After the
+ * last fault has ended, the clients must finish.
+ */
 function scheduled(
   drawFaults: schedules.DrawFaults,
   needs: ClientNeeds = {},
@@ -86,7 +92,8 @@ function scheduled(
       };
     },
     run({ plan, params }, cluster) {
-      // Crash points have no end time. They stay armed for the usual fault phase.
+      // Wait at least until the end of the usual fault phase. Crash-point faults have no end time,
+      // so `lastFaultEndMs` alone would leave them too little time to trigger.
       const usualEndMs = params.warmUpMs + params.chaosMs;
       return cluster.healAndFinish(Math.max(usualEndMs, schedules.lastFaultEndMs(plan.faults)));
     },
@@ -133,7 +140,10 @@ function planStandardChaos(
   return { ...plan, clients: [...plan.clients!, ...(system.serverPlans?.(stream, params) ?? [])] };
 }
 
-/** Returns any number of crashes for durable roles, and at most one for all in-memory roles. */
+/**
+ * Returns the crashes that the system tolerates: several for nodes that keep their state on disk,
+ * and at most one in total for nodes that keep it in memory.
+ */
 function toleratedCrashes(roles: readonly schedules.RoleNodes[]): AimedFaults[] {
   const nodesWith = (tolerance: string): string[] =>
     roles.filter(({ crashes }) => crashes === tolerance).flatMap(({ nodes }) => nodes);
@@ -143,7 +153,10 @@ function toleratedCrashes(roles: readonly schedules.RoleNodes[]): AimedFaults[] 
   ].filter(({ node }) => node.oneOf.length > 0);
 }
 
-/** The latency is part of the network profile, not a fault, so healing does not end it. */
+/**
+ * Draws a plan in which messages are slow for the whole run. The latency is a network setting
+ * rather than a fault, so it continues after the faults end.
+ */
 function planSlowNetwork(
   system: ResolvedSystem,
   stream: DrawStream,
@@ -180,7 +193,8 @@ function targetsOf(
     const { crashes = 'any', crashPoints = [] } = role;
     return { nodes: role.nodes(params), crashes, crashPoints };
   });
-  // Only the names are needed here. Separate streams leave the real clients' draws unchanged.
+  // Draw clients only to learn their IDs. Use separate random streams, so that this draw does not
+  // change the operations of the plan's real clients.
   const clients = system.workload.drawClients((name) => stream(`names/${name}`), params);
   return {
     roles: roles.filter(({ nodes }) => nodes.length > 0),

@@ -20,7 +20,7 @@ interface Holder {
   /** Whether the object was extensible. False under `node --frozen-intrinsics`. */
   readonly isOpen: boolean;
   readonly keys: readonly PropertyKey[];
-  /** The original value or getter of each key. */
+  /** The original value or getter of each of the object's properties, in the order of `keys`. */
   readonly held: readonly unknown[];
   readonly properties: readonly PropertyDescriptor[];
 }

@@ -1,5 +1,6 @@
 /**
- * The members that a layer must return, such as `handlers.get`. All but `handlers` are functions.
+ * The members that the object returned by a user's factory function must have, as paths such as
+ * `handlers.get`. `handlers` is an object, and every other member is a function.
  */
 export type Contract = readonly string[];
 
@@ -34,11 +35,14 @@ export function completing(
       isRecord(made) ? `${wanted}, but ${lacking} is missing` : `${wanted}, not ${String(made)}`,
     );
   };
-  // Keep the properties that the factory declares.
+  // Copy any properties of the factory function to its wrapper.
   return Object.assign(complete, make);
 }
 
-/** Merges a user's partial rules over the reference rules. */
+/**
+ * If the user exports a plain object with only some of a protocol's functions, fills in the rest
+ * from the reference implementation (`ours`). Any other export is returned unchanged.
+ */
 export function withOurRules(given: unknown, ours: unknown): unknown {
   const isTable = isRecord(given) && isRecord(ours) && given.constructor === Object;
   return isTable ? { ...ours, ...given } : given;

@@ -27,7 +27,10 @@ export interface UserCode {
   readonly runtime?: CodeRuntime;
   /** Notes to print for the user, such as which checks are turned off. */
   readonly remarks?: readonly string[] | undefined;
-  /** Which layers are the user's and which are Faultlab's. Set only for solutions in Go. */
+  /**
+   * For each component of each lab, whether the user's code or the reference implementation runs.
+   * Set only for a solution in Go.
+   */
   readonly origins?: readonly LayerOrigin[] | undefined;
   /** A parameter value that the code needs. It applies unless the user sets that parameter. */
   readonly needs?: NeededParam | undefined;
@@ -310,8 +313,8 @@ function changeText(path: string, { path: what, isFrozen }: BuiltinChange): stri
 }
 
 /**
- * Yields the positions where a bundle mentions the changed builtin, then those of its parent
- * object.
+ * Yields the positions at which a bundle mentions the changed builtin, such as
+ * `Array.prototype.push`. Then yields those at which it mentions the owner, `Array.prototype`.
  */
 function* placesOf({ path }: BuiltinChange, bundle: string): Generator<Place> {
   const holder = path.split('.').slice(0, -1).join('.');

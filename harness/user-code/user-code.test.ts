@@ -149,7 +149,7 @@ describe('the identity of user code', () => {
     expect(after.hash).not.toBe(before.hash);
   });
 
-  test('a target carries version and hash', async () => {
+  test('a loaded target reports the version and the hash of the code', async () => {
     const target = await open(packageFile('examples/kv-async.ts'));
 
     expect(target.info.codeHash).toMatch(/^\d+\.\d+\.\d+-[0-9a-f]{12}$/);
@@ -192,7 +192,7 @@ describe('a run with user code', () => {
       },
     } });`;
 
-  test('module state dies at a crash, as the memory of a process does', async () => {
+  test('module state is lost in a crash, like the memory of a process', async () => {
     const faults = [
       { id: 'crash0', kind: 'crash' as const, node: 'server', atMs: 600, untilMs: 700 },
     ];

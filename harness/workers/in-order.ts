@@ -27,8 +27,8 @@ export async function* inOrder<Worker, Item, Result>(
     try {
       return await work(worker, item);
     } finally {
-      // Start the next item before this one resolves, so that the queue is not empty while items
-      // remain.
+      // Start the next item before this item's promise resolves. Otherwise the loop below could
+      // find `pending` empty and end while items remain.
       startNext(worker);
     }
   }

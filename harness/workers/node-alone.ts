@@ -4,8 +4,9 @@ import { Registry } from '../define/registry.ts';
 import { Target } from '../run/node-target.ts';
 
 /**
- * A request to this child process, which runs one job on its main thread. `verify` uses it to check
- * that a run is the same outside of a worker. Unlike our own main thread, the child can be killed.
+ * A request to the child process that runs one job on its main thread. `verify` uses the child to
+ * check that a run has the same result outside of a worker. It cannot use its own main thread,
+ * because that could not be killed if the job hangs.
  */
 export interface AloneOrder {
   readonly catalogue: string;

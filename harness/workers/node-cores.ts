@@ -27,8 +27,8 @@ export function quota(root: string = '/sys/fs/cgroup', self: string = '/proc/sel
 }
 
 /**
- * Returns the quotas of a cgroup and its ancestors. In a container, the root is often the own
- * group.
+ * Returns the CPU quotas of a cgroup and its ancestors, in cores. The root folder is included,
+ * because in a container it is often the process's own cgroup.
  */
 function quotasOf(folder: string, group: string): number[] {
   const quotas = [quotaOf(folder)];

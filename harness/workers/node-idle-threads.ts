@@ -13,7 +13,8 @@ export function keepIdle(thread: Thread, code: string): void {
  * @param ours the key of a thread that has loaded only Faultlab's own code
  */
 export function takeIdle(code: string, ours: string): Thread | undefined {
-  // End the threads with other user code. When grading a class, that code is not needed again.
+  // End the idle threads that have loaded a different user's code. When the submissions of a class
+  // are graded one after another, an earlier submission is not needed again.
   const over = idle.filter((one) => one.code !== code && one.code !== ours);
   for (const { thread } of over) void thread.kill();
   const rest = idle.filter((one) => !over.includes(one));

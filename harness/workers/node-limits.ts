@@ -21,7 +21,8 @@ export const HEAP_LIMIT_MB = 4096;
 const MEMORY_PAUSE_MS = 1000;
 
 /**
- * Code whose memory grows by this many MB in a tenth of the time limit is running out of memory.
+ * Distinguishes a hang from running out of memory. If code that has not returned gains this many MB
+ * within a tenth of the hang limit, it is not yet reported as hung.
  */
 const GROWTH_MB = 32;
 
@@ -29,7 +30,10 @@ const GROWTH_MB = 32;
 export interface Excess {
   readonly check: 'hang' | 'out of memory';
   readonly what: string;
-  /** Used instead of `what` in the failure signature, which must not change between versions. */
+  /**
+   * The wording for the failure signature. Unlike the description in `what`, it must not change
+   * between versions.
+   */
   readonly kind: string;
 }
 

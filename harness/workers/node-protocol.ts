@@ -13,7 +13,10 @@ export type Order =
    */
   | { readonly kind: 'seeds'; readonly seeds: readonly string[] };
 
-/** A worker's message. Each request gets one reply, which may be preceded by `planned`. */
+/**
+ * A message from a worker to the main thread. Each request gets one reply, and a `planned` message
+ * may come before that reply.
+ */
 export type Answer =
   | { readonly kind: 'opened'; readonly info: TargetInfo }
   | { readonly kind: 'inspected'; readonly code: CodeInfo }
@@ -27,7 +30,10 @@ export type Answer =
 /** A report without its plan, which the main thread already has. */
 export type PlanlessReport = Omit<JobReport, 'plan'>;
 
-/** The parts of a plan that a run resolves: parameter defaults and the targets of faults. */
+/**
+ * The fields of a plan that running it fills in: the default values of parameters, and the nodes
+ * that each fault actually hit.
+ */
 export type Settled = Pick<Plan, 'params' | 'faults'>;
 
 /** An error in a form that can cross threads. Its name determines the exit code. */

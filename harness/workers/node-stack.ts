@@ -5,7 +5,10 @@ interface WorkerReport {
   readonly javascriptHeap?: { readonly usedMemory: number; readonly externalMemory?: number };
 }
 
-/** Maximum number of samples. Code that loops on `await` is on the stack in about one of six. */
+/**
+ * The maximum number of stack samples to take. Many are needed, because code that loops on `await`
+ * appears in only about one sample in six.
+ */
 const MAX_SAMPLES = 100;
 
 /**

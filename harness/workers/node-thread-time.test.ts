@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { clocksOf, LOOK_MS, systemThreadId, ThreadTime, type Clocks } from './node-thread-time.ts';
 
-/** Returns the counted time after some samples, if the clocks advance by this much per sample. */
+/**
+ * Returns the time that `ThreadTime` has counted after `looks` samples, if the clocks advance by
+ * `step` between samples.
+ */
 function counted(looks: number, step: Partial<Clocks>): number {
   let look = 0;
   const time = new ThreadTime(() => {

@@ -4,9 +4,8 @@ import { readFileSync, readlinkSync } from 'node:fs';
 export const LOOK_MS = 250;
 
 /**
- * The weight of the time during which a thread is blocked. Counting a tenth of it means that
- * blocked code is stopped eventually, but a page fault or a suspended machine is not mistaken for a
- * hang.
+ * The fraction of a thread's blocked time that counts towards the hang limit. Counting a tenth
+ * stops blocked code eventually, without mistaking a page fault or a suspended machine for a hang.
  */
 const BLOCKED_SHARE = 0.1;
 
@@ -22,7 +21,8 @@ export interface Clocks {
 }
 
 /**
- * Number of threads being measured. Without per-thread clocks, they split the process's CPU time.
+ * The number of threads being measured. If the operating system has no per-thread CPU clocks, each
+ * thread is charged an equal share of the process's CPU time.
  */
 let measured = 0;
 
@@ -51,8 +51,9 @@ export class ThreadTime {
     const ranMs = Number.isNaN(ownMs) ? shareMs : ownMs;
     const waitedMs = Number.isNaN(ownMs) ? 0 : clocks.waitedMs - before.waitedMs;
     this.ranMs += ranMs;
-    // The difference is negative if the kernel reports a wait that started before the last sample.
-    // It is capped because a sample comes late if the whole process was suspended.
+    // Blocked time is the wall time that was spent neither running nor waiting for a CPU. One
+    // sample can be negative, if the kernel reports a wait that started before the previous sample.
+    // Each sample is capped, so that a suspension of the whole process does not count in full.
     this.blockedMs += Math.min(wallMs - ranMs - waitedMs, 2 * LOOK_MS);
     return this.ranMs + BLOCKED_SHARE * Math.max(0, this.blockedMs);
   }

@@ -13,7 +13,10 @@ const NAME_LENGTH = 3;
 const EVENT = 4;
 const THREAD = 5;
 const SEED_INDEX = 6;
-/** An even number, so that the time after the integers is aligned. */
+/**
+ * The number of 32-bit integers at the start of the shared memory. It is even, so that the 64-bit
+ * time that follows them is aligned.
+ */
 const INTS = 8;
 const NAME_BYTES = 64;
 const TIME_OFFSET = INTS * 4;
@@ -22,10 +25,13 @@ const NAME_OFFSET = TIME_OFFSET + 8;
 /** Maximum number of cached node names, because the code under test may create any number. */
 const MAX_CACHED_NAMES = 4096;
 
-/** Multiplies the hang limit for the simulator's own work before and after a run. */
+/**
+ * The simulator's own work before and after a run may take this many times as long as the hang
+ * limit.
+ */
 const SIMULATOR_FACTOR = 12;
 
-/** Multiplies the hang limit for the checks. */
+/** The checks at the end of a run may take this many times as long as the hang limit. */
 const CHECKS_FACTOR = 6;
 
 /** The last event that entered the code under test. */
@@ -134,8 +140,9 @@ export class WatchdogReader {
   }
 
   /**
-   * Returns how long the current code has run without returning, in ms, divided by the multiplier
-   * of the current phase.
+   * Returns how long the worker's current code has run without returning, in ms, for comparison
+   * with the hang limit. In a phase that has a longer limit, such as the checks, the time is
+   * divided by that phase's factor.
    * @param ranMs the worker's CPU time since {@link start}
    */
   heldMs(ranMs: number): number {

@@ -28,8 +28,8 @@ export interface Catalogue {
 }
 
 /**
- * Returns a catalogue.
- * @param spec if given, the catalogue may contain only what this target needs, which loads faster
+ * Loads the packs that can be run, and the modules that user code may import.
+ * @param spec if given, the function may load only what this scenario needs, which is faster
  */
 export type CatalogueFor = (spec?: TargetSpec) => Promise<Catalogue>;
 
@@ -41,7 +41,8 @@ export interface CatalogueModule {
 /** The worker's entry point. Worlds run here, so that the main thread stays responsive. */
 const { memory, catalogue } = workerData as WorkerData;
 const watchdog = new WatchdogWriter(memory);
-// The frames of the code under test may lie below ten or more frames of the simulator.
+// Record long stack traces, because ten or more simulator frames may come before the first frame of
+// the code under test.
 Error.stackTraceLimit = 50;
 let target: Target | undefined;
 let registry: Registry | undefined;
@@ -66,7 +67,8 @@ function requirePlainData(send: () => void): void {
 }
 
 /**
- * Checks that a plan could be sent to the main thread, so that `sweep` rejects what `run` rejects.
+ * Throws if a plan cannot be cloned for another thread. `run` fails on such a plan when it sends
+ * the plan to the main thread. `sweep` sends no plans, so it needs this check to fail as well.
  */
 const check = (plan: Plan): void =>
   requirePlainData(() => {

@@ -75,7 +75,8 @@ export class Workers {
       this.opened = { spec, info: first.value };
       return first.value;
     }
-    // The usual cause is a wrong name, so the threads can still be reused.
+    // Opening usually fails because of a misspelled name, which leaves the threads intact. Release
+    // them for reuse instead of terminating them.
     await this.release();
     throw refused?.reason;
   }
@@ -178,7 +179,8 @@ export class Workers {
   private async load(at: number, order: Order, impl: string | undefined): Promise<Reply> {
     const answer = await this.ask(at, order);
     if (answer.kind !== 'killed') return answer;
-    // A loader for another language may have died in its trial run, which it does only once. Retry.
+    // The loader for Go first inspects the code in a trial run, which may have killed the worker.
+    // The loader does not repeat that trial, so a second attempt can succeed.
     if (order.kind === 'open' && impl !== undefined && !/\.[cm]?[jt]s$/i.test(impl)) {
       const again = await this.ask(at, order);
       if (again.kind !== 'killed') return again;

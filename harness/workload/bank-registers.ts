@@ -2,7 +2,7 @@
 import type { MicroOperation } from '../../porcupine-ts/index.ts';
 import type { HistoryLine } from '../define/history.ts';
 
-/** The fields of a bank transaction and of its result that matter here. */
+/** The fields of a bank transaction that are needed to derive its reads and writes. */
 interface Input {
   readonly steps: readonly { key: string; add?: number | undefined; set?: number | undefined }[];
 }
@@ -10,7 +10,10 @@ interface Output {
   readonly values: readonly (number | null)[];
 }
 
-/** If a key has more possible balances than this, none of its reads is used. */
+/**
+ * The maximum number of possible balances to track per key. If a key has more, all of its reads are
+ * omitted.
+ */
 const MAX_BALANCES = 10_000;
 
 /**
@@ -19,7 +22,7 @@ const MAX_BALANCES = 10_000;
  * every read of a balance that it may have produced.
  */
 export function bankSteps(lines: readonly HistoryLine[], firstBalance: number): MicroOperation[][] {
-  /** For each key, the amounts by which transactions changed an unknown balance. */
+  /** For each key, the amounts that transactions added to it without learning its balance. */
   const unknownChanges = new Map<string, number[]>();
   const transactions = lines.map(({ input, output }) => {
     const steps: MicroOperation[] = [];
@@ -27,7 +30,8 @@ export function bankSteps(lines: readonly HistoryLine[], firstBalance: number): 
     const changes = new Map<string, number>();
     for (const [place, { key, add, set }] of (input as Input).steps.entries()) {
       const read = (output as Output | undefined)?.values[place] ?? undefined;
-      // A read after a change of an unknown balance reveals nothing about other transactions.
+      // Omit the read if this transaction has already added to the key without learning its
+      // balance. Such a read reveals nothing about other transactions.
       if (read !== undefined && !changes.has(key)) steps.push(['r', key, read]);
       const before = read ?? balances.get(key);
       const after = set ?? (before === undefined ? undefined : before + (add ?? 0));
@@ -56,7 +60,8 @@ export function bankSteps(lines: readonly HistoryLine[], firstBalance: number): 
 }
 
 /**
- * Returns the sums of a known balance and one or more changes, or undefined if there are too many.
+ * Returns every balance that results from adding one or more of `changes` to a balance in `known`.
+ * Returns undefined if there are more than {@link MAX_BALANCES}.
  */
 function reachableBalances(
   known: readonly number[],

@@ -20,8 +20,9 @@ import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
 
 /**
- * One session of a store in which every key starts as null. `site` is the index of the site that
- * the operation must use. The node's label `site` is the site of its first operation.
+ * A client session of a store in which every key starts as null. Each method's `site` argument is
+ * the index of the site (datacenter) to send the operation to. The client's node has the label
+ * `site`, which holds the site of the client's first operation.
  */
 export interface CausalClerk {
   read(key: string, site: number): Promise<string | null>;
@@ -35,7 +36,10 @@ export interface Site {
   readonly name: string;
   /** The `region` label of the site's clients, which sets their latency on the `wan` network. */
   readonly region: string;
-  /** If true, only the final audit reads here. Such sites must be listed last. Default: false. */
+  /**
+   * If true, the site has no ordinary clients, and is read only by the check at the end of the run.
+   * Such sites must be listed last. Default: false.
+   */
   readonly isAuditOnly?: boolean;
 }
 
@@ -53,7 +57,7 @@ export interface CausalOptions<P> {
 const timeMs = z.number().min(0).max(3_600_000);
 const common = {
   site: z.int().min(0),
-  /** The operation starts no earlier than this. */
+  /** The earliest time at which the operation may start, in ms. */
   atMs: timeMs.default(0),
   /** The pause after the operation. */
   thinkMs: timeMs.default(0),
@@ -170,7 +174,7 @@ function addSession(
   const home = intents[0]?.site ?? 0;
   const problem = intents.map((intent) => intentProblem(intent, home, settings)).find(Boolean);
   if (problem !== undefined) {
-    // The plan's faults may name the client, so it must exist.
+    // Add an idle client before rejecting the plan, because the plan's faults may name the client.
     t.addClient(client.id, () => {});
     return t.refuse(`${client.id} ${problem}`);
   }
@@ -187,7 +191,10 @@ function addSession(
   t.addClient(client.id, run, locatedAt(settings.sites, home));
 }
 
-/** Returns why a client whose first operation was at `home` cannot perform an operation. */
+/**
+ * Returns why a client cannot perform an operation, or undefined if it can.
+ * @param home the site of the client's first operation
+ */
 function intentProblem(
   { op, site }: { readonly op: string; readonly site: number },
   home: number,
@@ -211,8 +218,9 @@ function locatedAt(sites: readonly Site[], site: number): NodeOptions {
 }
 
 /**
- * Adds one auditor per site. Each reads all written keys repeatedly, until their latest results are
- * acceptable final values. An early disagreement, or agreement on an old value, is not a violation.
+ * Adds one auditing client per site. Each auditor reads all written keys repeatedly, until all
+ * sites agree on values that were not overwritten. Disagreement, or agreement on an old value, is a
+ * violation only if it lasts for {@link SETTLE_MS}.
  */
 async function auditSites(
   t: Tester<unknown, unknown>,

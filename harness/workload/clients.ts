@@ -32,12 +32,14 @@ export function drawClients(
 }
 
 /**
- * Retry deadlines in ms. They range from giving up after one failed attempt to several attempts.
+ * The times after which a client may give up a write, in ms. 1 ms allows only one attempt, and the
+ * longer times allow several.
  */
 const PATIENCE_MS = [1, 1, 30, 300];
 
 /**
- * Client settings with the time after which a clerk gives up a write. If unset, it retries forever.
+ * The schema of a client's settings. `patienceMs` is the time after which the client gives up a
+ * write. If it is unset, the client retries forever.
  */
 export const patienceSettings: z.ZodType<{ patienceMs?: number | undefined }> = z.strictObject({
   patienceMs: z.number().min(0).max(3_600_000).optional(),

@@ -6,7 +6,8 @@ import type { Tester } from '../define/tester.ts';
 import { recordedTransact, type Transact, type Transaction } from './transactions.ts';
 
 /**
- * Draws up to `maxCount` crashes. Each crashes the first node that reaches a random named point.
+ * Draws up to `maxCount` crash faults. Each fault picks one of the named crash points at random,
+ * and crashes the first node that reaches that point.
  */
 export function drawCrashes(
   stream: DrawStream,
@@ -45,7 +46,8 @@ export function countOutcomes(
 
 /**
  * Asserts that an idle system releases all locks.
- * @param fromMs the time until the first look, during which delayed messages can still lock keys
+ * @param fromMs how long to wait before the first check, because delayed messages can still lock
+ *   keys
  * @param untilMs the time by which all locks must have been released
  */
 export async function expectLocksReleased(
@@ -63,14 +65,17 @@ export async function expectLocksReleased(
   }));
 }
 
-/** Describes the blocked keys and the outcomes after the first `before` outcomes. */
+/**
+ * Describes the outcomes of recent transaction attempts, and the keys that are still locked.
+ * @param before the number of earlier outcomes to skip
+ */
 export function transactionsText({ outcomes, blocked }: TransactionState, before: number): string {
   const texts = outcomes.slice(before).map((outcome) => outcome.toLowerCase());
   if (blocked.length > 0) texts.push(`${blocked.join(' ')} blocked`);
   return texts.join(', ') || 'no outcome yet';
 }
 
-/** Time between two crashes. The node is down for the first half of it. */
+/** The time between two crashes, in ms. The crashed node is down for half of this time. */
 const EACH_MS = 4000;
 const DOWN_MS = EACH_MS / 2;
 

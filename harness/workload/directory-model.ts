@@ -19,7 +19,10 @@ export interface DirectoryResult {
   readonly value?: string | undefined;
 }
 
-/** A directory is null. A file is the list of contents that a read may return, oldest first. */
+/**
+ * An entry of the tree: null for a directory, or for a file the contents that a read may return,
+ * oldest first. A file has several contents if a crash may have discarded its latest writes.
+ */
 type Entry = null | readonly string[];
 type Tree = Readonly<Record<string, Entry>>;
 
@@ -40,7 +43,10 @@ function parentError(tree: Tree, path: string): string | undefined {
 
 const ABSOLUTE_PATH = /^(\/[^/]+)+$/;
 
-/** Matches a path with a name that a file system may reject, or may treat as an ordinary name. */
+/**
+ * Matches a path that contains `.`, `..`, `__proto__`, whitespace or a name of 256 or more
+ * characters. A file system may either reject such a name with EINVAL or treat it like any other.
+ */
 const UNUSUAL_NAME = /\/(\.\.?|__proto__)(\/|$)|\s|[^/]{256}/;
 
 function errorOf(tree: Tree, { op, path, to = path }: DirectoryCall): string | undefined {

@@ -65,7 +65,10 @@ function quote(block: string | undefined): string {
   return block === undefined || block === '' ? 'no data' : `"${block}"`;
 }
 
-/** Returns a check that applies `problemOf` to each completed read, given its file's accesses. */
+/**
+ * Returns a check that calls `problemOf` for each completed read, with the blocks that were read
+ * and all operations on the same file. `problemOf` describes a violation or returns undefined.
+ */
 function checkReads(
   name: string,
   description: string,

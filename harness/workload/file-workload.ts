@@ -43,7 +43,10 @@ const USUAL_OPS: readonly FileOp[] = [
   'stat',
   'rename',
 ];
-/** The number of times that the audit reads each file, each time from another replica. */
+/**
+ * The number of times that each file is read at the end of a run, each time from a different
+ * replica.
+ */
 const AUDITED_REPLICAS = 3;
 const NAMES = ['/a', '/b', '/c', '/d'];
 
@@ -85,7 +88,11 @@ export function fileWorkload(ops: readonly FileOp[] = USUAL_OPS): Workload<Clien
   return {
     params: {
       ...workFields,
-      keys: z.int().min(1).default(1).describe('number of files of each kind'),
+      keys: z
+        .int()
+        .min(1)
+        .default(1)
+        .describe('number of files to append to, and of files to overwrite'),
     },
     checks,
     hints: [hint],

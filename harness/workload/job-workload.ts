@@ -37,7 +37,10 @@ export interface JobLoad {
 export interface JobPrograms {
   /** The names of all programs. */
   readonly names: readonly string[];
-  /** The programs that clients draw from, unless the parameter `program` names one. */
+  /**
+   * The programs from which clients pick at random, unless the scenario parameter `program` selects
+   * a single one.
+   */
   readonly mix: readonly string[];
   /** Runs a job on one machine, without the system under test. */
   runSequentially(job: Job): JobOutcome;
@@ -73,7 +76,12 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
         .enum(['mix', ...programs.names])
         .default('mix')
         .describe('program that the clients run'),
-      width: z.int().min(1).max(10_000).default(3).describe('number of parallel tasks per step'),
+      width: z
+        .int()
+        .min(1)
+        .max(10_000)
+        .default(3)
+        .describe('number of parallel tasks in each step of a job'),
     },
     checks: [sequentialResults(programs)],
     hints: [hint],

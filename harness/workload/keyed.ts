@@ -56,7 +56,10 @@ export function drawKeyed(
   });
 }
 
-/** A client's function for each operation. Each call gets a unique value, for use by writes. */
+/**
+ * Maps each operation name to the client function that performs it. Every call receives a unique
+ * `value`, which a write can store and a read ignores.
+ */
 export type KeyedOperations<Op extends string> = Readonly<
   Record<Op, (key: string, value: string) => Promise<unknown>>
 >;

@@ -3,7 +3,8 @@ import type { Tester } from '../define/tester.ts';
 import type { VersionedClerk } from './versioned-kv.ts';
 
 /**
- * Length of the outage, in ms. It outlasts a clerk that gives up after 100 attempts or a minute.
+ * The length of the outage, in ms. It is long enough to expose a client that gives up after 100
+ * attempts or after a minute.
  */
 const OUTAGE_MS = 120_000;
 /** Time that the clients get to finish after the outage, in ms. */

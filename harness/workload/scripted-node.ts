@@ -26,8 +26,9 @@ export class ScriptedNode<Own> {
     const answer = await this.t.ask<{ readonly value: T }>(this.id, (done) => {
       call(this.own!).then(
         (value) => done({ value }),
-        // Rethrow in a task of the node. An unhandled rejection would be noticed too late, after a
-        // check might have failed because of the missing result.
+        // Rethrow the error in a task of the node, so that the run fails at once. An unhandled
+        // rejection would be noticed only later, possibly after a check has failed because of the
+        // missing result.
         (error: unknown) => {
           this.env!.spawn('asked', () => {
             throw error;

@@ -107,7 +107,8 @@ export const accountsAreLinearizable: Check = judgedOn(
     return [...new Set(steps.map(({ key }) => key))].map((key) => {
       const isOf = (_: unknown, i: number): boolean => steps[i]!.key === key;
       const output = answer && { values: answer.values.filter(isOf) };
-      // The parts of a transaction overlap in time, so each part needs its own client name.
+      // The transaction is split into one operation per account, and those operations overlap in
+      // time. One client cannot have overlapping operations, so each gets its own client name.
       const client = `${line.client} at ${key}`;
       return { ...line, client, input: { op, steps: steps.filter(isOf) }, output };
     });
@@ -179,7 +180,8 @@ function stepsOf(
     { key: second, add },
   ];
   if (op === 'transfer') return [give, take];
-  // An exchange writes an account that it has read, and reads an account that it has written.
+  // An exchange is a transfer with two extra reads. It covers both writing an account after reading
+  // it, and reading an account after writing it.
   if (op === 'exchange') return [{ key: first }, take, give, { key: second }];
   return [{ key: first }, { key: second, add: -add }];
 }

@@ -14,8 +14,8 @@ export interface ClientNeeds {
   /** Some clients must stay active for about this long, in ms. Default: no minimum. */
   readonly spanMs?: number | undefined;
   /**
-   * If true, the first client only reads, so that it does not block on a write while it is cut off
-   * with a stale server. A workload without reads ignores this. Default: false.
+   * If true, the first client only reads. It can then keep querying a stale server during a
+   * partition, where a write would block. A workload without reads ignores this. Default: false.
    */
   readonly hasReader?: boolean | undefined;
 }
@@ -56,8 +56,9 @@ export interface ClientLoad {
 }
 
 /**
- * Returns the load of one client. Clients with an even index pause for longer if necessary, so that
- * their operations cover `spanMs`. The others keep their pace, because races need dense operations.
+ * Returns the load of the client with this index. For clients with an even index, `thinkMs` is
+ * raised if necessary, so that their operations are spread over `spanMs`. Clients with an odd index
+ * keep `thinkMs`, because races occur only if operations are close together.
  */
 export function loadOfClient(
   load: ClientLoad,
