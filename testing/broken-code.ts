@@ -1,7 +1,7 @@
 /**
- * Tests of the form "this broken code fails this check in this scenario, and the correct code
- * passes
- * the same plan". Known bugs, planted bugs and the labs' assertion tests all use this runner.
+ * Runs tests of the form "this broken code fails this check in this scenario, and the correct code
+ * passes the same plan". The tests of known bugs, of other deliberate defects and of the labs'
+ * assertions all use this module.
  */
 import type { Implementation } from '../harness/define/implementation.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
@@ -12,7 +12,7 @@ import { runScenario } from './run-scenario.ts';
 
 /** Deliberately broken code, and the runs in which to look for its failure. */
 export interface BrokenCode<Layers extends object = object> {
-  /** The broken layers. Set either this or `implementation`. */
+  /** The broken components that replace the scenario's own. Set either this or `implementation`. */
   readonly layers?: Layers;
   /** A broken implementation, such as an example with one source edit. */
   readonly implementation?: Implementation;

@@ -188,7 +188,10 @@ describe('toBeLinearizable', () => {
     );
   });
 
-  /** Variants of the register model: one with only the search, and one with an exact algorithm. */
+  /**
+   * Two variants of the register model. `searched` has no specialized algorithms, so the checker
+   * uses its general search. `decided` has a stub algorithm that always reports a stale read.
+   */
   const { decide: _exact, findOrder: _quick, ...searched } = registerModel;
   const decided: typeof registerModel = {
     ...registerModel,

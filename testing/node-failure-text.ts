@@ -23,7 +23,8 @@ export function resultOf(judged: Judged): RunResult {
 export function failureText(judged: Judged): string {
   const result = resultOf(judged);
   const text = plain(failureBlock({ ...result, repro: againLine(judged) }, undefined));
-  // Users' tests match on the check's stored name, followed by the reason.
+  // If the report shows the check's title, also print the check's stored name before the reason.
+  // Users' tests match the message against that name.
   const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
   return text.replace('\n', () => `${name}\n`);
 }

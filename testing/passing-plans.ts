@@ -36,7 +36,10 @@ export function eachKind(kinds: readonly string[]): Readonly<Record<string, numb
   return Object.fromEntries(kinds.map((kind) => [`fault ${kind}`, 1]));
 }
 
-/** Returns fast-check's `numRuns`: the given number in the deep tests, and half of it otherwise. */
+/**
+ * Returns fast-check's `numRuns` option: `plansInDeepTests` if the environment variable
+ * FAULTLAB_DEEP is 1, and half of that number otherwise.
+ */
 export function drawing(plansInDeepTests: number): { readonly numRuns: number } {
   const isDeep = process.env['FAULTLAB_DEEP'] === '1';
   return { numRuns: isDeep ? plansInDeepTests : plansInDeepTests / 2 };
@@ -54,7 +57,7 @@ export function passing(
 ): fc.IAsyncProperty<[Plan]> {
   return fc.asyncProperty(plans, async (plan) => {
     const { result } = await runScenario(scenario, plan, code);
-    // Users' tests match on the check's stored name, followed by the reason.
+    // Keep the format `check: reason` in the message, because users' tests match against it.
     if (result.verdict !== 'pass')
       throw new Error(`[failed check] ${result.check}: ${result.reason}`);
     seen?.add(plan, result);

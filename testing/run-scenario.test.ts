@@ -72,7 +72,8 @@ describe('the rerun command', () => {
     expect((await runScenario(own, 1, file)).result.repro).toContain(
       'run own.scenario.ts --seed 1',
     );
-    // A plan is run again from its file.
+    // A run that starts from a plan has no `repro` command, because it is reproduced from a saved
+    // plan file instead of a seed.
     expect(await runScenario(kv, makePlan(kv, '1'))).toMatchObject({
       isKnownToCommand: true,
       result: { repro: '' },

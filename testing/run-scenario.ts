@@ -8,7 +8,7 @@ import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { runPlan, type Run } from '../harness/run/run-plan.ts';
 
-/** Selects the code to test. Default: the scenario's own layers. */
+/** Selects the code to test. Default: the scenario's reference implementation. */
 export interface CodeUnderTest {
   /** Your replacements for some of the scenario's layers, such as `{ makeKvServer }`. */
   readonly layers?: Layers | undefined;

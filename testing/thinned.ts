@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 
-/** The size of the chunks to remove next. Removing larger chunks has already failed. */
+/**
+ * The number of consecutive items that the next shrinking attempt removes. Removing more at once
+ * has already been tried without success.
+ */
 type ChunkSize = number;
 
 /** The arbitrary that {@link thinned} returns. */
