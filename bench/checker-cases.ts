@@ -16,7 +16,10 @@ import { medianBy, repeat, time } from './measure.ts';
 /** A benchmark case: the options for generating a history, and the model to check it against. */
 export interface Case extends WorkloadOptions {
   readonly model: 'versioned-kv' | 'register' | 'append';
-  /** Whether puts that returned ErrMaybe are treated as pending operations. Default: false. */
+  /**
+   * If true, puts that returned ErrMaybe (outcome unknown) are checked as operations that never
+   * returned. Default: false.
+   */
   readonly opened?: boolean;
 }
 
@@ -26,7 +29,10 @@ interface MedianTiming {
   readonly cpuMs: number;
 }
 
-/** The result of a check. `steps` counts the general search, and is 0 if it was not needed. */
+/**
+ * The result of a check. `steps` is the number of steps of the general linearizability search, or 0
+ * if a specialized algorithm decided the history.
+ */
 interface Outcome {
   readonly verdict: string;
   readonly steps: number;

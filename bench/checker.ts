@@ -1,4 +1,7 @@
-/** Measures the linearizability checker. The baseline is a native sort of as many timestamps. */
+/**
+ * Measures the linearizability checker. The baseline is the time that a native sort takes for the
+ * call and return timestamps of a history of the same size.
+ */
 import { type Case, checkCase, generateHistory, timeCheck, timeSort } from './checker-cases.ts';
 import { measureCheckCommand } from './checker-command.ts';
 import { measureLevels } from './checker-levels.ts';

@@ -1,7 +1,7 @@
 /**
- * Prints the order in which a grade's scenarios find the known bugs fastest. It greedily picks the
- * scenario whose first seed finds the most new bugs per unit of CPU time. The `beyond` list in each
- * lab's pack uses this order.
+ * Orders the extra scenarios that `faultlab grade` runs, so that known bugs are found as early as
+ * possible. It repeatedly picks the scenario whose first seed finds the most new bugs per unit of
+ * CPU time. Each lab's pack lists its extra scenarios (`beyond`) in this order.
  */
 import { Registry } from '../harness/define/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../harness/grade/grading.ts';
@@ -40,7 +40,10 @@ async function measureScenario(test: GradedTest): Promise<ScenarioYield> {
   return { name, ms: Math.max(1, median(times)), found };
 }
 
-/** Ignores the error that `Target.open` throws if the scenario does not use the bug's layer. */
+/**
+ * Ignores the error that `Target.open` throws if the scenario does not use the component that the
+ * bug replaces. Rethrows any other error.
+ */
 function ignoreUnusedLayer(error: unknown): undefined {
   if (!(error instanceof UserCodeError)) throw error;
 }

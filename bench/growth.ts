@@ -8,7 +8,10 @@ import { FAULT_FREE, runPassing } from './run-passing.ts';
 import type { Column, Table } from './table.ts';
 
 const FACTORS = [1, 10, 100];
-/** CPU time spent on base-size runs to warm up the JIT compiler before the measured run. */
+/**
+ * The CPU time to spend on runs of the smallest size before the measured run, in ns. These runs
+ * warm up the JIT compiler.
+ */
 const WARM_UP_NS = 2e9;
 
 /** The workloads. Each scales its base size by `factor` and resolves to the number of events. */

@@ -41,9 +41,9 @@ function bareEvents(pending: number, events: number): Promise<number> {
 }
 
 /**
- * Returns the CPU time of one event in a minimal event loop that is just a binary heap, in ns.
- * Other benchmarks print this number next to their results, to show how fast and how loaded the
- * machine was.
+ * Returns the CPU time of one event in a minimal event loop that is just a heap, in ns. Other
+ * benchmarks print this number next to their results, to show how fast and how loaded the machine
+ * was.
  */
 export async function timeBaselineEventNs(): Promise<number> {
   const { cpuMs, value: events } = await time(() => bareEvents(100, 1_000_000));
@@ -91,7 +91,8 @@ export const messages: Comparison = {
 };
 
 /**
- * Compares messages on simulated hardware, where they queue for CPU and NIC, with ideal hardware.
+ * Compares the cost of simulating a message on two hardware profiles: one on which messages queue
+ * for the CPU and the NIC, and an ideal one on which work takes no time.
  */
 const servedMessages: Comparison = {
   name: 'message on simulated vs. ideal hardware',

@@ -34,7 +34,8 @@ export async function measureLive(browser: Browser, folder: string): Promise<Cel
     const opened = performance.now() - started;
     await page.getByRole('tab', { name: 'Try' }).click();
     const changed = await clicks(page);
-    // Only drag in the fault-free run, where the added crash appears at a known position.
+    // Measure dragging only in the scenario without faults, because only there does the crash that
+    // the benchmark adds appear at a known position on the screen.
     const rate = scenario === QUIET ? await dragging(page) : undefined;
     await page.close();
     rows.push([name, opened / 1000, changed, rate]);
@@ -70,7 +71,10 @@ async function clicks(page: Page): Promise<number> {
   );
 }
 
-/** Returns the frame rate while a crash is dragged, which reruns the simulation continuously. */
+/**
+ * Returns the frame rate while the mouse drags a crash along the timeline. The page reruns the
+ * simulation continuously during the drag.
+ */
 async function dragging(page: Page): Promise<number> {
   await page.keyboard.press('0');
   const { x, y, width } = (await page.locator('canvas.diagram').boundingBox())!;

@@ -54,7 +54,7 @@ function parsePositiveInteger(text: string): number {
 addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import('./kernel.ts'));
 addBenchmark('scenarios', 'time whole runs and tracing', () => import('./scenarios.ts'));
 addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
-addBenchmark('growth', 'scale simulations up 100 times', () => import('./growth.ts'));
+addBenchmark('growth', 'time simulations of growing size', () => import('./growth.ts'));
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
 addBenchmark('raft', 'time Raft clusters and the lab 3 tests', () => import('./raft.ts'));
 addBenchmark('shardkv', 'time a cluster of 100 shard groups', () => import('./shardkv.ts'));

@@ -58,7 +58,8 @@ async function countInCluster(input: InputFile, useCombiner: boolean): Promise<s
     splitKB: SPLIT_KB,
     cpuMsPerMB: 0,
     compare: false,
-    // Tasks never need to expire, because only a worker's messages take virtual time.
+    // Use a task timeout that never expires. No task needs to be reassigned, because there are no
+    // faults and computation takes no virtual time.
     expiryMs: 3_600_000,
   };
   const { outputs } = await runPassing(
@@ -89,7 +90,7 @@ async function measureWordCount(folder: string): Promise<Cell[][]> {
     'cluster with combiner': () => countInCluster(input, true),
     'cluster without combiner': () => countInCluster(input, false),
   });
-  // Checking the outputs also warms up the JIT compiler.
+  // Check that all variants give the same word counts. These runs also warm up the JIT compiler.
   const expected = countSequentially(input).toSorted().join('\n');
   for (const [name, count] of variants.slice(1)) {
     if ((await count()).toSorted().join('\n') === expected) continue;

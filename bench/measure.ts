@@ -17,7 +17,7 @@ export interface Comparison {
 
 /** The result of {@link compare}. All values are medians over the rounds. */
 export interface ComparisonResult {
-  /** Wall time per operation of the subject, in ns. */
+  /** Wall time per operation of the workload under test, in ns. */
   readonly subjectNs: number;
   /** Wall time per operation of the baseline, in ns. */
   readonly baselineNs: number;

@@ -1,8 +1,9 @@
 /**
- * Prints which known bugs each kind of fault exposes on its own. It
- * considers the lab 3 bugs that list a chaos scenario or `raft/everything-5`. A bug counts for a
- * fault kind if `raft/everything-5` catches it with only that kind, in the first eight seeds that
- * contain it, and misses it without faults. Progress is printed to stderr.
+ * Prints which known bugs each kind of fault exposes on its own. It considers the lab 3 bugs whose
+ * list of scenarios includes a chaos scenario or `raft/everything-5`. For each kind of fault, it
+ * runs `raft/everything-5` with only that kind enabled, on the first eight seeds that inject such a
+ * fault. The kind exposes a bug if one of these runs catches the bug and the runs without faults do
+ * not. Progress is printed to stderr.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
@@ -24,7 +25,10 @@ const bugs = registry.specimens.filter(
     lab === 3 && scenarios.some((name) => name === SCENARIO || registry.scenario(name).isChaos),
 );
 
-/** Returns otherwise fault-free settings. `limp` needs hardware on which work takes time. */
+/**
+ * Returns profiles that add no network or clock faults, for testing one kind of fault. The `limp`
+ * fault slows a machine down, so it needs hardware on which work takes time.
+ */
 function worldSettings(kind: string): object {
   const hardware = kind === 'limp' ? 'server' : 'ideal';
   return { profile: 'lan', disk: 'lossy', clocks: 'perfect', hardware };
@@ -69,7 +73,8 @@ async function findCaughtBugs(plans: readonly Plan[]): Promise<string[]> {
 
 export async function run(): Promise<Table[]> {
   const withoutFaults = await findCaughtBugs(faultFreePlans(''));
-  // `limp` runs on different hardware, which may expose bugs even without the fault.
+  // The `limp` (slow machine) fault needs its own fault-free baseline. Its runs use a different
+  // hardware profile, which may expose bugs by itself.
   const withoutLimp = await findCaughtBugs(faultFreePlans('limp'));
   const exposed = new Map<string, string[]>();
   for (const kind of faultKinds) {

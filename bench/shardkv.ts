@@ -24,7 +24,10 @@ const MIN_SHARD_MOVES = 500;
 const COST_COLUMNS = ['wall ms', 'CPU ms', 'peak MB'];
 const RUN_COLUMNS = ['events', 'operations', 'config changes', 'shard moves', ...COST_COLUMNS];
 
-/** Runs one seed of the large cluster. Returns the `RUN_COLUMNS` and the baseline's speed. */
+/**
+ * Runs one seed of the large cluster. Returns the values of `RUN_COLUMNS`, followed by the ns per
+ * event of a minimal event loop, which shows how fast the machine was.
+ */
 export async function measureLargeRun(seed: number): Promise<number[]> {
   const { value, wallMs, cpuMs } = await time(() => runPassing(SCENARIO, seed, { params: PARAMS }));
   const { events, operations, activity } = value.result;
@@ -39,7 +42,10 @@ export async function measureLargeRun(seed: number): Promise<number[]> {
   return [...work, wallMs, cpuMs, peakMb(), await timeBaselineEventNs()];
 }
 
-/** Runs each of the course's lab 5 tests once. Returns the `COST_COLUMNS`. */
+/**
+ * Runs each of the course's lab 5 tests once. Returns the total wall time and CPU time in ms, and
+ * the peak memory in MB.
+ */
 export async function measureCourseTests(): Promise<number[]> {
   const { wallMs, cpuMs } = await time(async () => {
     for (const test of courseTests(5)) await runPassing(test, 1);

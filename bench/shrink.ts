@@ -1,6 +1,6 @@
 /**
- * Measures how far and how fast failing runs are shrunk. Each known bug runs in its first scenario,
- * in a worker as in the CLI.
+ * Measures how small failing plans become when they are shrunk, and how long shrinking takes. Each
+ * known bug runs in the first scenario that it lists, in a worker thread as in the CLI.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';

@@ -9,11 +9,17 @@ import { type Node, parseSync, visitorKeys } from 'oxc-parser';
 export interface Mutant {
   readonly file: string;
   readonly line: number;
-  /** A name that survives line moves, such as `isQuorum: 2 * servers > size -> >=`. */
+  /**
+   * A name without a line number, in the form `function: expression -> replacement`. For example,
+   * `isQuorum: 2 * servers > size -> >=` replaces `>` with `>=`.
+   */
   readonly name: string;
 }
 
-/** The replacements for each comparison operator. Each differs at the boundary or on one side. */
+/**
+ * The mutations of each comparison operator. `<`, `<=`, `>` and `>=` change only for equal
+ * operands. `===` and `!==` change either for a smaller or for a larger left operand.
+ */
 const BOUNDS: Readonly<Record<string, readonly string[]>> = {
   '<': ['<='],
   '<=': ['<'],
@@ -124,7 +130,10 @@ function hasOrder(node: Node): boolean {
     : identifier(node) !== 'undefined';
 }
 
-/** Returns the constants that can replace a condition to simulate leaving it out. */
+/**
+ * Returns the constants (`true`, `false`) to substitute for a condition, to mimic code that omits
+ * the condition. Returns none if the node is not a condition.
+ */
 function fixedValues(node: Node, parent: Node | undefined): readonly string[] {
   if (parent?.type === 'LogicalExpression' && parent.operator !== '??') {
     return [String(parent.operator === '&&')];

@@ -14,7 +14,8 @@ interface Bundle {
 }
 
 /**
- * Bundles the simulator with a subject's instrumented files. Returns the mutants and the trials.
+ * Instruments the files to mutate, and bundles them with the simulator. Returns the mutants, and
+ * the test runs (trials) that should detect them.
  */
 export async function load(
   name: string,

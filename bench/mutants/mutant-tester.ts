@@ -15,13 +15,19 @@ interface OriginalRun {
   readonly trial: Trial;
   readonly events: number;
   readonly steps: number;
-  /** The mutants that would have computed a different value. All others would repeat this run. */
+  /**
+   * The IDs of the mutants whose expression would have had a different value in this run. Any other
+   * mutant would behave exactly like the original, so it can skip this run.
+   */
   readonly differing: ReadonlySet<number>;
 }
 
 const NONE = -1;
 
-/** Tests mutants one at a time, each only in the trials in which it changes a value. */
+/**
+ * Tests mutants one at a time. A mutant is tested only in the runs in which its expression has a
+ * different value than the original expression.
+ */
 export class MutantTester {
   private readonly runs: OriginalRun[] = [];
   private readonly catches = new Map<string, number>();
@@ -44,7 +50,8 @@ export class MutantTester {
   };
 
   /**
-   * Records a trial with the original code. Call this before testing mutants. Throws if it fails.
+   * Runs a trial with the unmutated code, and records which mutants would have changed the run.
+   * Call this before testing mutants. Throws if the unmutated code fails the trial.
    */
   async recordOriginal(trial: Trial): Promise<void> {
     this.differing = new Set();
@@ -56,7 +63,10 @@ export class MutantTester {
     this.runs.push({ trial, events, steps: this.steps, differing: this.differing });
   }
 
-  /** @param maxEvents no further trial starts once the mutant has passed this many events */
+  /**
+   * Runs the trials that a mutant affects, until one of them detects the mutant.
+   * @param maxEvents no further trial starts once the mutant's runs total this many events
+   */
   async testMutant(mutant: number, maxEvents: number = Infinity): Promise<Outcome> {
     this.mutant = mutant;
     const runs = this.runs.filter(({ differing }) => differing.has(mutant));

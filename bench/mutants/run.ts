@@ -1,6 +1,7 @@
 /**
  * Mutation testing: checks that grading detects every small change to the code. The process exits
- * with code 1 if a mutant of the reference rules survives and survivors.ts gives no reason for it.
+ * with code 1 if a mutant of the reference implementations' protocol logic is not detected, unless
+ * survivors.ts explains why.
  */
 import type { Table } from '../table.ts';
 import { load } from './load.ts';

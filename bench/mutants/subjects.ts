@@ -5,7 +5,10 @@ import type { Change } from '../../scenarios/source-changes.ts';
 export interface Subject {
   readonly files: readonly string[];
   readonly labs: readonly string[];
-  /** A file whose exports replace the reference layers. By default nothing is replaced. */
+  /**
+   * A file whose exports replace components of the reference implementation, as with `--impl`. By
+   * default nothing is replaced.
+   */
   readonly impl?: string;
   /** Changes that turn the files into another correct design before they are mutated. */
   readonly design?: readonly Change[];
@@ -16,7 +19,10 @@ const example = (name: string, lab: string): Subject => {
   return { files: [impl], labs: [lab], impl };
 };
 
-/** The subjects that contain the protocol rules of the reference implementations. */
+/**
+ * The files to mutate in the labs' reference implementations. They contain each protocol's
+ * decisions, written as pure functions.
+ */
 export const rules: Readonly<Record<string, Subject>> = {
   mapreduce: { files: ['mapreduce/rules.ts'], labs: ['1'] },
   kvsrv: {

@@ -1,4 +1,7 @@
-/** Mutants of the reference rules that no scenario detects, grouped by the reason. */
+/**
+ * The mutants of the reference implementations that no scenario detects, grouped by the reason why
+ * that is acceptable.
+ */
 const byReason: Readonly<Record<string, readonly string[]>> = {
   // --- Equivalent to the original code
   'equivalent: counts stay between 0 and their total, and no string sorts before the empty one': [

@@ -1,4 +1,7 @@
-/** Lists the runs of a grade. This file is bundled together with the instrumented code. */
+/**
+ * Lists the runs that `faultlab grade` would execute. This file is bundled together with the code
+ * that contains the mutants.
+ */
 import type { Json } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { Layers } from '../../harness/define/scenario.ts';
@@ -17,8 +20,9 @@ export interface Trial {
 }
 
 /**
- * Returns the runs of `grade --count`, except the run-once tests, which measure the heap.
- * @param layers the layers under test. If empty, the reference implementation is used.
+ * Returns the runs that `faultlab grade --count <count>` would execute. It omits the scenarios that
+ * set `once`, because they measure the heap.
+ * @param layers the components under test. If empty, the reference implementation is used.
  */
 export function trialsOf(labs: readonly string[], layers: Layers, count: number): Trial[] {
   const registry = new Registry(packs);

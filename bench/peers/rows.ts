@@ -19,7 +19,7 @@ export interface Row {
   readonly timePeer: () => number;
 }
 
-/** A peer that cannot be measured, and the reason. */
+/** A tool that cannot be compared with Faultlab on this machine, and the reason. */
 export interface SkippedPeer {
   readonly peer: string;
   readonly reason: string;
@@ -66,7 +66,8 @@ function heapRows(): Row[] {
 }
 
 /**
- * Returns a row for a simulation workload. The last of the peer's `args` is the operation count.
+ * Returns a table row that times one simulation workload on Faultlab and on another tool.
+ * @param args the arguments of the other tool's program. The last one is the number of operations.
  */
 function simulated(
   peer: string,
@@ -79,8 +80,9 @@ function simulated(
     peer,
     work,
     async timeFaultlab() {
-      // Run once untimed, so that GC and JIT work from the previous row does not count. Peers start
-      // in a fresh process.
+      // Run the workload once untimed, so that garbage collection and compilation left over from
+      // the previous workload are not measured. The other tools need no such run, because each
+      // starts in a fresh process.
       await workload();
       const startNs = userCpuNs();
       const operations = await workload();
