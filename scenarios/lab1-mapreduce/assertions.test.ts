@@ -59,7 +59,10 @@ const premature: Layers = {
   },
 };
 
-/** Returns a coordinator that tells a worker to wait unless the predicate allows it a task. */
+/**
+ * Returns a coordinator that assigns a task to a worker only if `may` returns true. Otherwise it
+ * tells the worker to wait.
+ */
 const only = (
   may: (worker: string, busy: ReadonlySet<string>, last: string) => boolean,
 ): MakeCoordinator => {

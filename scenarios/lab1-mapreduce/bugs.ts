@@ -22,8 +22,9 @@ export const bugs: readonly Bug[] = [
     seam: 'port',
     guarantee: 'an output file is either complete or absent',
     lesson:
-      'A worker can crash halfway through a file, and a slow duplicate attempt can restart ' +
-      'the file while it is being read. Write to a temporary file and rename it at the end.',
+      'A worker can crash when it has written half of a file. A slow duplicate attempt can ' +
+      'also start to rewrite the file while a client is reading it. Write to a temporary ' +
+      'file, and rename it when it is complete.',
     scenarios: CHAOS,
     layers: {
       makeWorker: workerOf({
@@ -95,8 +96,8 @@ export const bugs: readonly Bug[] = [
     guarantee: 'no task is run twice unnecessarily',
     class: 'performance',
     lesson:
-      'Two concurrent requests find the same idle task. Finding a task and assigning it must ' +
-      'be one atomic step.',
+      'If the mutex is released in between, two workers can find the same idle task and both ' +
+      'be assigned it. Finding a task and assigning it must be one atomic step.',
     scenarios: ['mapreduce/job-count', 'mapreduce/long-job'],
     edit: {
       file: ASYNC,
@@ -113,9 +114,10 @@ export const bugs: readonly Bug[] = [
     guarantee: 'the job is done when all tasks are complete',
     class: 'liveness',
     lesson:
-      'A worker reports again if its reply was lost, and a slow duplicate attempt also ' +
-      'reports. The completion counter then overshoots: a test for equality with the number ' +
-      'of tasks can wait forever, and a test for at least that number ends the job too early.',
+      'A task can be reported twice: a worker repeats its report if the reply is lost, and a ' +
+      'slow duplicate attempt also reports. Counting both makes the count of completed tasks ' +
+      'too high. A coordinator that waits for the count to equal the number of tasks may ' +
+      'then wait forever. One that waits for at least that number ends the job too early.',
     scenarios: CHAOS,
     ...withRule({ counts: () => true }),
   },

@@ -1,4 +1,7 @@
-/** Tests that simulated data takes as long as real bytes on 40 MB/s disks and 125 MB/s networks. */
+/**
+ * Tests that data which is simulated only by its size takes as long to transfer as real bytes
+ * would, at 40 MB/s on a disk and 125 MB/s on the network.
+ */
 import { expect, test } from 'vitest';
 import { World, type Env } from '../../sim/index.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -11,7 +14,7 @@ const plan = { hardware: 'cluster-2004' };
 const split = { task: 0, attempt: 1, reduces: 2 };
 const buckets = new Map([[0, new Map([['records', [String(MB64)]]])]]);
 
-/** Returns how long some work takes on one machine of a small cluster, in virtual ms. */
+/** Runs a function on one machine of a small cluster, and returns the simulated ms that it took. */
 async function msOf(
   work: (env: Env) => unknown,
   others: (world: World) => void = () => undefined,
@@ -55,7 +58,8 @@ test('an output is written to the local disk and to that of another running mach
   const both = 2 * ON_DISK_MS + ON_WIRE_MS;
 
   expect(await msOf(write('w1'), storer)).toBeCloseTo(both, -3);
-  // w9 does not reply, so the worker tries the next machine.
+  // No node named w9 exists, so the first attempt to store a replica fails. The worker then stores
+  // the replica on w1.
   expect(await msOf(write('w9', 'w1'), storer)).toBeGreaterThan(both);
   expect(written).toEqual(['out', 'out']);
 });

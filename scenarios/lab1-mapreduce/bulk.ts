@@ -12,9 +12,10 @@ import {
 import { bulk, type CallHandler, type Env, type Peer, type World } from '../../sim/index.ts';
 
 /**
- * Jobs that carry sizes instead of data. The value of a pair is a number of bytes, and those bytes
- * take time on disks and network cards. Simulating a terabyte then costs as little as one line, and
- * the sizes of the outputs show whether they contain each map task exactly once.
+ * The only key of a bulk job, which is a job that simulates the size of its data instead of the
+ * data itself. Each value is a number of bytes, and disks and network cards take the time that
+ * those bytes would need. A terabyte is therefore as cheap to simulate as one line of text. The
+ * size of each output shows whether it includes every map task exactly once.
  */
 const RECORDS = 'records';
 const RATE = 1_000_000;
@@ -54,15 +55,15 @@ export function bulkOutput(bytes: number): string {
 }
 
 /**
- * Names a map attempt's only output file, which stores just its size. Every reduce task gets an
- * equal share of that size.
+ * Returns the name of the single file that a map attempt writes. The file contains only the size of
+ * the map output, in bytes. Every reduce task receives an equal share of that size.
  */
 const outputKey = ({ map, attempt }: Pick<MapOutput, 'map' | 'attempt'>): string =>
   `mr-${map}.${attempt}`;
 
 /**
- * Replacements for a worker's I/O that store sizes instead of pairs. They also poll less often,
- * because there are many workers.
+ * Replacements for two of a worker's functions. `keep` stores the size of a map output instead of
+ * its key/value pairs. `waitMs` makes idle workers poll less often, because there are many of them.
  */
 export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
   waitMs: (env) => env.random.between(2000, 4000),
@@ -75,8 +76,9 @@ export const bulkPorts: Pick<WorkerPorts, 'keep' | 'waitMs'> = {
 };
 
 /**
- * Serves the map outputs of all machines in a rack in one reply, through the rack's uplink. The
- * disk reads are not charged to those machines.
+ * Returns the RPC handlers of a node that represents a whole rack. Its `fetch` handler returns the
+ * map outputs of all machines in the rack in one reply, which travels over the rack's uplink.
+ * Reading those outputs takes no time on the machines' disks.
  */
 export function rack(
   world: World,
@@ -93,8 +95,8 @@ export function rack(
   let known: { readonly asOf: number; readonly crashes: number; readonly sum: number } | undefined;
   return {
     async fetch(args: FetchArgs) {
-      // Reuse the cached reply unless there has been a crash since, because only a crash can lose
-      // an output.
+      // Recompute the cached total size only if the request has a different `asOf`, or if a node
+      // has crashed since the last computation. Only a crash can destroy a map output.
       if (known?.asOf !== args.asOf || known.crashes !== world.crashes) {
         const found = await heldFor(held, args, sizeOf);
         if (found.contents === undefined) return found;
@@ -107,13 +109,15 @@ export function rack(
   };
 }
 
-/** The number of attempts to store a replica, and the timeout of each in ms. */
+/** The maximum number of attempts to store a replica of an output file on another machine. */
 const TRIES = 5;
+/** The timeout of one attempt to store a replica, in ms. */
 const STORE_MS = 60_000;
 
 /**
- * Wraps `files` so that each write also goes to the local disk and to one other machine, as in GFS.
- * Names and sizes remain in `files`.
+ * Wraps `files` so that each write also takes the time to store one copy on the local disk and one
+ * on another machine, as in GFS. Only the time is simulated: the file itself is still written to
+ * `files`.
  */
 export function replicated(env: Env, files: Files, pickOther: () => string): Files {
   return {

@@ -18,7 +18,7 @@ const MAX_CUTS = 2;
 /** The number of disks that are lost in a run. */
 const LOST_DISKS = 4;
 
-/** The client that reads outputs while the job runs. */
+/** The ID of the client that reads output files while the job runs. */
 export const READER = 'reader';
 
 /** The kinds of faults, with the maximum number of each. */
@@ -49,17 +49,18 @@ const KINDS: Kinds = {
  */
 const WIPES = { wipe: 2 } as const;
 /**
- * Limits `limp` faults on a shared disk, where their slowdowns would multiply until one access
- * takes minutes. Pauses create the stragglers instead.
+ * Overrides the maximum number of `limp` (slow hardware) and `pause` faults when all workers share
+ * one disk. The slowdown factors of overlapping `limp` faults multiply, so with several of them one
+ * disk access could take minutes. Additional pauses create the stragglers instead.
  */
 const SHARED_LIMPS = { limp: 1, pause: 6 } as const;
 
-/** The faults that every run has. */
+/** The kinds of fault that are enabled in every chaos run. */
 const ALWAYS: readonly RecipeName[] = ['crash', 'duplicate'];
 
 /**
- * Draws a chaos plan. As in the lab, the coordinator never crashes (§3.3). Neither does the file
- * server.
+ * Randomly chooses the network, disks, hardware, faults and reads of one chaos run. The coordinator
+ * never crashes, as in the lab and in §3.3 of the paper. The file server never crashes either.
  */
 export function drawJobChaos(
   stream: DrawStream,
@@ -84,8 +85,8 @@ export function drawJobChaos(
 }
 
 /**
- * Draws a plan in which one worker at a time loses power, and with it part of its unsynced writes.
- * The worker restarts quickly, so that reduce tasks fetch the damaged data.
+ * Generates a random plan in which one worker at a time loses power, which destroys some of its
+ * unsynced writes. The worker restarts quickly, so that reduce tasks fetch its damaged map outputs.
  */
 export function drawPowerCuts(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const random = stream('cuts');
@@ -108,8 +109,9 @@ export function drawPowerCuts(stream: DrawStream, params: ChaosParams): Partial<
 }
 
 /**
- * Draws a plan in which a worker loses its disk while another is paused. The paused worker has
- * fetched some map outputs before the loss, and fetches the rest after it.
+ * Generates a random plan in which one worker loses its disk while another worker is paused. The
+ * aim is that the paused worker fetches some map outputs before the disk is lost, and the rest
+ * afterwards.
  */
 export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const random = stream('disks');
@@ -127,7 +129,8 @@ export function drawLostDisks(stream: DrawStream, params: ChaosParams): Partial<
       { id: `disk${i}`, kind: 'crash', ...disk },
     ];
   });
-  // Delays make fetching slow enough for pauses to interrupt it.
+  // Delay all messages. Fetching map outputs then takes long enough that a pause is likely to start
+  // in the middle of it.
   const slow = { extraMs: [0, 20], atMs: warmUpMs, untilMs: warmUpMs + chaosMs } as const;
   return {
     profile: 'lan',

@@ -23,7 +23,7 @@ import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';
 
-/** The defaults that individual scenarios override. */
+/** The default parameters of the MapReduce chaos scenarios. A scenario can override them. */
 const DEFAULTS = {
   workers: 5,
   words: 60,
@@ -45,7 +45,7 @@ function paramsWith(own: Partial<typeof DEFAULTS>) {
     app: z
       .enum(['word-count', 'inverted-index'])
       .default('word-count')
-      .describe('application to run; the first one has a combiner'),
+      .describe('MapReduce application to run; only word-count has a combiner'),
     mapMs: settableMs(0, usual.mapMs, 'maximum CPU time of a map task'),
     reduceMs: settableMs(0, usual.reduceMs, 'maximum CPU time to reduce one key'),
     expiryMs: settableMs(1, usual.expiryMs, 'timeout after which a task is reassigned'),
@@ -120,7 +120,8 @@ export function mapReduceChaos(intermediate: Intermediate): Scenario {
     intermediate === 'shared' ? 'workers share one disk' : 'each worker has its own disk';
   return underFaults(intermediate, {
     name: `mapreduce/chaos-${intermediate}`,
-    description: `${where}; the job runs under all kinds of fault and must finish after they end`,
+    description:
+      `${where}; the job runs under all kinds of fault, ` + 'and must finish after the faults end',
     atLeast: { operations: 60, 'under faults': 30, crashes: 3, 'maps done again': 2 },
     isChaos: true,
     params,
@@ -129,7 +130,10 @@ export function mapReduceChaos(intermediate: Intermediate): Scenario {
   });
 }
 
-/** Map outputs are larger than a disk block here, so that a power cut can tear them. */
+/**
+ * A scenario in which workers lose power. Its map outputs are larger than a disk block, so a power
+ * cut can leave one partly written.
+ */
 export const powerCuts: Scenario = underFaults('local', {
   name: 'mapreduce/power-cuts',
   description: 'workers lose power and part of their unsynced writes, and restart quickly',
@@ -140,8 +144,9 @@ export const powerCuts: Scenario = underFaults('local', {
 });
 
 /**
- * Reduce tasks fetch their input slowly, while part of it is lost and recomputed. The task timeout
- * is long, so a slow attempt still counts and must produce the right output.
+ * A scenario in which map outputs are lost and recomputed while reduce tasks are slowly fetching
+ * them. The task timeout is long, so a slow reduce attempt is not replaced by a new one and must
+ * itself produce the correct output.
  */
 export const movedOutputs: Scenario = underFaults('local', {
   name: 'mapreduce/moved-outputs',
@@ -230,7 +235,7 @@ async function runChaos(t: Run, cluster: Cluster): Promise<void> {
   await cluster.checkOutput(apps[t.params.app]);
 }
 
-/** Reads every output once more, so that the history includes its final content. */
+/** Reads every output file once more, so that the checked history includes the final contents. */
 async function readAll(t: Run, cluster: Cluster): Promise<void> {
   cluster.addReader(`${READER} of the end`, async (_env, read) => {
     for (let i = 0; i < t.params.reduces; i++) await read(outputName(i));

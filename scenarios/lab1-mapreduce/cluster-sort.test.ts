@@ -1,4 +1,7 @@
-/** Runs a small version of the paper's sort. Its effects must not depend on the cluster's size. */
+/**
+ * Runs the MapReduce paper's sort benchmark on a small cluster. The effects that the paper reports,
+ * such as the benefit of backup tasks, must also appear at this size.
+ */
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';

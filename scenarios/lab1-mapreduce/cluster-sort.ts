@@ -20,7 +20,7 @@ const params = z.object({
     .min(1)
     .max(5000)
     .default(20)
-    .describe('number of machines that share an uplink'),
+    .describe('number of machines per rack; the machines of a rack share one uplink'),
   maps: z.int().min(1).max(50_000).default(300).describe('number of map tasks'),
   reduces: z.int().min(1).max(20_000).default(100).describe('number of reduce tasks'),
   mapMB: z.int().min(1).max(1000).default(64).describe('input size of a map task, in MB'),
@@ -51,8 +51,9 @@ const RESTART_MS = 1000;
 const LIMIT_MS = 3_000_000;
 
 /**
- * The network of §5.1 is a two-level tree with 100 to 200 Gbit/s at its root. That leaves about 3.3
- * Gbit/s for the uplink of a rack with 40 of the 1,800 machines.
+ * Each machine's share of its rack's uplink, in bytes per ms. The paper's network (§5.1) is a
+ * two-level tree with 100 to 200 Gbit/s at its root, shared by 1,800 machines. A rack of 40
+ * machines therefore gets about 3.3 Gbit/s.
  */
 const UPLINK_BYTES_PER_MS = 10_400;
 
@@ -68,10 +69,10 @@ const rackOf = (worker: string, { rackSize }: Params): string =>
   `rack${Math.floor(Number(worker.slice(1)) / rackSize)}`;
 
 /**
- * Draws the machines that are slow from the start, and others that are all killed at the same
- * moment.
+ * Returns the faults of a run. Some randomly chosen machines have a slow disk from the start, and
+ * other randomly chosen machines are all killed at the same moment.
  */
-function drawTroubles(stream: DrawStream, chosen: Params): FaultAction[] {
+function drawFaults(stream: DrawStream, chosen: Params): FaultAction[] {
   const { slow, slowFactor: factor, killed, killAtMs: atMs, workers } = chosen;
   const nodes = stream('fault').shuffle(workerIds(workers));
   const limping = nodes.slice(0, slow).map((node, i): FaultAction => {
@@ -120,8 +121,8 @@ function build(t: Run): Cluster {
 }
 
 /**
- * The sort of §5.3 on the cluster of §5.1. It simulates every task, message and crash, but only the
- * sizes of the data.
+ * The MapReduce paper's sort benchmark (§5.3) on the paper's cluster (§5.1). Every task, message
+ * and crash is simulated, but the data is represented only by its size.
  */
 export const clusterSort: Scenario = defineScenario({
   name: 'mapreduce/cluster-sort',
@@ -131,14 +132,14 @@ export const clusterSort: Scenario = defineScenario({
   params,
   layers: { makeCoordinator, makeWorker: workerOf({ ...workerPorts, ...bulkPorts }) },
   onlyOurs:
-    'it simulates data sizes instead of key/value pairs, using RPCs that only the reference ' +
-    'workers implement. Use another lab 1 scenario.',
+    'this scenario simulates data sizes instead of key/value pairs, using RPCs that only the ' +
+    'reference workers implement. Use another lab 1 scenario.',
   maxSimMs: LIMIT_MS + SECOND,
   checks: [outputsAreWrittenOnce],
   plan: (stream, chosen) => ({
     profile: 'lab-steady',
     hardware: 'cluster-2004',
-    faults: drawTroubles(stream, chosen),
+    faults: drawFaults(stream, chosen),
   }),
   setup: build,
   async run(t, cluster) {

@@ -1,4 +1,7 @@
-/** The cluster view of a job. It reads the coordinator's messages, so it works for any solution. */
+/**
+ * Defines how the viewer draws a MapReduce cluster. The state of each task is derived from the
+ * messages to and from the coordinator, so the view works for any solution.
+ */
 import {
   clusterView,
   type ClusterState,
@@ -12,14 +15,14 @@ import {
 import type { AssignReply, Attempt } from '../../mapreduce/index.ts';
 
 interface CoordinatorFields {
-  /** The completed and total tasks of each kind, such as `2/3`. */
+  /** The number of completed map tasks and the total number, formatted like `2/3`. */
   readonly maps: string;
   readonly reduces: string;
 }
 
 type State = ClusterState<CoordinatorFields>;
 
-/** The maximum number of tasks of each kind in the graph. */
+/** The maximum number of map tasks, and of reduce tasks, that the viewer's task graph shows. */
 const MAX_TASKS = 10;
 
 /** A small job with three workers and no faults. */
@@ -33,7 +36,10 @@ export const smallJob: RunSpec = {
 
 const nameOf = ({ kind, task }: Pick<Attempt, 'kind' | 'task'>): string => `${kind} ${task}`;
 
-/** Returns the latest worker of each assigned task, and whether the task was reported as done. */
+/**
+ * Returns a map from the name of each assigned task to the worker that most recently ran it, and
+ * whether the task has been reported as done.
+ */
 function tasksOf({ messages }: State): Map<string, { worker: string; isDone: boolean }> {
   const tasks = new Map<string, { worker: string; isDone: boolean }>();
   for (const { type, from, to, content } of messages) {
@@ -88,7 +94,8 @@ function look({ id, fields }: NodeState<CoordinatorFields>, { messages }: State)
 export const mapReduceCluster: ClusterView = clusterView<CoordinatorFields>({
   layout: 'groups',
   groupOf: (id) => (id === 'coordinator' ? undefined : 'Workers'),
-  // The readers only verify that they never see a partial output file.
+  // Hide the reader clients. They are not part of the job, and only check that no partial output
+  // file is ever visible.
   isHidden: (id) => id.startsWith('reader'),
   isClient: () => false,
   background: ['assign', 'wait', 'changes'],

@@ -49,19 +49,24 @@ export interface ClusterOptions {
   readonly backups: boolean;
   /** If true, the job skips records on which the application throws twice. */
   readonly skipBadRecords?: boolean;
-  /** Called when the application throws, before the run ends. */
+  /** Called when the application's map or reduce function throws, just before the run ends. */
   readonly onBadRecord?: (error: RecordError) => void;
   /** How often the coordinator's main program checks whether the job is done, in ms. */
   readonly pollMs: number;
   /** How long the coordinator keeps running after the job is done, in ms. */
   readonly lingerMs: number;
-  /** The hardware of {@link FILES}. Default: the plan's hardware. */
+  /** The name of the file server's hardware profile. Default: the same as for all other nodes. */
   readonly filesHardware?: string;
-  /** Wraps or replaces the host that a worker receives. */
+  /**
+   * Wraps or replaces the `WorkerHost`, through which a worker reaches the coordinator and files.
+   */
   readonly hostOf?: (env: Env, host: WorkerHost) => WorkerHost;
   /** Called and awaited after a worker has exited on its own. */
   readonly afterWorkerExit?: ((env: Env) => Promise<void>) | undefined;
-  /** If true, every file that matches the worker's `outputPattern` counts, as in the course. */
+  /**
+   * If true, every file whose name matches the worker's `outputPattern` is part of the job's
+   * output, as in the course's tests. Otherwise leftover temporary files are ignored.
+   */
   readonly readsAllOutputs?: boolean;
 }
 
@@ -71,7 +76,10 @@ type Run = Tester<unknown, MapReduceLayers>;
 export class Cluster {
   readonly t: Run;
   readonly options: ClusterOptions;
-  /** Set if the workers write their output files directly, as solutions in Go do. */
+  /**
+   * Observes the output files if the workers write them directly to the disk, as solutions in Go
+   * do. Undefined for all other workers.
+   */
   readonly direct: DirectOutputs | undefined;
   /** The outputs as they were when the first process of the job exited. Undefined until then. */
   atFirstExit: readonly (string | undefined)[] | undefined = undefined;
@@ -79,7 +87,9 @@ export class Cluster {
   doneMs: number | undefined = undefined;
   private coordinator: Coordinator | undefined = undefined;
   private readonly exited = new Set<string>();
-  /** The number of application calls in progress, by worker. */
+  /**
+   * For each worker ID, the number of calls to the application's map or reduce that are running.
+   */
   private readonly calls = new Map<string, number>();
   private readonly activeReaders = new Set<string>();
   private readonly startedSplits = new Set<string>();
@@ -124,9 +134,9 @@ export class Cluster {
   }
 
   /**
-   * Resolves when the coordinator, the readers and the workers have exited. It does not wait for a
-   * worker that is inside the application: on a slow machine that can take long, and nothing
-   * depends on the result.
+   * Resolves when the coordinator, the reader clients and the workers have exited. It does not wait
+   * for a worker that is still running a map or reduce call. On a slow machine such a call can take
+   * a long time, and its result is no longer needed.
    * @param workers the workers to wait for. Default: all
    */
   async untilDone(workers: readonly string[] = workerIds(this.options.workers)): Promise<void> {
@@ -150,9 +160,9 @@ export class Cluster {
       return `the job is done, but these nodes have not exited: ${nodes}`;
     }
     const present = this.outputs().filter((output) => output !== undefined).length;
-    const files = `${present} of ${this.outputNames.size} output files exist`;
+    const fileCount = `${present} of ${this.outputNames.size} output files exist`;
     const workers = running.length === 0 ? ', and all workers have exited' : '';
-    const details = `${files}${workers}${this.failureNote()}`;
+    const details = `${fileCount}${workers}${this.failureNote()}`;
     return `the coordinator has not reported that the job is done; ${details}`;
   }
 
@@ -166,8 +176,10 @@ export class Cluster {
   }
 
   /**
-   * Checks that no process exited before the output was final. Call it at the end of the run. It is
-   * needed only with {@link direct}, where the set of output files is not known in advance.
+   * Checks that no process exited before the output was final. Call it at the end of the run. It
+   * has an effect only if the workers write their output files directly (see {@link direct}). The
+   * names of those files are not known in advance, so the check cannot be made when a process
+   * exits.
    */
   checkNoEarlyExit(check: string = NO_EARLY_EXIT): void {
     const change = this.direct?.describeChangeAfterExit();
@@ -178,8 +190,9 @@ export class Cluster {
   }
 
   /**
-   * Checks that the output has the same lines as that of a sequential run.
-   * @param read reads the input, and may pause before each split. Default: as the job reads it
+   * Checks that the job's output has the same lines as the output of a sequential run.
+   * @param read returns the content of an input split for the sequential run, and may be
+   *   asynchronous. Default: the function that the workers use
    */
   async checkOutput(
     app: Application,
@@ -194,13 +207,16 @@ export class Cluster {
       const quote = (line: string | undefined): string =>
         line === undefined ? 'nothing' : JSON.stringify(line.slice(0, 60));
       const at = firstDifference === -1 ? expected.length : firstDifference;
-      const lines = `${quote(found[at])} instead of ${quote(expected[at])}`;
-      const files = this.direct === undefined ? '' : `. ${this.direct.describeFiles()}`;
+      const foundInsteadOfExpected = `${quote(found[at])} instead of ${quote(expected[at])}`;
+      const fileList = this.direct === undefined ? '' : `. ${this.direct.describeFiles()}`;
       return {
-        kind: `${found.length} lines instead of ${expected.length}; line ${at + 1} is ${lines}`,
+        kind:
+          `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +
+          foundInsteadOfExpected,
         message:
           `the output has ${found.length} lines, and the expected output has ${expected.length}. ` +
-          `After sorting, line ${at + 1} is ${lines}${files}${this.failureNote()}`,
+          `After sorting, line ${at + 1} is ${foundInsteadOfExpected}` +
+          `${fileList}${this.failureNote()}`,
       };
     });
   }
@@ -262,7 +278,8 @@ export class Cluster {
     if (this.direct === undefined) this.recordExit(env.id);
     await env.sleep(lingerMs);
     coordinator.leave?.();
-    // The course's tests see only the exit of the process, not the moment when Done returns true.
+    // With workers that write their files directly, follow the course's tests: they notice when the
+    // coordinator's process exits, not when its Done method returns true.
     if (this.direct !== undefined) this.recordExit(env.id);
   }
 
@@ -318,7 +335,8 @@ export class Cluster {
   /** Wraps an application so that {@link calls} counts its calls in progress. */
   private countCalls({ id }: Env, app: Application): Application {
     const { calls, startedKeys } = this;
-    // A call that was in progress when the worker crashed never returns.
+    // Reset the count when the worker starts, because a call that was in progress when the worker
+    // crashed never returns.
     calls.set(id, 0);
     const counted = async <T>(call: () => T | Promise<T>): Promise<T> => {
       calls.set(id, calls.get(id)! + 1);

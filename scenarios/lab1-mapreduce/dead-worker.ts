@@ -11,17 +11,22 @@ const WORKERS = 4;
 const DEAD = 'w0';
 const FILES = 24;
 /**
- * Twice the number of workers, so that half of the reduce tasks start after the worker has died.
+ * The number of reduce tasks. It is twice the number of workers, so that half of the reduce tasks
+ * start after one worker has died.
  */
 const REDUCES = 8;
 const WORDS = 60;
 const VOCABULARY = 150;
-/** The CPU time of a map task, and of the reduce call for one key, in ms. */
+/** The CPU time of a map task, in ms. */
 const MAP_MS = 20;
+/** The CPU time to reduce one key, in ms. */
 const REDUCE_MS = 10;
 const EXPIRY_MS = 1000;
 const POLL_MS = 20;
-/** The time limit for the remaining workers, in ms. It is many times what they need. */
+/**
+ * The time limit for the surviving workers to finish the job, in ms. A correct implementation needs
+ * only a fraction of it.
+ */
 const TIMEOUT_MS = 20_000;
 /** The maximum number of requests that an idle worker may send within {@link WINDOW_MS}. */
 const MAX_REQUESTS = 20;
@@ -40,8 +45,8 @@ const slowWordCount: MakeApplication = (env) => ({
 });
 
 /**
- * A worker dies permanently. In the chaos scenarios every worker restarts, so they cannot catch an
- * implementation that retries a dead worker forever.
+ * A scenario in which one worker dies permanently. It catches an implementation that retries a dead
+ * worker forever. The chaos scenarios cannot catch that bug, because they restart every worker.
  */
 export const deadWorker: Scenario = defineScenario({
   name: 'mapreduce/dead-worker',
@@ -103,7 +108,9 @@ async function expectDone(
   });
 }
 
-/** Wraps the coordinator's peer to check that a worker pauses between its requests. */
+/**
+ * Wraps a worker's connection to the coordinator, to check that the worker pauses between requests.
+ */
 function rateChecked(t: Run, worker: string, coordinator: Peer): Peer {
   const sentAt: number[] = [];
   return {
@@ -113,11 +120,11 @@ function rateChecked(t: Run, worker: string, coordinator: Peer): Peer {
       sentAt.push(now);
       const first = sentAt.at(-MAX_REQUESTS - 1) ?? -Infinity;
       t.expectWithin('workers pause before they ask again', now - first > WINDOW_MS, () => {
-        const bound = `${MAX_REQUESTS} requests in ${WINDOW_MS} ms`;
+        const requestLimit = `${MAX_REQUESTS} requests in ${WINDOW_MS} ms`;
         return {
-          kind: `${worker} sends the coordinator more than ${bound}`,
+          kind: `${worker} sends the coordinator more than ${requestLimit}`,
           message:
-            `${worker} sent the coordinator more than ${bound}; an idle worker must pause ` +
+            `${worker} sent the coordinator more than ${requestLimit}; an idle worker must pause ` +
             'between requests',
         };
       });

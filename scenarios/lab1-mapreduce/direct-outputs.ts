@@ -5,10 +5,10 @@ import { fingerprintOf } from './recorded-files.ts';
 
 type Run = Pick<Tester<unknown, unknown>, 'expect' | 'record' | 'world'>;
 
-/** The name that the lab handout asks for. */
+/** Matches the output file names that the lab handout requires, such as `mr-out-3`. */
 const STANDARD_NAME = /^mr-out-\d+$/;
 
-/** The maximum number of file names in a message. */
+/** The maximum number of file names that a failure message lists. */
 const MAX_NAMES = 4;
 
 /**
@@ -28,9 +28,10 @@ export class DirectOutputs {
   private firstExit: { readonly node: string; readonly lines: readonly string[] } | undefined;
 
   /**
-   * @param node any node that has the shared disk
-   * @param ignoresTemporaryFiles if true, files with other names are ignored as soon as one file
-   *   has a standard name. A worker that is killed at any moment can leave `mr-out-3.tmp` behind.
+   * @param node the ID of any node that uses the shared disk
+   * @param ignoresTemporaryFiles if true, and at least one file is named `mr-out-<number>`, then
+   *   only files with such names are read. This ignores leftovers such as `mr-out-3.tmp` from a
+   *   worker that was killed.
    */
   constructor(t: Run, node: string, pattern: RegExp, ignoresTemporaryFiles: boolean) {
     this.t = t;
@@ -47,7 +48,10 @@ export class DirectOutputs {
       .toSorted();
   }
 
-  /** Says which files count as the output, and which similar ones do not. */
+  /**
+   * Returns a sentence for a failure message. It lists the files that were read as the job's
+   * output, and the files that were ignored although their names contain "out".
+   */
   describeFiles(): string {
     const used = this.fileNames();
     const ignored = this.allNames().filter((name) => name.includes('out') && !used.includes(name));
@@ -61,20 +65,25 @@ export class DirectOutputs {
     this.firstExit ??= { node, lines: this.lines() };
   }
 
-  /** Describes how the output has changed since the first exit. Undefined if it has not. */
+  /**
+   * Describes how the job's output has changed since the first process exited. Returns undefined if
+   * it is unchanged, or if no process has exited.
+   */
   describeChangeAfterExit(): string | undefined {
     const { firstExit } = this;
     const lines = this.lines();
     if (firstExit === undefined || firstExit.lines.join('') === lines.join('')) return undefined;
     return (
-      `${firstExit.node} exited before the output was final: it had ` +
-      `${firstExit.lines.length} lines then, and has ${lines.length} at the end`
+      `${firstExit.node} exited before the output was final: the output had ` +
+      `${firstExit.lines.length} lines at that moment, and ${lines.length} at the end of the ` +
+      'run'
     );
   }
 
   /**
-   * Reads an output file, and checks that it has the same lines as at every earlier read. There is
-   * no commit to observe, so the history shows the write at the moment of the first read.
+   * Reads an output file, and checks that it has the same lines as at every earlier read. The
+   * worker's write cannot be observed directly, so the history records it as happening when the
+   * file is first read.
    */
   async read(client: { readonly id: string }, files: Files, name: string): Promise<void> {
     const { t, firstReads } = this;
@@ -83,12 +92,13 @@ export class DirectOutputs {
     const value = lines === undefined ? null : fingerprintOf(lines.join(''));
     const before = firstReads.get(name);
     const isSame = before === undefined || before.join('') === lines?.join('');
-    const later = lines ? `with different content (${lines.length} lines)` : 'found it removed';
+    const laterState = lines ? `had different content (${lines.length} lines)` : 'was gone';
     t.expect(outputsAreWrittenOnce.name, isSame, () => ({
       kind: 'a reader saw an incomplete output file',
       message:
-        `a reader saw ${name} with ${before!.length} lines, and later ${later}. ` +
-        'Write each output to a temporary file, and call os.Rename when it is complete',
+        `a reader saw ${name} with ${before!.length} lines, and later the file ` +
+        `${laterState}. Write each output to a temporary file, and call os.Rename when it is ` +
+        'complete',
     }));
     const record = (input: object, output: object): Promise<object> =>
       t.record(client, input, () => Promise.resolve(output));

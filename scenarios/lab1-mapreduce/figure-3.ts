@@ -2,26 +2,29 @@ import type { Figure } from '../../harness/define/figure.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { clusterSort } from './cluster-sort.ts';
 
-/** The cluster and the job of the paper, §5.1 and §5.3. */
+/** Scenario parameters that reproduce the paper's cluster (§5.1) and its sort job (§5.3). */
 export const PAPER: JsonObject = {
   ...{ workers: 1700, rackSize: 40, maps: 15_000, reduces: 4000, killAtMs: 120_000 },
-  // The paper does not give the CPU time of its tasks. These values are fitted to the first data
-  // point.
+  // The paper does not give the CPU time of its tasks. These values were chosen so that a run
+  // without killed workers takes the 891 s that the paper reports.
   ...{ mapMsPerMB: 350, reduceMsPerMB: 715 },
-  // The paper also omits the speed of the slow machines and the task timeout. These values are
-  // fitted to the time that backup tasks save.
+  // The paper does not give the speed of its slow machines or its task timeout. These values were
+  // chosen so that backup tasks save as much time as the paper reports.
   ...{ slow: 17, slowFactor: 40, expiryMs: 600_000 },
 };
 
 /**
- * Figure 3 of the paper. Two of its three points are fitted, and the cost of crashes is predicted.
+ * Reproduces Figure 3 of the MapReduce paper. The parameters were fitted to the two runs without
+ * killed workers. The duration of the third run, in which workers are killed, is a prediction.
  */
 export const figure3: Figure = {
   name: '3',
   title: 'Time to sort one terabyte, by number of killed workers',
   source: "Dean and Ghemawat, OSDI 2004, Figure 3 (values quoted in the paper's text)",
   kind: 'calibrated',
-  calibratedOn: 'the two runs without killed workers, which fix CPU costs and straggler speeds',
+  calibratedOn:
+    'the two runs without killed workers, from which the CPU time of tasks and the speed of ' +
+    'stragglers were fitted',
   brokenBy: 'MR9',
   scenario: clusterSort.name,
   measure: 'job seconds',

@@ -13,7 +13,10 @@ const WORKERS = ['w0', 'w1', 'w2', 'w3', 'w4'];
 /** Only workers may crash. The coordinator and the file server may only be slow or unreachable. */
 const only = { crash: WORKERS, 'crash-point': WORKERS };
 
-/** Exclude disk failures, because they end a worker and nothing restarts it in this lab. */
+/**
+ * The kinds of fault to generate. Disk errors and corruption are excluded, because they make a
+ * worker exit, and this lab does not restart a worker that has exited.
+ */
 const kinds = bearableKinds.filter((kind) => !kind.startsWith('disk-') && kind !== 'bit-rot');
 
 function plansOf(name: string, nodes: readonly string[]): fc.Arbitrary<Plan> {

@@ -1,6 +1,6 @@
 import type { Hint } from '../../harness/define/pack.ts';
 
-/** Hints for students, by the check that failed. */
+/** Debugging hints for students. Each hint lists the checks for whose failure it is shown. */
 export const hints: readonly Hint[] = [
   {
     checks: [
@@ -43,10 +43,11 @@ export const hints: readonly Hint[] = [
   {
     checks: ['each map task is run once'],
     guarantee: 'a task is reassigned only after its worker has timed out',
-    source: 'MapReduce §3.3; lab 1: ten seconds',
+    source: 'MapReduce §3.3; lab 1: the task timeout of ten seconds',
     tests: ['TestJobCount'],
     questions: [
-      'Which attempt does each timeout belong to?',
+      'When a timeout fires, how does the coordinator know which attempt of the task it is ' +
+        'for?',
       'Can two workers be assigned the same task?',
       'Can a completion report block on a lock that another handler holds while waiting?',
     ],

@@ -8,7 +8,10 @@ export interface Inputs {
   readonly read: (split: Split) => string;
 }
 
-/** Generates one input file per map task from the run's seed. `also` is appended to each file. */
+/**
+ * Generates one input file per map task from the run's seed.
+ * @param also text to append to every file
+ */
 export function drawInputs(
   world: World,
   { files, words, vocabulary }: { files: number; words: number; vocabulary: number },

@@ -8,7 +8,10 @@ import { expectPass, results, type Least } from '../testing/passing.ts';
 const five = (name: string, impl?: string, params?: JsonObject): Promise<RunResult[]> =>
   results(name, { seeds: 5, impl, params });
 
-/** The minimum total activity of each scenario's sweep. A pass with less would prove little. */
+/**
+ * For each scenario, the minimum total of each activity counter (such as crashes) over all seeds.
+ * This ensures that a scenario does not pass merely because little happened.
+ */
 const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/wc': { 'map attempts': 40, outputs: 50 },
   'mapreduce/indexer': { 'map attempts': 40, outputs: 50 },
@@ -24,7 +27,8 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/chaos-local': { crashes: 15, 'maps done again': 20, 'outputs refused': 2, lost: 100 },
   'mapreduce/power-cuts': { crashes: 6, 'maps done again': 3, outputs: 23 },
   'mapreduce/moved-outputs': { crashes: 15, 'maps done again': 30, outputs: 145 },
-  // An output is not counted if its worker crashes between the commit and the reply.
+  // The minimum for `outputs` is slightly below the number of output files, because a file is not
+  // counted if its worker crashes after the commit but before it receives the reply.
   'mapreduce/word-count': { crashes: 7, 'map attempts': 125, outputs: 47 },
   'mapreduce/inverted-index': { crashes: 7, 'map attempts': 125, outputs: 47 },
   'mapreduce/grep': { crashes: 7, 'map attempts': 125, outputs: 47, lines: 250 },
@@ -33,7 +37,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
 };
 
 /** The minimum totals of the counters that only the reference coordinator reports. */
-const OURS: Readonly<Record<string, Least>> = {
+const REFERENCE_ONLY_ACTIVITY: Readonly<Record<string, Least>> = {
   'mapreduce/crash': { 'done again': 15 },
   'mapreduce/chaos-shared': { 'done again': 10, backups: 10, 'late completions': 3 },
   'mapreduce/chaos-local': {
@@ -52,7 +56,7 @@ test('every scenario of lab 1 has a bound on its activity here', () => {
 });
 
 describe.each([
-  { whose: 'our own code', impl: undefined },
+  { whose: 'the reference implementation', impl: undefined },
   { whose: 'the independent implementation', impl: packageFile('examples/mapreduce-async.ts') },
 ])('$whose', ({ impl }) => {
   const able = names.filter((name) => {
@@ -60,7 +64,10 @@ describe.each([
   });
 
   test.each(able)('passes %s with enough activity', async (name) => {
-    const least = { ...ACTIVITY[name], ...(impl === undefined ? OURS[name] : {}) };
+    const least = {
+      ...ACTIVITY[name],
+      ...(impl === undefined ? REFERENCE_ONLY_ACTIVITY[name] : {}),
+    };
 
     expect(expectPass(name, await five(name, impl), least).verdict).toBe('pass');
   });
@@ -88,8 +95,9 @@ test.each<{ what: string; name: string; params: JsonObject }>([
 test.each([
   { what: 'two workers may die in one instant', name: 'mapreduce/crash', seed: '1582' },
   {
-    // Two limp faults overlap on one worker, so its map task takes 323 times as long.
-    what: 'nobody waits for a worker that limps long after its task was done by others',
+    // With this seed, two faults slow down the same worker at once, so its map task takes 323 times
+    // as long as usual.
+    what: 'the job does not wait for a slow worker whose task another worker has completed',
     name: 'mapreduce/chaos-shared',
     seed: '1237',
   },

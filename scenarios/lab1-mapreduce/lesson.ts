@@ -41,8 +41,8 @@ export const lastTask: Lesson = {
       windowMs: [140, 1070],
       say:
         'A crashed worker sends nothing. After one second without a report, the coordinator ' +
-        'gives map 1 to w0. This is safe even if w2 was only slow, because only the first ' +
-        'report counts.',
+        'gives map 1 to w0. This is safe even if w2 was only slow, because the coordinator ' +
+        'accepts only the first completion report for each task.',
       highlight: [
         { message: 'assign.reply', to: 'w0', note: 'run map 1' },
         { node: 'w2', note: 'silent for one second' },
@@ -71,15 +71,16 @@ export const lastTask: Lesson = {
   challenge: {
     title: 'Make the job hang',
     text:
-      'This coordinator counts every completion report that it receives. Keep the job from ' +
-      'ever finishing.',
+      'This coordinator counts every completion report that it receives, even a repeated ' +
+      'one. Your goal is to prevent the job from ever finishing.',
     run: smallJob,
     bug: 'MR13',
     goal: { check: 'the job is done once the world has healed' },
     maxMoves: 1,
     hints: [
       'The coordinator waits until its count of completed tasks equals the total.',
-      'Press Step until a "done" message is in flight, and click it.',
+      'Press Step until a "done" message from a worker is in flight, and then click that ' +
+        'message.',
     ],
     diff: {
       file: 'mapreduce/rules.ts',
@@ -88,7 +89,8 @@ export const lastTask: Lesson = {
     },
     solution: [{ do: 'duplicate', from: 'w0', to: 'coordinator', type: 'complete', n: 0 }],
     debrief:
-      'One task was counted twice, so the count no longer matches the tasks. Retries make ' +
-      'duplicate reports normal, so the coordinator must handle each report idempotently.',
+      "One task was counted twice, so the coordinator's count no longer equals the number of " +
+      'completed tasks. Workers retry, so duplicate reports are normal, and the coordinator ' +
+      'must handle them idempotently.',
   },
 };

@@ -7,15 +7,19 @@ import {
 } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 
-/** Called for each task, with its worker and the number of tasks that were running at its start. */
+/**
+ * A callback for each task. It receives the ID of the task's worker, and the number of tasks that
+ * were running when the task started, including the task itself.
+ */
 type OnTask = (worker: string, parallel: number) => void;
 
 /** How long the tasks of the parallelism tests take, in ms. */
 const SECOND = 1000;
 
 /**
- * Counts the workers that are running a task of this kind, including this one. As in the course,
- * each worker creates a marker file for the duration of its task.
+ * Simulates a one-second task, and returns the number of workers that were running a task of the
+ * same kind when it started, including the caller. As in the course's tests, each worker keeps a
+ * marker file on the shared disk while its task runs, and the marker files are counted.
  */
 async function countPeers(env: Env, kind: TaskKind): Promise<number> {
   const { id, disk } = env;
@@ -27,7 +31,10 @@ async function countPeers(env: Env, kind: TaskKind): Promise<number> {
   return peers;
 }
 
-/** An application whose map calls take one second and report how many others are running. */
+/**
+ * Returns an application whose map calls each take one second. Each call passes the number of
+ * concurrent map calls to `onTask`.
+ */
 export function parallelMaps(onTask: OnTask): MakeApplication {
   return (env) => ({
     async map(file) {
@@ -41,8 +48,8 @@ export function parallelMaps(onTask: OnTask): MakeApplication {
 const TEN_KEYS: readonly KeyValue[] = 'abcdefghij'.split('').map((key) => ({ key, value: '1' }));
 
 /**
- * An application with ten keys, whose reduce calls take one second and report how many others are
- * running.
+ * Returns an application with ten keys, whose reduce calls each take one second. Each call passes
+ * the number of concurrent reduce calls to `onTask`.
  */
 export function parallelReduces(onTask: OnTask): MakeApplication {
   return (env) => ({
@@ -79,9 +86,10 @@ export const slowWords: MakeApplication = (env) => ({
 });
 
 /**
- * An application that emits four facts about each file. As in the course, each key falls into a
- * different reduce task. With two keys that can crash in one task, the job would often exceed 120
- * s.
+ * An application that emits four pairs per input file: its name, its length, its line count and a
+ * constant. As in the course, each of the four keys goes to a different reduce task. This matters
+ * in the crash test, where every reduce call can crash: a task with two keys would fail so often
+ * that the job would frequently exceed its limit of 120 s.
  */
 export const facts: Application = {
   map: (file, content) => [
@@ -120,7 +128,8 @@ export function crashing(die: (worker: string) => void): MakeApplication {
 }
 
 /**
- * Any string is a valid key, including the names of properties that every JavaScript object has.
+ * Unusual keys that a solution must handle, because any string is a valid key. The last two are
+ * names of properties that every JavaScript object has.
  */
 const KEYS = ['', ' ', 'a b', '"', 'é', '7', '__proto__', 'constructor'];
 

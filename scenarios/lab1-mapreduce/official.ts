@@ -25,19 +25,25 @@ import {
 } from './official-apps.ts';
 import { stricter } from '../stricter.ts';
 
-/** Settings that all of the course's tests share. */
+/** The number of map tasks in the course's tests. */
 const MAPS = 8;
 const REDUCES = 10;
 const EXPIRY_MS = 10_000;
 const POLL_MS = 1000;
 const VOCABULARY = 1000;
-/** The delay before a dead worker is restarted, in ms: by test-mr.sh, and by the Go test. */
+/**
+ * The delay before a dead worker is restarted, in ms. `script` is the delay in test-mr.sh (until
+ * 2025), and `goTest` is the delay in the Go tests (2026).
+ */
 const RESPAWN_MS = { script: 1000, goTest: 1 } as const;
 /** The time limit of every test in test-mr.sh until 2022, in ms. */
 const OLD_SCRIPT_LIMIT_MS = 180_000;
-/** The tests of 2026 have only the default time limit of `go test`, in ms. */
+/** The default time limit of `go test`, in ms. The course's 2026 tests have no other limit. */
 const GO_TEST_LIMIT_MS = 600_000;
-/** How long Faultlab's stricter rules let workers outlive the coordinator in 2026, in ms. */
+/**
+ * How long a worker may keep running after the coordinator has exited, in ms. This limit is
+ * Faultlab's own addition to the course's 2026 tests.
+ */
 const WORKER_EXIT_MS = 45_000;
 
 const params = z.object({
@@ -51,7 +57,7 @@ const params = z.object({
 type Params = z.output<typeof params>;
 type Run = Tester<Params, MapReduceLayers>;
 
-/** The parts of a test that have state during a run. */
+/** The callbacks for one run of a test. They can share state, such as a count of map calls. */
 interface TestRun {
   readonly makeApplication: MakeApplication;
   /** Checks the result after the nodes have exited. */
@@ -69,9 +75,9 @@ interface OfficialTest {
   /** The number of map tasks. Default: 8. */
   readonly maps?: number;
   readonly description: string;
-  /** The number of workers until 2025, and in 2026. */
+  /** The number of workers: first in the course's tests until 2025, then in its 2026 tests. */
   readonly workers: readonly [number, number];
-  /** The time limit from 2023 to 2025, in ms. */
+  /** The test's time limit in the course's 2023 to 2025 editions, in ms. */
   readonly limitMs: number;
   /** True if the Go test of 2026 waits for the workers as well as for the coordinator. */
   readonly waitsForWorkers?: boolean;
@@ -95,7 +101,8 @@ function official(test: OfficialTest): Scenario {
       const size = { files: maps, words, vocabulary: VOCABULARY };
       const respawnUnlessDone = async (env: Env): Promise<void> => {
         if (cluster.direct === undefined) return;
-        // A worker normally exits just before the coordinator's next poll sees the job done.
+        // A worker that exits because the job is done usually does so just before the coordinator
+        // reports that. Wait for one polling interval, so that such a worker is not restarted.
         await env.sleep(POLL_MS);
         if (cluster.doneMs !== undefined) return;
         respawn!(env.id);
@@ -117,7 +124,7 @@ function official(test: OfficialTest): Scenario {
       return { cluster, check };
     },
     async run(t, { cluster, check }) {
-      // An edition that does not have this test requires nothing of it.
+      // With `rules=course`, the test passes trivially if the selected year did not have it yet.
       if (hasCourseRules(t.params) && t.params.edition < since) return;
       await waitForExits(t, cluster, test);
       cluster.recordCounts();
@@ -213,7 +220,8 @@ const tests: readonly OfficialTest[] = [
             kind: `${workers.size} of 2 workers have run a map task`,
             message: `only ${workers.size} of the 2 workers ran a map task`,
           }));
-          // The test of 2026 accepts any count that the application reports, even 1.
+          // The course's 2026 test passes even if only one map task runs at a time, so
+          // `rules=course` waives this check for that year.
           const isWaived = t.params.edition === 2026 && hasCourseRules(t.params);
           t.expect('map tasks run in parallel', counts.includes(2) || isWaived, () => ({
             kind: 'no map task has seen another one beside it',
@@ -248,8 +256,8 @@ const tests: readonly OfficialTest[] = [
     test: 'TestJobCount',
     since: 2021,
     description: 'map tasks take 2 to 5 s, and each must run exactly once',
-    // test-mr.sh starts four workers, but starts the last two only after the second has exited. So
-    // two run at a time.
+    // test-mr.sh starts four workers, but it starts the last two only after the second one has
+    // exited. In effect, the tests until 2025 therefore have two workers.
     workers: [2, 4],
     limitMs: 45_000,
     start: (t) => countMaps(t, MAPS),
@@ -270,7 +278,7 @@ const tests: readonly OfficialTest[] = [
           const changed = cluster.outputs().filter((text, i) => text !== cluster.atFirstExit?.[i]);
           t.expect(check, changed.length === 0, () => ({
             kind: `${changed.length} outputs have changed since`,
-            message: `${changed.length} outputs changed after the first node had exited`,
+            message: `${changed.length} output files changed after the first node had exited`,
           }));
         } else cluster.checkNoEarlyExit(check);
         await cluster.checkOutput(wordCount);
@@ -308,8 +316,9 @@ export const officialTests: readonly Scenario[] = tests.map(official);
 const LONG_JOB_MAPS = 30;
 
 /**
- * The job count test with a job that outlasts the task timeout. The official job ends before the
- * coordinator's first timer fires, so it cannot find bugs in timeout handling.
+ * A variant of the course's job count test, which checks that each map task runs exactly once. Here
+ * the job lasts longer than the task timeout. The course's job ends before the coordinator's first
+ * timer fires, so it cannot find bugs in timeout handling.
  */
 export const longJob: Scenario = official({
   name: 'long-job',
@@ -322,7 +331,9 @@ export const longJob: Scenario = official({
 
 export const anyPairsJob: Scenario = official({
   name: 'any-pairs',
-  description: 'keys and values are empty, contain spaces or line breaks, or are like "__proto__"',
+  description:
+    'the job has unusual keys and values: empty strings, spaces, line breaks and names such as ' +
+    '"__proto__"',
   workers: [3, 3],
   limitMs: 45_000,
   start: () => compareOutput(anyPairs),

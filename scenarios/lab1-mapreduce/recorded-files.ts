@@ -4,15 +4,15 @@ import type { Tester } from '../../harness/define/tester.ts';
 
 type Recorder = Pick<Tester<unknown, unknown>, 'count' | 'probe' | 'record'>;
 
-/** Returns a short string that represents the content of an output in a history. */
+/** Returns a file's length and hash, which represent its content in the recorded history. */
 export function fingerprintOf(content: string): string {
   return `${content.length}:${(pack(content).hash >>> 0).toString(16)}`;
 }
 
 /**
- * Wraps `files` so that the history records each output as a write-once register, which its commit
- * writes. Content that is written in place is not recorded, so reading it yields a value that was
- * never written.
+ * Wraps `files` so that committing an output file is recorded in the history, as a write to a
+ * write-once register. Writing directly to an output file is not recorded. If a reader sees such
+ * content, the linearizability check therefore fails with a value that was never written.
  * @param outputs the names of the output files
  */
 export function recordedFiles(

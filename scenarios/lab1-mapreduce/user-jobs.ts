@@ -29,7 +29,9 @@ const params = z.object({
   input: z
     .array(z.strictObject({ file: z.string(), bytes: z.int().min(0) }))
     .default([])
-    .describe('input files, as found by --input; if empty, the input is generated'),
+    .describe(
+      'names and sizes of the input files, set by --input; if empty, random input is generated',
+    ),
   splitKB: z.int().min(1).max(65_536).default(256).describe('size of a map task, in KB of input'),
   reduces: z
     .int()
@@ -57,13 +59,15 @@ const params = z.object({
   compare: z
     .boolean()
     .default(true)
-    .describe('compare the output with a sequential run, which is held in memory'),
+    .describe(
+      "check the job's output against a sequential run, whose whole output is held in memory",
+    ),
   ...phaseFields,
   convergeMs: settableMs(1, 3_000_000, 'time allowed to finish after the faults end'),
 });
 type Params = z.output<typeof params>;
 
-/** A user's file may export its own application as `application`. */
+/** The parts that a user's file can replace: the coordinator, the worker and the application. */
 type JobLayers = MapReduceLayers & { readonly application: Application };
 type Run = Tester<Params, JobLayers>;
 
@@ -71,24 +75,29 @@ const VOCABULARY = 2000;
 const MB = 1_000_000;
 const POLL_MS = 50;
 
-/** A job with its cluster. */
+/** A running job: its cluster, and the function that creates its application on a node. */
 interface Running {
   readonly cluster: Cluster;
   readonly applicationOf: MakeApplication;
 }
 
-/** The definition of a job. A user's application replaces the job's default one. */
+/**
+ * The definition of a job, such as word count. If the user's file exports an application, that
+ * application is run instead of the job's own.
+ */
 interface OwnJob<S extends JobSchema> {
   readonly name: string;
   readonly what: string;
   readonly params: S;
   readonly application: Application;
   /**
-   * Creates the application if it depends on the params or the input. Default: the job's
-   * application.
+   * Creates the application for a job in which it depends on the parameters or the input, such as
+   * grep's pattern. If unset, `application` is used.
    */
   readonly made?: (t: Tester<z.output<S>, JobLayers>, inputs: Inputs) => Application;
-  /** Additional checks on the outputs, which are given in order. Default: none. */
+  /**
+   * Runs additional checks on the contents of the output files, in the order of the reduce tasks.
+   */
   readonly judge?: (t: Run, outputs: readonly string[]) => void;
 }
 
@@ -151,8 +160,8 @@ function checkApplication(application: Partial<Application> | null): void {
 }
 
 /**
- * Splits the input files into pieces of the requested size, or generates input. No file is read
- * yet.
+ * Returns the job's input splits and a function that reads one. The user's files are divided into
+ * splits of `splitKB` without being read. If the user gave no files, random input is generated.
  */
 function inputsOf(t: Run): Inputs {
   const { input, splitKB, files, words } = t.params;
@@ -167,7 +176,7 @@ function inputsOf(t: Run): Inputs {
     try {
       return t.readInput(file, from, to);
     } catch (error) {
-      // The file existed when the run started or when its plan was made.
+      // An input file that was found earlier can no longer be read. End the run with an error.
       t.refuse(`${file}: cannot be read: ${(error as Error).message}`);
       throw error;
     }
@@ -175,7 +184,7 @@ function inputsOf(t: Run): Inputs {
   return { splits, read };
 }
 
-/** Rejects the run with the file and line on which the application throws. */
+/** Ends the run with an error that names the input file and line on which the application threw. */
 function refuse(t: Run, { read }: Inputs, error: RecordError): void {
   const { split, line, reason, message } = error;
   const advice =
@@ -214,7 +223,8 @@ function takingTime(applicationOf: MakeApplication, cpuMsPerMB: number): MakeApp
 }
 
 /**
- * Runs the job. Returns its outputs in order, or undefined if the job is not required to finish.
+ * Runs the job, and returns the contents of its output files in order. Returns undefined if
+ * `safetyOnly` is set, because the job need not finish in that case.
  */
 async function throughJob(
   t: Run,
@@ -224,13 +234,14 @@ async function throughJob(
   const isDone = await throughPhases(t, () => cluster.untilDone());
   t.expectInTime('the job is done once the world has healed', isDone, () => ({
     kind: `${convergeMs} ms after healing somebody is still at work`,
-    message: `${convergeMs} ms after healing ${cluster.describeUnfinished()}`,
+    message: `${convergeMs} ms after all faults ended, ${cluster.describeUnfinished()}`,
   }));
   cluster.recordCounts();
   if (safetyOnly) return undefined;
   if (compare) {
-    // The sequential run executes the user's code, so it must run in a node. Each split gets its
-    // own event, because processing a large input in one event would look like an infinite loop.
+    // The sequential run calls the user's code, so it must execute inside a simulated node. It
+    // sleeps before each split, because the simulator would mistake a large input that is processed
+    // without yielding for an infinite loop.
     cluster.addReader('sequential', (env) =>
       cluster.checkOutput(applicationOf(env), async (split) => {
         await env.sleep(0);
@@ -245,10 +256,15 @@ async function throughJob(
   return outputs;
 }
 
-/** The size of a sample: the number of splits, and the bytes and lines taken from each. */
+/**
+ * How much input the sort job samples to choose its partition boundaries: about `pieces` splits,
+ * and at most `bytes` bytes and `lines` lines from each of them.
+ */
 const SAMPLED = { pieces: 50, bytes: 4000, lines: 40 };
 
-/** Samples lines from across the input (§5.3). */
+/**
+ * Returns sample lines from across the input, from which the sort chooses its partitions (§5.3).
+ */
 function sampleOf({ splits, read }: Inputs): string[] {
   const step = Math.max(1, Math.floor(splits.length / SAMPLED.pieces));
   return splits.flatMap((split, i) => {

@@ -1,8 +1,8 @@
 import type { Random } from '../../sim/index.ts';
 
 /**
- * The weight of the most frequent word. The word of rank r has this weight divided by r, rounded
- * down.
+ * The sampling weight of the most frequent word. The r-th most frequent word has the weight
+ * `MAX_WEIGHT / r`, rounded down.
  */
 const MAX_WEIGHT = 1 << 20;
 const CONSONANTS = 'bdfglmnprstv';
@@ -14,7 +14,7 @@ const WORDS_A_LINE = 12;
  * often as the first. It uses only integers, so the text is the same on every machine.
  */
 export class ZipfText {
-  /** The prefix sums of the weights, by rank. */
+  /** The cumulative sampling weights of the words, starting with the most frequent word. */
   private readonly prefixSums: number[] = [];
   private readonly words: readonly string[];
 
@@ -50,7 +50,10 @@ export class ZipfText {
   }
 }
 
-/** Returns the unique word of a rank. More frequent words are shorter. */
+/**
+ * Returns a made-up word for a frequency rank. Each rank has its own word, and more frequent words
+ * are shorter.
+ */
 function wordOf(rank: number): string {
   const syllables = CONSONANTS.length * VOWELS.length;
   let rest = rank;
