@@ -42,7 +42,7 @@ const registry = new Registry(packs);
 
 type Layers = Partial<ReplicatedKvLayers>;
 
-/** Returns the reference replicated state machine with some rules replaced. */
+/** Returns the reference replicated state machine with some of its decision functions replaced. */
 const rsm = (rules: Partial<RsmRules>): Layers => ({
   makeRsm: rsmOf({ rules: { ...rsmRules, ...rules }, ports: rsmPorts }),
 });
@@ -120,12 +120,17 @@ const eager: Layers = {
   ),
 };
 
-/** Returns the reference Raft with its `apply` port replaced. */
+/**
+ * Returns the reference Raft, with a replacement for the function that delivers committed entries.
+ */
 const applying = (apply: typeof raftPorts.apply): Layers => ({
   makeRaft: raftOf({ rules: raftRules, ports: { ...raftPorts, apply } }),
 });
 
-/** Returns the reference state machine with `change` wrapped around each numbered operation. */
+/**
+ * Returns the reference state machine with `change` wrapped around each operation. `change`
+ * receives a function that applies the operation, and the number of earlier operations.
+ */
 function changed(change: (work: () => unknown, n: number) => unknown): StateMachine {
   const own = kvMachine(kvMachineRules);
   let n = 0;
@@ -134,8 +139,8 @@ function changed(change: (work: () => unknown, n: number) => unknown): StateMach
 
 const silent: Layers = answers(() => () => {});
 
-/** Starts a repeating timer for each request and never stops it. */
-const lookingForEver: Layers = answers((env, done) => {
+/** A replicated state machine that leaks work: each request starts a timer that repeats forever. */
+const leakingTimers: Layers = answers((env, done) => {
   const look = (): void => void env.setTimer(50, look);
   look();
   return done;
@@ -173,7 +178,7 @@ const rsmCases: readonly BrokenCase[] = [
     says: /fewer than 3 servers reached the value 1: s0 1, s1 1, s2 0/,
   },
   {
-    broken: 'a layer that never answers',
+    broken: 'a replicated state machine that never returns a result',
     scenario: 'rsm/basic',
     layers: silent,
     check: IN_10_S,
@@ -297,7 +302,7 @@ const kvCases: readonly BrokenCase[] = [
     says: /replied OK to .* put of k, but the clerk returned ErrMaybe/,
   },
   {
-    broken: 'a server that never answers',
+    broken: 'a server that never replies',
     scenario: 'kvraft/basic',
     layers: silent,
     check: END,
@@ -338,7 +343,7 @@ const kvCases: readonly BrokenCase[] = [
     check: 'linearizable',
   },
   {
-    broken: 'a server that refuses one put of many',
+    broken: 'a server that rejects one put of many',
     scenario: 'kvraft/speed',
     layers: machine({
       judgePut: (entry, args) =>
@@ -385,7 +390,7 @@ const kvCases: readonly BrokenCase[] = [
   {
     broken: 'a server that leaks a timer per request',
     scenario: 'kvraft/steady-load',
-    layers: lookingForEver,
+    layers: leakingTimers,
     check: 'a request leaves no work behind',
     class: 'performance',
     says: /^a put caused \d+\.\d simulator events at the start and \d+\.\d at the end/,

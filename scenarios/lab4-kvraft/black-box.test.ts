@@ -1,4 +1,7 @@
-/** Tests the black-box checks on a Raft without a view, underneath the reference service. */
+/**
+ * Tests the checks that observe Raft only from outside. The reference key/value service runs on a
+ * Raft that does not expose its internal state.
+ */
 import { describe, expect, test } from 'vitest';
 import { makeRaft, type ApplyMessage, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
@@ -41,8 +44,13 @@ describe('a Raft without a view under the service', () => {
   });
 });
 
-/** Returns the reference Raft without a view, with its applied messages altered by `change`. */
-function handing(change: (id: string, message: ApplyMessage) => readonly ApplyMessage[]): MakeRaft {
+/**
+ * Returns a version of the reference Raft that hides its internal state. Each message that it would
+ * deliver to the service is replaced by the messages that `change` returns.
+ */
+function raftWithChangedApplies(
+  change: (id: string, message: ApplyMessage) => readonly ApplyMessage[],
+): MakeRaft {
   const changed: MakeRaft = (env, peers, me, persister, apply) =>
     makeRaft(env, peers, me, persister, (message) => {
       for (const each of change(env.id, message)) void apply(each);
@@ -63,19 +71,19 @@ describe('black-box checks', () => {
     },
     {
       what: 'hands an entry over twice',
-      make: handing((_id, message) => [message, message]),
+      make: raftWithChangedApplies((_id, message) => [message, message]),
       check: 'apply order',
       says: /^s\d applies command 1 after 1$/,
     },
     {
       what: 'leaves an entry out',
-      make: handing((_id, message) => (message.index === 3 ? [] : [message])),
+      make: raftWithChangedApplies((_id, message) => (message.index === 3 ? [] : [message])),
       check: 'apply order',
       says: /^s\d applies command 4 after 2$/,
     },
     {
       what: 'hands over what others do not',
-      make: handing((id, message) =>
+      make: raftWithChangedApplies((id, message) =>
         id === 's1' && message.kind === 'command' && message.index === 5
           ? [{ ...message, command: { id: '?', request: { op: 'get', key: 'k0' } } }]
           : [message],
@@ -85,7 +93,7 @@ describe('black-box checks', () => {
     },
     {
       what: 'takes the service back to an old snapshot',
-      make: handing((_id, message) =>
+      make: raftWithChangedApplies((_id, message) =>
         message.index === 9
           ? [message, { kind: 'snapshot', index: 4, term: 1, snapshot: '4 []' }]
           : [message],

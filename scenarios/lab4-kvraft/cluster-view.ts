@@ -45,7 +45,7 @@ const replicasPanel: Panel<RaftFields> = {
   },
 };
 
-/** The cluster view of the replicated key/value service. */
+/** Defines how the viewer draws the servers and clients of the replicated key/value service. */
 export const kvRaftCluster: ClusterView = clusterView<RaftFields>({
   isHidden: (id) => id.startsWith('reader'),
   background: ['heartbeat', 'ErrWrongLeader'],

@@ -40,7 +40,8 @@ export function addKvServers(
 }
 
 /**
- * Creates a clerk of the implementation under test, with a guard that checks its requests.
+ * Creates a clerk of the implementation under test. A `ClerkGuard` observes the clerk and checks
+ * the requests that it sends.
  * @param servers ids of all servers, in order
  */
 export function addClerk(

@@ -1,7 +1,10 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-/** A request to the counter. Tests send `dec` only to a minority, so it must never be applied. */
+/**
+ * A request to the replicated counter. Tests submit `dec` only to a leader that has no majority, so
+ * applying a `dec` is always a bug. `null` changes nothing.
+ */
 export interface CounterRequest {
   readonly op: 'inc' | 'dec' | 'null';
 }

@@ -1,7 +1,7 @@
 import type { Tester } from '../../harness/define/tester.ts';
 import type { Booted, Replicas } from './replicas.ts';
 
-/** A shared flag that signals the end of a round to its clients. */
+/** A flag that a test shares with its clients. The test sets `isOver` to make them stop. */
 export interface Stage {
   isOver: boolean;
 }
@@ -15,19 +15,21 @@ export interface Troubles {
 const QUIET_MS = 1000;
 /** Length of the phase of repeated partitions, in ms. */
 const PARTITIONS_MS = 3000;
-/** Time between two partitions, in ms. */
+/** The minimum and maximum time for which one random partition lasts, in ms. */
 const SPLIT_MS = [1000, 1200] as const;
 /** Recovery time after a partition heals or the servers restart, in ms. */
 const RECOVERY_MS = 1000;
 const DOWN_MS = 1000;
-/** Downtime of each server in a rolling restart, and the pause before the next one, in ms. */
+/** How long each server is down during a rolling restart, in ms. */
 const ONE_DOWN_MS = 300;
+/** How long all servers are up between two steps of a rolling restart, in ms. */
 const ALL_UP_MS = 100;
 
 /**
- * Runs the phases of a round: no faults, random partitions, a rolling restart during which clients
- * can still progress, and a crash of all servers. Partitions and crashes are each followed by time
- * to recover.
+ * Injects the faults of one test round. The round starts without faults. If enabled, random
+ * partitions follow, and then crashes: first a rolling restart, during which clients can still make
+ * progress, and then a crash of all servers. The servers get time to recover after the partitions
+ * and after the crashes.
  * @param between called at the end of every phase
  */
 export async function throughTroubles<B extends Booted>(
@@ -57,8 +59,9 @@ export async function throughTroubles<B extends Booted>(
 }
 
 /**
- * The course's version of {@link throughTroubles}. The servers are partitioned until the clients
- * finish their outstanding operations, and then all servers restart.
+ * Injects the faults of one test round as the course's tests do. The servers are repeatedly
+ * partitioned until the clients have finished their outstanding operations. Then all servers crash
+ * and restart. {@link throughTroubles} is the stricter alternative.
  */
 export async function troublesAtTheEnd<B extends Booted>(
   t: Pick<Tester<unknown, unknown>, 'sleep' | 'world'>,

@@ -15,8 +15,9 @@ const DOWN_MS = 500;
 type Run = Tester<RunParams, ReplicatedKvLayers>;
 
 /**
- * The leader crashes after replying to the first read, before its followers learn that the read is
- * committed. Its successor can commit it only along with an entry of its own term (§5.4.2).
+ * A scenario in which the leader crashes during the final check of a run. It has replied to the
+ * check's first read, but its followers do not know that the read is committed. The next leader can
+ * commit that read only together with an entry of its own term (Raft §5.4.2).
  */
 const overTheLastRead = defineScenario({
   name: 'test/over-the-last-read',
@@ -50,7 +51,7 @@ const overTheLastRead = defineScenario({
 });
 
 test.each([
-  { whose: 'our service', file: undefined },
+  { whose: 'the reference service', file: undefined },
   { whose: 'the independent service', file: 'examples/kvraft-async.ts' },
 ])(
   'a leader change during the final read is not reported as a disagreement: $whose',
@@ -61,7 +62,8 @@ test.each([
       const { result, history } = await runScenario(overTheLastRead, seed, { layers });
 
       expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
-      // The servers can only converge after a second reader has run.
+      // The history must contain a second reader, because the new leader needs another request
+      // before it can commit the first read.
       expect(new Set(history.map(({ client }) => client)).size).toBeGreaterThan(1);
     }
   },

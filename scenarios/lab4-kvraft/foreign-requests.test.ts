@@ -7,12 +7,15 @@ import { wordsOf } from '../../report/trace/words.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from './cluster.ts';
 
-/** A vote request that a server would grant, with a term that it would adopt, if a peer sent it. */
+/**
+ * A vote request with a high term and a long log. If it came from another Raft server, the receiver
+ * would adopt the term and grant the vote.
+ */
 const tempting = { term: 99, candidateId: 1, lastLogIndex: 99, lastLogTerm: 99 };
 
 interface Outcome {
   readonly verdict: string;
-  /** The replies that the client got, from both Raft's RPCs and the service's. */
+  /** The replies that the client received, both to its Raft RPC and to its key/value requests. */
   readonly said: readonly unknown[];
   /** The trace records of messages that had no handler. */
   readonly noted: readonly string[];

@@ -75,7 +75,10 @@ export const hints: readonly Hint[] = [
     guarantee: 'any error other than ErrMaybe means that nothing was written',
     source: 'lab 4B',
     tests: PERSIST,
-    questions: ["Which outcomes of earlier attempts make the last server's error inconclusive?"],
+    questions: [
+      'If an earlier attempt of a put got no reply or ErrWrongLeader, does an error from the ' +
+        'last attempt prove that the put was not applied?',
+    ],
   },
   {
     checks: [
@@ -110,12 +113,13 @@ export const hints: readonly Hint[] = [
   {
     checks: ['puts are fast enough'],
     guarantee:
-      'requests do not wait for the next heartbeat: at least three complete per heartbeat ' +
-      'interval',
+      'requests do not wait for the next heartbeat, so at least three sequential requests ' +
+      'complete per heartbeat interval',
     source: 'lab 4B: TestSpeed4B',
     tests: ['TestSpeed4B', 'TestSpeed4C'],
     questions: [
-      'What causes delay between Start and the first AppendEntries, or before the reply?',
+      'Does the leader wait between Start and sending AppendEntries, or between applying a ' +
+        'request and replying to it?',
     ],
   },
   {

@@ -29,7 +29,7 @@ export interface ScriptedTest {
   /** True if the test has a limit on the mean latency of operations. Default: false. */
   readonly measuresSpeed?: boolean;
   readonly maxRaftState: number;
-  /** See {@link Scenario.atLeast}. */
+  /** Minimum values of activity counters, such as crashes. See {@link Scenario.atLeast}. */
   readonly atLeast?: Scenario['atLeast'];
   script(run: ScriptRun): Promise<void>;
 }

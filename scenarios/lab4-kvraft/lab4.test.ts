@@ -3,7 +3,10 @@ import type { JsonObject } from '../../harness/define/plan.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 
-/** The minimum activity of each test's run. A pass with less would prove little. */
+/**
+ * For each course test, the minimum value of each activity counter (such as operations) in a run.
+ * This ensures that a test does not pass merely because little happened.
+ */
 const OFFICIAL: Readonly<Record<string, Least>> = {
   'rsm/basic': { requests: 10, messages: 27 },
   'rsm/concurrent': { requests: 50, messages: 6 },
@@ -105,7 +108,8 @@ test.each(Object.entries(OFFICIAL))(
   },
 );
 
-// If each follower reply triggered new requests, this run would send millions of messages.
+// Guards against a message storm: if every reply from a follower made the leader send new requests,
+// this run would send millions of messages.
 test('a leader that compacts faster than its followers keep up does not flood them', async () => {
   const [done] = await results('kvraft/snapshot-recover-many-clients', { seeds: 1 });
   const { messages, operations, activity } = done!;

@@ -80,8 +80,8 @@ export const readsAreLogged: Lesson = {
   challenge: {
     title: 'Lose an acknowledged write',
     text:
-      'This service acknowledges a put as soon as the leader has appended it. Make an ' +
-      'acknowledged put disappear.',
+      'This service acknowledges a put as soon as the leader has appended it to its log. ' +
+      'Your goal is to make an acknowledged put disappear.',
     run: quietService,
     bug: 'K33',
     goal: {},
@@ -89,8 +89,8 @@ export const readsAreLogged: Lesson = {
     startMs: 600,
     hints: [
       'An entry that only the leader has can be overwritten by the next leader.',
-      'c1 writes again at about 1.8 s. Let it reach the leader, but keep the leader from its ' +
-        'followers.',
+      'c1 sends its second put at about 1.8 s. Let that put reach the leader, but cut the ' +
+        'leader off from its followers.',
     ],
     diff: {
       file: 'kvsrv/replicated/server.ts',

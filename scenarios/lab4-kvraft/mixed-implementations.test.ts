@@ -1,6 +1,7 @@
 /**
- * Tests combinations of lab 4 layers: the independent and the reference service, each on the
- * independent and the reference Raft. Also tests single edits of the independent service.
+ * Tests that the parts of lab 4 are interchangeable. The reference key/value service and an
+ * independently written one each run on both the reference Raft and an independently written Raft.
+ * Also tests versions of the independent service with one source edit each.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -23,7 +24,8 @@ const servers = ['s0', 's1', 's2'];
 const clients = ['c0', 'c1', 'c2', 'c3'];
 
 /**
- * A scenario with crashes, partitions, pauses, message loss and frequent snapshots, then recovery.
+ * A scenario with crashes, partitions, pauses, message loss and frequent snapshots. The service
+ * must recover after the faults end.
  */
 const storm = defineScenario({
   name: 'kvraft/storm',
@@ -81,7 +83,9 @@ const SEEDS = Array.from({ length: 4 }, (_, i) => i + 1);
 const KVRAFT = packageFile('examples/kvraft-async.ts');
 const RAFT = packageFile('examples/raft-async.ts');
 
-/** Loads the files and merges the layers that they export. */
+/**
+ * Loads the given source files, and merges the factory functions that they export into one object.
+ */
 async function layersOf(files: readonly string[]): Promise<object> {
   const codes = await Promise.all(files.map((file) => loadUserCode(file, userModules)));
   return Object.assign({}, ...codes.map((code) => code.evaluate())) as object;
@@ -89,11 +93,11 @@ async function layersOf(files: readonly string[]): Promise<object> {
 
 describe('stays linearizable and live under crashes, partitions, pauses and loss', () => {
   test.each([
-    { whose: 'the independent service on our Raft', files: [KVRAFT] },
+    { whose: 'the independent service on the reference Raft', files: [KVRAFT] },
     { whose: 'the independent service on an independent Raft', files: [KVRAFT, RAFT] },
-    { whose: 'our service on an independent Raft', files: [RAFT] },
-    { whose: 'our service on our Raft', files: [] },
-    { whose: 'our service on the stand-in', files: [], standIn: 3 },
+    { whose: 'the reference service on an independent Raft', files: [RAFT] },
+    { whose: 'the reference service on the reference Raft', files: [] },
+    { whose: 'the reference service on the stand-in', files: [], standIn: 3 },
     { whose: 'the independent service on the stand-in', files: [KVRAFT], standIn: 3 },
   ])('$whose', async ({ files, standIn }) => {
     const own = await layersOf(files);

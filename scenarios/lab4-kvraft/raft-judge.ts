@@ -19,24 +19,26 @@ export class RaftJudge {
   private readonly t: Judge;
   private readonly outside: BlackBoxJudge;
   private readonly watchers: Watchers;
-  private readonly handedOver = new HandedOver();
+  private readonly appliedCommands = new AppliedCommands();
 
   /**
    * @param ids the server ids, in the order of the servers' peer indices
-   * @param looksInside see {@link Watchers.looksInside}
+   * @param looksInside if false, the servers are checked only from outside, even if they expose
+   *   their internal state
    */
   constructor(t: Judge, ids: readonly string[], looksInside: boolean = true) {
     this.t = t;
-    this.outside = new BlackBoxJudge(beyondCourse(t), this.handedOver);
+    this.outside = new BlackBoxJudge(beyondCourse(t), this.appliedCommands);
     this.watchers = { watch: new Watch(t, ids), outside: this.outside, looksInside };
   }
 
-  /** Wraps a Raft factory so that the servers it creates are checked. */
+  /** Wraps a Raft factory so that the checks of lab 3 run on every Raft server that it creates. */
   judged(make: MakeRaft): MakeRaft {
     const watched = watchedRaft(make, this.watchers);
     const judged: MakeRaft = (env, peers, me, persister, apply) => {
       const life: { raft?: Raft } = {};
-      // After a restart from a snapshot, the first applied index is not known.
+      // The index of the last applied entry. It is unknown (undefined) if the server restarts from
+      // a snapshot, so the first entry that it applies may have any index.
       const last = persister.readSnapshot() === undefined ? 0 : undefined;
       const judgedApply = this.judgedApply(env.id, last, apply);
       life.raft = watched(env, peers, me, persister, (message, taken) =>
@@ -55,14 +57,17 @@ export class RaftJudge {
     const termOf = (fields: ReadonlyMap<string, unknown>): number =>
       fields.get('role') === 'leader' ? (fields.get('term') as number) : -1;
     const views = [...this.t.world.shown].map(([id, fields]) => ({ id, term: termOf(fields) }));
-    // Filter by `present`, because the simulation may contain other Raft clusters.
+    // Consider only the servers in `present`, because the simulation may have other Raft clusters.
     const leaders = views.filter(({ id, term }) => term >= 0 && present.includes(id));
     return leaders.toSorted((a, b) => b.term - a.term)[0]?.id ?? this.outside.leader(present);
   }
 
-  /** Wraps `apply` to check the order and agreement of entries, like the course's test applier. */
+  /**
+   * Wraps a server's `apply` callback with two checks from the course's tests: entries are applied
+   * in index order, and all servers apply the same command at each index.
+   */
   private judgedApply(id: string, before: number | undefined, apply: Apply): Apply {
-    const { handedOver, outside } = this;
+    const { appliedCommands, outside } = this;
     const t = beyondCourse(this.t);
     let last = before;
     const judge = (message: ApplyMessage): void => {
@@ -73,7 +78,7 @@ export class RaftJudge {
       last = index;
       if (kind === 'snapshot') return;
       const { command } = message;
-      const first = handedOver.add(index, command);
+      const first = appliedCommands.add(index, command);
       t.expect('agreement', first === commandText(command), () => {
         const mine = `${id} applies ${shorten(commandText(command))} at index ${index}`;
         return {
@@ -94,7 +99,7 @@ export class RaftJudge {
 }
 
 /** Records the first command that was applied at each index. */
-class HandedOver {
+class AppliedCommands {
   private readonly commands = new Map<number, string>();
 
   isChosen(index: number): boolean {
@@ -105,7 +110,10 @@ class HandedOver {
     return this.commands.get(index) === commandText(command);
   }
 
-  /** Records `command` if it is the first at `index`. Returns the first command there, as JSON. */
+  /**
+   * Records `command` unless a command is already recorded for `index`. Returns the recorded
+   * command as JSON.
+   */
   add(index: number, command: Command): string {
     const first = this.commands.get(index) ?? commandText(command);
     this.commands.set(index, first);

@@ -23,15 +23,20 @@ export interface Booted {
 export type ServerHost = RsmHost & { readonly makeRsm: MakeRsm };
 
 export interface ReplicasOptions<B extends Booted> {
-  /** Names the servers `<group>.s0`, `<group>.s1`, ...; default: `s0`, `s1`, ... */
+  /**
+   * A prefix for the server ids: `<group>.s0`, `<group>.s1`, ... Without it, they are `s0`, `s1`,
+   * ...
+   */
   readonly group?: string | undefined;
   /** Number of servers. */
   readonly servers: number;
-  /** See {@link RsmHost.maxRaftState}. */
+  /** The size of Raft's state in bytes at which a server takes a snapshot, or -1 for never. */
   readonly maxRaftState: number;
   /** True if the service that `boot` creates is synchronous. */
   readonly isSynchronous: boolean;
-  /** Where servers keep Raft's state; see `ClusterOptions.storage` of lab 3. */
+  /**
+   * Where Raft stores its state: in the lab's persister, or in its own files on the simulated disk.
+   */
   readonly storage?: 'persister' | 'disk' | undefined;
   /** Restarts servers that exit on their own. By default they are not restarted. */
   readonly supervisor?: Supervisor | undefined;
@@ -92,7 +97,10 @@ export class Replicas<B extends Booted> {
     return this.present(i)?.booted;
   }
 
-  /** Runs `work` on a server in a separate event. Returns undefined if it is down or crashes. */
+  /**
+   * Runs `work` on server `i`, as a new simulator event of that server, and returns its result.
+   * Returns undefined if the server is down or crashes first.
+   */
   enter<T>(i: number, work: (server: B) => T): Promise<T | undefined> {
     return this.t.enter(this.ids[i]!, () => {
       const server = this.server(i);
@@ -130,7 +138,8 @@ export class Replicas<B extends Booted> {
 
   /**
    * Partitions the servers into `groups`, replacing any earlier partition.
-   * @param clients for each group, the clients confined to it. Other clients reach all servers.
+   * @param clients `clients[i]` lists the clients that can reach only the servers in `groups[i]`.
+   *   All other clients can reach every server.
    */
   partition(
     groups: readonly (readonly number[])[],
@@ -152,7 +161,10 @@ export class Replicas<B extends Booted> {
     this.partitionId = undefined;
   }
 
-  /** Crashes the given servers, by default all. They stay down until {@link startAgain}. */
+  /**
+   * Crashes the given servers, by default all. They stay down until {@link startAgain} or the next
+   * call of this method.
+   */
   shutDown(which: readonly number[] = [...this.ids.keys()]): void {
     this.startAgain();
     const id = `${this.prefix}crash #${++this.crashes}`;
@@ -208,11 +220,11 @@ export class Replicas<B extends Booted> {
    * Wraps the persister of a Raft that writes its own files, so that `stateSize` returns the total
    * size of its log files.
    */
-  private besideDisk(id: string, persister: Persister): Persister {
+  private withLogFileSize(id: string, persister: Persister): Persister {
     const { files } = this.t.world.disk(id);
     const stateSize = (): number => {
       let bytes = 0;
-      for (const [file, { content }] of files) if (isAddition(file)) bytes += content.length;
+      for (const [file, { content }] of files) if (isLogFile(file)) bytes += content.length;
       return bytes;
     };
     return { ...persister, stateSize };
@@ -230,7 +242,7 @@ export class Replicas<B extends Booted> {
     const { makeRaft = t.layers(env).makeRaft } = options;
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
     const persister =
-      onDisk === undefined ? diskPersister(env) : this.besideDisk(env.id, diskPersister(env));
+      onDisk === undefined ? diskPersister(env) : this.withLogFileSize(env.id, diskPersister(env));
     const booted = options.boot(env, {
       peers: ids.map((id) => env.peer(id)),
       me: ids.indexOf(env.id),
@@ -244,7 +256,10 @@ export class Replicas<B extends Booted> {
   }
 }
 
-/** Returns true if the file holds only log entries. Raft's other files also hold the snapshot. */
-function isAddition(file: string): boolean {
+/**
+ * Returns true if `file` is one of Raft's log files, which hold only log entries. Raft's other
+ * files also contain the snapshot.
+ */
+function isLogFile(file: string): boolean {
   return /^raft\/\d+$/.test(file);
 }

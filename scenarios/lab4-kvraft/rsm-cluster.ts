@@ -13,7 +13,10 @@ import { type Booted, Replicas } from './replicas.ts';
 /** The reference implementation of Raft and of the replicated state machine (4A). */
 export const rsmLayers: RaftLayers & RsmLayers = { makeRaft, makeRsm };
 
-/** A 4A server: only the replicated state machine, which the tester calls directly. */
+/**
+ * A server for the tests of lab part 4A. It runs only a replicated counter, which the tests call
+ * directly instead of through RPCs.
+ */
 interface RsmServer extends Booted {
   readonly rsm: Rsm;
   readonly counter: Counter;
@@ -30,7 +33,7 @@ type RsmTester = Tester<unknown, RaftLayers & RsmLayers>;
 export class RsmCluster {
   readonly t: RsmTester;
   readonly replicas: Replicas<RsmServer>;
-  /** The leader when a request last succeeded. */
+  /** The index of the server that completed the most recent request. */
   private leader = 0;
 
   constructor(t: RsmTester, maxRaftState: number, view: boolean = true) {

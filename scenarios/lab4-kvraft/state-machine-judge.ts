@@ -15,7 +15,10 @@ type Judge = Pick<
   'expect' | 'expectInTime' | 'expectWithin' | 'count' | 'probe' | 'reveal'
 >;
 
-/** The first server that applied the request at an index, with the request and result as JSON. */
+/**
+ * Records the first time that any server applied a given log index: the server's id, and the
+ * request and its result as JSON.
+ */
 interface FirstApplication {
   readonly node: string;
   readonly request: string;
@@ -32,10 +35,10 @@ interface RunningMachine {
 }
 
 /**
- * A snapshot counts as too early if Raft's state is smaller than the snapshot threshold divided by
- * this factor.
+ * Taking a snapshot is reported as premature if Raft's state is smaller than `maxRaftState /
+ * EARLY_SNAPSHOT_DIVISOR`.
  */
-const EARLY = 4;
+const EARLY_SNAPSHOT_DIVISOR = 4;
 
 /** Checks that all replicas apply the same request and return the same result at each index. */
 export class StateMachineJudge {
@@ -58,13 +61,19 @@ export class StateMachineJudge {
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
   }
 
-  /** Returns true if a server has applied all requests or has just restored a snapshot. */
+  /**
+   * Returns true if a server has applied every request that any server has applied. Also returns
+   * true right after it has restored a snapshot, because its last applied index is then unknown.
+   */
   hasAll(node: string): boolean {
     const last = this.present.get(node)?.last;
     return last === undefined || last === Math.max(0, this.firsts.length - 1);
   }
 
-  /** Returns a snapshot of a server's state machine. Must be called in an event of that server. */
+  /**
+   * Returns a snapshot of a server's state machine. It runs the server's code, so it must be called
+   * from a simulator event of that server.
+   */
   stateOf(node: string): string | undefined {
     return this.present.get(node)?.machine.snapshot();
   }
@@ -111,7 +120,7 @@ export class StateMachineJudge {
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
     const { read } = machine;
-    const checked = travelling(machine);
+    const checked = withSerializableResults(machine);
     return {
       doOp: (request, index) => {
         if (index === undefined) return machine.doOp(request);
@@ -143,7 +152,8 @@ export class StateMachineJudge {
       restore: (snapshot) => {
         present.last = undefined;
         machine.restore(snapshot);
-        // Do not count the server's own snapshot, which it restores at startup.
+        // Count only snapshots that come from the leader, not the one that a server loads at
+        // startup.
         if (!life.isUp) return;
         this.t.count('snapshots installed');
         this.t.probe('a snapshot was installed');
@@ -163,7 +173,7 @@ export class StateMachineJudge {
     last: number,
   ): string {
     const size = persister.stateSize();
-    const isTime = maxRaftState >= 0 && size * EARLY >= maxRaftState;
+    const isTime = maxRaftState >= 0 && size * EARLY_SNAPSHOT_DIVISOR >= maxRaftState;
     this.t.expectWithin('snapshots are taken when they are due', isTime, () => ({
       kind: `${node} takes one at ${size} bytes of Raft state; ${maxRaftState} are allowed`,
       message:
@@ -197,7 +207,8 @@ export class StateMachineJudge {
   }
 
   private compare(node: string, index: number, request: unknown, answer: unknown): void {
-    // Only report writes, because an empty list of rows would clear the viewer's key table.
+    // Update the viewer's table of keys only after a write. A read changes no rows, and reporting
+    // an empty list of rows would clear the table.
     if (isWrite(request, answer)) this.t.reveal('keys', node, () => rowsOf(request, answer));
     const mine: FirstApplication = {
       node,
@@ -209,7 +220,7 @@ export class StateMachineJudge {
     this.t.expect('replicas answer alike', isAlike, () => {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
       const there = `${first.node} did ${brief(first.request)} there`;
-      const answers = apart(mine.answer, first.answer);
+      const answers = excerptsAtDifference(mine.answer, first.answer);
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
         message:
@@ -237,7 +248,7 @@ function rowsOf(request: unknown, answer: unknown): RowChange[] {
  * Wraps `machine` so that a result which cannot be serialized throws at once. The error can then
  * name the request that produced it.
  */
-function travelling(machine: StateMachine): StateMachine {
+function withSerializableResults(machine: StateMachine): StateMachine {
   const doOp: StateMachine['doOp'] = (request, index) => {
     const answer = machine.doOp(request, index);
     pack(answer);
@@ -258,7 +269,7 @@ function brief(text: string): string {
 }
 
 /** Returns excerpts of two strings that start shortly before their first difference. */
-function apart(one: string, other: string): readonly [string, string] {
+function excerptsAtDifference(one: string, other: string): readonly [string, string] {
   let same = 0;
   while (same < one.length && one[same] === other[same]) same++;
   const from = same < BRIEF / 2 ? 0 : same - BRIEF / 2;

@@ -19,8 +19,9 @@ export const clerks: readonly Bug[] = [
     title: 'A request with no reply is assumed not to have been applied',
     guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A server that does not reply may be dead, partitioned or slow. It may have applied the ' +
-      'request, or may apply it later. After such an attempt, only OK is conclusive.',
+      'A server that does not reply may be dead, partitioned or slow. It may have applied ' +
+      'the put, or may apply it later. If a retry then gets ErrVersion, the clerk cannot ' +
+      'tell whether its own first attempt changed the version, so it must return ErrMaybe.',
     scenarios: ['kvraft/unreliable', 'kvraft/chaos-3'],
     ...withClerkRule({ mayHaveHappened: (reply) => reply?.isMaybe === true }),
   },
@@ -29,8 +30,9 @@ export const clerks: readonly Bug[] = [
     title: 'ErrWrongLeader is assumed to mean that the request was not applied',
     guarantee: 'ErrVersion means that the put was definitely not applied',
     lesson:
-      'A server returns ErrWrongLeader before it starts a request, but also if it is deposed ' +
-      'with the request in its log. In the second case, the next leader may apply the request.',
+      'A server returns ErrWrongLeader in two cases: if it is not the leader when the ' +
+      'request arrives, and if it is deposed while the request is in its log. In the second ' +
+      'case, the next leader may still apply the request.',
     scenarios: ['kvraft/many-partitions-many-clients', 'kvraft/chaos-3'],
     ...withClerkRule({ mayHaveHappened: (reply) => reply === undefined }),
   },

@@ -1,14 +1,19 @@
 import type { Bug } from '../../../harness/define/define-pack.ts';
 import type { Edit } from '../../../harness/define/specimen.ts';
 
-/** Defines a bug as a source edit to the independent lab 4 example, `examples/kvraft-async.ts`. */
+/**
+ * Defines a bug as a text replacement in `examples/kvraft-async.ts`, a second solution to lab 4.
+ */
 function edited(find: string, replace: string): { readonly edit: Edit } {
   return { edit: { file: 'examples/kvraft-async.ts', find, replace } };
 }
 
 const SCENARIOS = ['kvraft/chaos-3'];
 
-/** Known bugs in tasks that share a mutex. They are edits to an implementation that uses both. */
+/**
+ * Known bugs in the use of a mutex. Each is a source edit to `examples/kvraft-async.ts`, because
+ * that solution has concurrent tasks that share a mutex.
+ */
 export const edits: readonly Bug[] = [
   {
     id: 'K5',
@@ -17,9 +22,9 @@ export const edits: readonly Bug[] = [
     guarantee: 'a deposed server continues to serve',
     class: 'liveness',
     lesson:
-      'The unlock is missing on a rarely taken return path. Nothing fails until a leader is ' +
-      'deposed with requests in flight. After that, the server never applies an entry or ' +
-      'replies again.',
+      'One rarely taken return path does not unlock the mutex. Nothing fails until a leader ' +
+      'is deposed with requests in flight. After that, the server never again applies an ' +
+      'entry or replies to a request.',
     scenarios: SCENARIOS,
     ...edited(
       '      // The server lost its leadership while the request ' +

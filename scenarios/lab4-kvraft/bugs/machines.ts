@@ -35,7 +35,10 @@ function forgetful(env: Env): StateMachine {
 const withClock: MakeReplicatedKvServer = (env, host) =>
   replicatedKvServer({ ...replicatedServerPorts, machine: () => forgetful(env) })(env, host);
 
-/** A state machine with a read cache that puts invalidate but restoring a snapshot does not. */
+/**
+ * A buggy state machine with a read cache. A put invalidates the cached value, but restoring a
+ * snapshot leaves the cache stale.
+ */
 function cached(): StateMachine {
   const machine = kvMachine(kvMachineRules);
   const cache = new Map<string, unknown>();
@@ -84,8 +87,9 @@ export const machines: readonly Bug[] = [
     title: 'A leader rejects puts based on its local state',
     guarantee: 'ErrVersion means that the key had a different version during the put',
     lesson:
-      'Rejecting a put early saves a log entry, but it is a local read and can use stale ' +
-      'state. Check the version when the put is applied.',
+      'Rejecting a put before it is logged saves a log entry, but the leader then compares ' +
+      'the version with its local state, which may be stale. Check the version when the put ' +
+      'is applied.',
     scenarios: ['kvraft/first-after-restart', 'kvraft/chaos-3'],
     ...withServerPort({
       submit(rsm, request) {
@@ -97,7 +101,7 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K33',
-    title: 'A put is acknowledged as soon as it is started',
+    title: 'A put is acknowledged as soon as the leader has appended it to its log',
     guarantee: 'an acknowledged put is never lost',
     lesson:
       "An entry in the leader's log can still be overwritten. A request takes effect only " +
@@ -113,12 +117,12 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K13',
-    title: 'Versions are not in the snapshot',
+    title: 'The snapshot omits the versions of the keys',
     guarantee: 'a snapshot contains the entire state',
     lesson:
-      'Metadata that decides the outcome of requests is part of the state: versions, ' +
-      'duplicate tables and the last applied index. A server that restarts without it applies ' +
-      'requests that it should reject.',
+      'A snapshot must include all metadata that decides the outcome of a request: key ' +
+      'versions, duplicate detection tables and the last applied index. A server that ' +
+      'restarts without this metadata applies requests that it should reject.',
     scenarios: ['kvraft/snapshot-recover', 'kvraft/chaos-3'],
     ...withServerPort({
       machine: () =>
@@ -128,7 +132,6 @@ export const machines: readonly Bug[] = [
             JSON.stringify([...entries].map(([key, { value }]) => [key, value, 1])),
         }),
     }),
-    // This bug uses the port only to replace a rule of the state machine.
   },
   {
     id: 'K35',

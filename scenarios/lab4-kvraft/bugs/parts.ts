@@ -12,30 +12,34 @@ import {
 import { rsmOf, rsmPorts, rsmRules, type RsmPorts, type RsmRules } from '../../../raft/index.ts';
 import type { Bug } from '../../../harness/define/define-pack.ts';
 
-/** The layers that contain a bug, and whether it replaces a rule (the default) or another part. */
-interface Wrong extends Pick<Bug, 'seam'> {
+/**
+ * A buggy implementation. `layers` holds the components that replace the reference ones. `seam`
+ * says what kind of function contains the bug: a decision function (`rule`, the default) or an I/O
+ * function (`port`).
+ */
+interface BuggyCode extends Pick<Bug, 'seam'> {
   readonly layers: Partial<ReplicatedKvLayers>;
 }
 
-/** Returns the reference replicated state machine with one rule replaced. */
-export const withRsmRule = (rule: Partial<RsmRules>): Wrong => ({
+/** Returns the reference replicated state machine with one decision function replaced. */
+export const withRsmRule = (rule: Partial<RsmRules>): BuggyCode => ({
   layers: { makeRsm: rsmOf({ rules: { ...rsmRules, ...rule }, ports: rsmPorts }) },
 });
 
 /** Returns the reference replicated state machine with one of its I/O functions replaced. */
-export const withRsmPort = (port: Partial<RsmPorts>): Wrong => ({
+export const withRsmPort = (port: Partial<RsmPorts>): BuggyCode => ({
   seam: 'port',
   layers: { makeRsm: rsmOf({ rules: rsmRules, ports: { ...rsmPorts, ...port } }) },
 });
 
 /** Returns the reference server with one of its I/O functions replaced. */
-export const withServerPort = (port: Partial<ReplicatedServerPorts>): Wrong => ({
+export const withServerPort = (port: Partial<ReplicatedServerPorts>): BuggyCode => ({
   seam: 'port',
   layers: { makeReplicatedKvServer: replicatedKvServer({ ...replicatedServerPorts, ...port }) },
 });
 
-/** Returns the reference clerk with one rule replaced. */
-export const withClerkRule = (rule: Partial<ReplicatedClerkRules>): Wrong => ({
+/** Returns the reference clerk with one decision function replaced. */
+export const withClerkRule = (rule: Partial<ReplicatedClerkRules>): BuggyCode => ({
   layers: {
     makeReplicatedKvClerk: replicatedKvClerk(
       { ...replicatedClerkRules, ...rule },
@@ -45,7 +49,7 @@ export const withClerkRule = (rule: Partial<ReplicatedClerkRules>): Wrong => ({
 });
 
 /** Returns the reference clerk with one of its I/O functions replaced. */
-export const withClerkPort = (port: Partial<ReplicatedClerkPorts>): Wrong => ({
+export const withClerkPort = (port: Partial<ReplicatedClerkPorts>): BuggyCode => ({
   seam: 'port',
   layers: {
     makeReplicatedKvClerk: replicatedKvClerk(replicatedClerkRules, {

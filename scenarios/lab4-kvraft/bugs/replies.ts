@@ -16,7 +16,7 @@ export const replies: readonly Bug[] = [
   },
   {
     id: 'K3',
-    title: 'An abandoned request is reported as not applied',
+    title: 'A deposed leader reports its pending requests as not applied',
     guarantee: 'a definite error means that the request was not applied',
     lesson:
       'A deposed leader does not know the outcome of its entries, because the next leader may ' +
@@ -30,8 +30,9 @@ export const replies: readonly Bug[] = [
     title: 'A request that a snapshot may cover is reported as not applied',
     guarantee: 'a definite error means that the request was not applied',
     lesson:
-      'Installing a snapshot skips indices that pending requests may be waiting for. Their ' +
-      'outcomes are no longer visible, so they may have been applied.',
+      'A server that installs a snapshot does not see the individual entries that the ' +
+      'snapshot covers. If a request is waiting for one of those entries, the server cannot ' +
+      'tell whether the request was applied, so it must report the outcome as unknown.',
     scenarios: ['rsm/overtaken-by-snapshot'],
     ...withRsmRule({
       mayHappen: (waiting, why) => why !== 'snapshot' && rsmRules.mayHappen(waiting, why),

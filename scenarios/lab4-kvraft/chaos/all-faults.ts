@@ -16,7 +16,10 @@ import { addKvClients, addServers, chaosFields, finishAndAgree } from './chaos-r
 import { chaosIsLinearizable } from './chaos.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 
-/** Runs the replicated service under any combination of faults that a correct one can tolerate. */
+/**
+ * Runs the replicated key/value service under every kind of fault that a correct implementation
+ * must tolerate, in random combinations.
+ */
 export const kvEverything: Scenario = defineScenario({
   name: 'kvraft/everything-5',
   description: 'gets and puts on 5 servers under all network, disk and clock faults',

@@ -11,15 +11,19 @@ import { throughTroubles } from '../fault-round.ts';
 /** The key to which all clients append. */
 const KEY = 'k';
 
-/** A planned operation that makes a client append or read at random until the run is over. */
+/**
+ * The schema of a client's workload in a plan: append or read at random until the run is over, and
+ * pause for up to `thinkMs` between operations.
+ */
 const intent: z.ZodType<{ op: 'append-or-get'; thinkMs: number }> = z.strictObject({
   op: z.literal('append-or-get'),
   thinkMs: z.int().min(0),
 });
 
 /**
- * Modelled on the course's 2024 tests. Half of the operations are appends, implemented as a get
- * followed by a versioned put. Each client's appends must all appear exactly once and in order.
+ * A scenario in which clients append to one key, modelled on the course's 2024 tests. Half of the
+ * operations are appends, each implemented as a get followed by a versioned put. Each client's
+ * appends must all appear in the value exactly once and in order.
  */
 export const kvAppends: Scenario = defineScenario({
   name: 'kvraft/appends',
@@ -35,8 +39,12 @@ export const kvAppends: Scenario = defineScenario({
       .int()
       .min(-1)
       .default(-1)
-      .describe('bytes between snapshots, or -1 for no snapshots'),
-    thinkMs: z.int().min(0).default(20).describe('maximum pause of a client, in ms'),
+      .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
+    thinkMs: z
+      .int()
+      .min(0)
+      .default(20)
+      .describe('maximum pause between two operations of a client, in ms'),
   }),
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],
@@ -77,7 +85,7 @@ export const kvAppends: Scenario = defineScenario({
   },
 });
 
-/** The number of tokens that each client has appended. */
+/** For each client ID, the number of appends that the client has completed. */
 type Appended = Map<string, number>;
 type Judge = Pick<Tester<unknown, ReplicatedKvLayers>, 'expect' | 'count'>;
 
@@ -98,8 +106,8 @@ async function appendOrGet(t: Judge, env: Env, clerk: KvClerk, appended: Appende
 }
 
 /**
- * Retries until `token` is appended. If the token appears although no put returned OK, one of the
- * puts must have returned ErrMaybe.
+ * Appends `token` to the key's value, and retries until the append has taken effect. If a get finds
+ * the token although no put returned OK, checks that one of the puts returned ErrMaybe.
  */
 async function append(t: Judge, clerk: KvClerk, token: string): Promise<void> {
   let isMaybe = false;

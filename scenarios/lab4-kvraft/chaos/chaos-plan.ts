@@ -8,9 +8,9 @@ import { serverIds } from '../../lab3-raft/cluster.ts';
 import { DISKS, leaderFaults } from '../../lab3-raft/chaos/chaos-plan.ts';
 
 /**
- * Network profiles that never duplicate requests. A duplicate put would be rejected, and the
- * rejection could overtake the reply to the original (see lab 2). Faults can still duplicate
- * messages between servers.
+ * The network profiles that chaos runs choose from. None of them duplicates requests: the server
+ * would reject the second copy of a put, and that rejection could reach the clerk before the OK for
+ * the first copy (see lab 2). Injected faults can still duplicate messages between servers.
  */
 export const PROFILES = [
   'lan',
@@ -28,9 +28,10 @@ export interface ChaosParams extends Phases {
 }
 
 /**
- * Draws a chaos plan with the server faults of lab 3, client faults, and a lagging follower. Each
- * part has its own random stream.
- * @param intents draws one client's operations from that client's stream
+ * Generates the random plan of a chaos run. The plan has the server faults of lab 3, faults on
+ * clients, and possibly one server that falls far behind. Each of these parts is drawn from its own
+ * random stream.
+ * @param intents generates one client's operations from that client's random stream
  */
 export function drawReplicatedChaos(
   stream: DrawStream,

@@ -36,7 +36,10 @@ export const chaosFields: typeof phaseFields & { maxRaftState: z.ZodDefault<z.Zo
     ),
 };
 
-/** Snapshot thresholds to draw from: never, every few requests, or every few dozen requests. */
+/**
+ * The snapshot thresholds that a run chooses from, in bytes of Raft state. They cause a snapshot
+ * never (-1), every few requests, or every few dozen requests.
+ */
 const MAX_RAFT_STATE = [-1, 500, 500, 1000, 2000, 8000];
 
 /** Returns a run's snapshot threshold in bytes, chosen at random if the parameter is 0. */
@@ -48,7 +51,7 @@ export function maxRaftStateOf({
   return params.maxRaftState === 0 ? drawn : params.maxRaftState;
 }
 
-/** Events that must occur during a sweep of a chaos scenario. */
+/** Events that must each occur at least once when a chaos scenario is run with many seeds. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'a server crashed', within: 10, when: withFault('crash'), seen: seen.crash },
   { name: 'an entry was overwritten', within: 20 },
@@ -66,7 +69,10 @@ export function addServers(
   return addKvServers(t, { ...more, servers: t.params.servers, maxRaftState: maxRaftStateOf(t) });
 }
 
-/** Adds the plan's clients, which issue gets and puts until {@link isOver}. */
+/**
+ * Adds the clients that the plan lists. They issue gets and puts until shortly after the faults
+ * end.
+ */
 export function addKvClients(t: Run, { ids }: KvReplicas): void {
   for (const client of t.clients) {
     addKvClient(t, client, (env, own) => addRecordedClerk(t, env, ids, own), isOver(t));
@@ -77,8 +83,9 @@ export function addKvClients(t: Run, { ids }: KvReplicas): void {
 const AFTERWARDS_MS = 1000;
 
 /**
- * Returns a function that tells the clients when to stop. They stop at a fixed time, because their
- * plans have enough operations to last even on the fastest network.
+ * Returns a function that returns true once the clients should stop, which is `AFTERWARDS_MS` after
+ * the faults end. Clients do not simply run out of work, because the plan gives them enough
+ * operations to stay busy even on the fastest network.
  */
 export function isOver({ params, world }: Tester<RunParams, unknown>): () => boolean {
   const { warmUpMs, chaosMs } = params;
@@ -88,18 +95,19 @@ export function isOver({ params, world }: Tester<RunParams, unknown>): () => boo
 /** Selects the current leader as the target of a fault. */
 export const leader: Selector<KvReplicas> = (_t, replicas) => replicas.knownLeader();
 
-/**
- * Interval between comparisons of the servers' states, in ms. If the states still differ after
- * `LOOKS` comparisons, the keys are read again.
- */
-const LOOK_MS = 50;
-const LOOKS = 20;
+/** Interval between two checks of whether all servers have reached the same state, in ms. */
+const POLL_MS = 50;
+/** Number of failed checks after which all keys are read again, which makes the leader commit. */
+const POLLS_PER_READ = 20;
 
 /** Overrides for the final checks of a run. */
-interface End {
+interface FinalCheckOptions {
   /** Returns the keys to read after the clients finish. Default: the keys in the history. */
   readonly keys?: () => readonly string[];
-  /** Creates the clerk for those final reads. Default: a clerk whose operations are recorded. */
+  /**
+   * Creates the clerk that reads the keys after the clients finish. Default: a clerk whose
+   * operations are recorded in the history.
+   */
   readonly addClerk?: typeof addRecordedClerk;
   /** Ids of the servers that must agree. Default: all. */
   readonly remaining?: () => readonly string[];
@@ -112,7 +120,11 @@ interface End {
 export async function finishAndAgree(
   t: Run,
   replicas: KvReplicas,
-  { keys = () => keysOf(t.history.lines), addClerk = addRecordedClerk, remaining }: End = {},
+  {
+    keys = () => keysOf(t.history.lines),
+    addClerk = addRecordedClerk,
+    remaining,
+  }: FinalCheckOptions = {},
 ): Promise<void> {
   const stage: { areClientsDone: boolean; difference?: string | undefined } = {
     areClientsDone: false,
@@ -123,10 +135,10 @@ export async function finishAndAgree(
     stage.areClientsDone = true;
     for (let round = 0; ; round++) {
       await readBack(t, keys(), (env) => addClerk(t, env, replicas.ids), `reader${round}`);
-      for (let look = 0; look < LOOKS; look++) {
+      for (let poll = 0; poll < POLLS_PER_READ; poll++) {
         stage.difference = await replicas.difference(remaining?.());
         if (stage.difference === undefined) return;
-        await t.sleep(LOOK_MS);
+        await t.sleep(POLL_MS);
       }
     }
   });

@@ -24,13 +24,17 @@ import {
 import { replicatedKvLayers } from '../cluster.ts';
 
 /**
- * The linearizability check for chaos runs. It interprets ErrMaybe strictly: the put was applied or
- * rejected before the clerk returned, however late its requests arrive. This is sound because a
- * clerk that does not give up returns ErrMaybe only after a rejection. Clients only use current or
- * past versions, so the key had a later version, and no other attempt can still succeed.
+ * The linearizability check for chaos runs.
  *
- * The outcome of the put is left open in two cases: when the clerk can give up, and when the
- * network duplicates requests, so that the copy's rejection may overtake the original's reply.
+ * It normally requires that a put which returned ErrMaybe took effect before it returned, or never.
+ * This is sound for a clerk that retries until it gets a reply. Such a clerk returns ErrMaybe only
+ * after a server has rejected one of its attempts because of the version. Clients never use future
+ * versions, so the key's version was already too high, and no delayed attempt can succeed
+ * afterwards.
+ *
+ * The put may also take effect after it returned in two cases: if the clerk can give up without a
+ * reply, and if the network duplicates requests. In the second case, the rejection of a duplicate
+ * may reach the clerk before the reply to the original.
  */
 export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
   name: 'linearizable',
@@ -52,7 +56,7 @@ function withoutRefusal(operation: VersionedKvOperation): VersionedKvOperation {
   return { ...operation, output: { ...output, err: 'ErrMaybe' } };
 }
 
-/** Key counts to draw from: one hot key, a few keys, or many. */
+/** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
 
 /** Defines a scenario with random faults on a key/value service of `servers` servers. */
@@ -61,8 +65,8 @@ export function kvRaftChaos(servers: number): Scenario {
     name: `kvraft/chaos-${servers}`,
     isChaos: true,
     description:
-      `gets and puts on ${servers} servers under all kinds of fault; afterwards, clients must ` +
-      'finish and servers agree',
+      `clients get and put on ${servers} servers under all kinds of fault; after the faults ` +
+      'end, all clients must finish and all servers must agree',
     params: z.object({
       servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
       clients: z.int().min(1).max(50).default(5).describe('number of clients'),
@@ -81,7 +85,10 @@ export function kvRaftChaos(servers: number): Scenario {
       raft: z
         .enum(['lab', 'production'])
         .default('lab')
-        .describe('"production" runs the service on the Raft of raft-beyond'),
+        .describe(
+          'the Raft that the service runs on: "lab" is the one from lab 3, and "production" is ' +
+            'the extended one in raft-beyond/',
+        ),
       ...chaosFields,
     }),
     layers: replicatedKvLayers,

@@ -25,14 +25,16 @@ const generated: fc.Arbitrary<Plan> = plans(locks, {
     nodes: [...SERVERS, ...CLIENTS],
     untilMs: UNTIL_MS,
     most: 8,
-    // Only servers crash or get duplicates. A crashed client would legitimately keep its lock, and
-    // lab 2's contract does not cover duplicated puts.
+    // Crash only servers, because a client that crashed while holding a lock would never release
+    // it. Duplicate only the servers' messages, because lab 2 does not require a service to handle
+    // puts that the network duplicates.
     only: { crash: SERVERS, 'crash-point': SERVERS, duplicate: SERVERS },
   }),
   clients: clientIntents(
     fc.record({
       op: fc.constant('hold'),
-      // Take locks in a fixed order, because other orders could legitimately deadlock.
+      // Every client takes its locks in the same order. Otherwise even correct locks could
+      // deadlock.
       locks: fc.subarray(['l0', 'l1'], { minLength: 1 }),
       holdMs: fc.nat(60),
     }),

@@ -24,7 +24,8 @@ const generated: fc.Arbitrary<Plan> = plans(chaos, {
       // Only servers crash, because a crashed clerk's operation would never finish.
       crash: SERVERS,
       'crash-point': SERVERS,
-      // Lab 2's contract does not cover duplicated client requests.
+      // Duplicate only the servers' messages, because lab 2 does not require a service to handle
+      // client requests that the network duplicates.
       duplicate: SERVERS,
     },
   }),

@@ -22,12 +22,19 @@ import { addClerk, replicatedKvLayers } from '../cluster.ts';
 export const replicatedLockChaos: Scenario = defineScenario({
   name: 'kvraft/lock-chaos',
   isChaos: true,
-  description: 'nested locks on a replicated service under all faults, with clerks that give up',
+  description:
+    'clients take nested locks that are stored in the replicated service, under all kinds of ' +
+    'fault and with clerks that may give up on a request',
   params: z.object({
     servers: z.int().min(1).max(9).default(5).describe('number of servers'),
     clients: z.int().min(1).max(50).default(6).describe('number of clients'),
-    locks: z.int().min(1).default(2).describe('number of lock names'),
-    rounds: z.int().min(1).max(10_000).default(100).describe('maximum number of rounds per client'),
+    locks: z.int().min(1).default(2).describe('number of distinct locks'),
+    rounds: z
+      .int()
+      .min(1)
+      .max(10_000)
+      .default(100)
+      .describe('maximum number of times that each client acquires and releases locks'),
     holdMs: settableMs(0, 20, 'maximum time in the critical section'),
     ...chaosFields,
     convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),

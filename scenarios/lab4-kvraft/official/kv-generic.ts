@@ -12,7 +12,9 @@ import { type Stage, throughTroubles, troublesAtTheEnd } from '../fault-round.ts
 import { checkVersions } from './version-check.ts';
 import { stricter } from '../../stricter.ts';
 
-/** The settings of one course test of 4B or 4C that is built on GenericTest. */
+/**
+ * The settings of one test from lab parts 4B and 4C that calls the course's `GenericTest` helper.
+ */
 export interface GenericTest {
   /** The scenario name, such as `kvraft/persist-concurrent`. */
   readonly name: string;
@@ -32,7 +34,7 @@ export interface GenericTest {
 
 const ROUNDS = 3;
 
-/** How long clients start new operations in each round under the course's rules, in ms. */
+/** With `rules=course`, how long the clients keep starting new operations in each round, in ms. */
 const CLIENTS_MS = 1000;
 
 /**
@@ -42,8 +44,8 @@ const CLIENTS_MS = 1000;
 const THINK_MS = 30;
 
 /**
- * A planned operation that alternates puts and gets on one of `keys` random keys until the round
- * ends.
+ * The schema of a client's workload in a plan: repeatedly put and then get a key until the round
+ * ends. Each key is chosen at random from `keys` keys.
  */
 const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> = z.strictObject({
   op: z.literal('put-then-get'),
@@ -54,8 +56,9 @@ const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> =
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
 
 /**
- * Builds the scenario for the course's GenericTest. In each of three rounds, clients put and get
- * during partitions and crashes. With `rules=course`, clients are stopped before the faults begin.
+ * Builds a scenario that ports the course's `GenericTest` helper. In each of three rounds, clients
+ * put and get while servers are partitioned and crashed. With `rules=course`, the clients stop
+ * starting new operations before the faults begin.
  */
 export function genericScenario(row: GenericTest): Scenario {
   const { name, test, description, clients, isUnreliable = false, keys = 1 } = row;

@@ -1,6 +1,8 @@
 import type { GenericTest } from './kv-generic.ts';
 
-/** The snapshot threshold of the 4C tests, in bytes. */
+/**
+ * The size of Raft's state at which servers take a snapshot in the tests of lab part 4C, in bytes.
+ */
 export const SMALL_STATE = 1000;
 
 const one = { clients: 1, servers: 5, maxRaftState: -1 };
@@ -9,7 +11,7 @@ const many = { clients: 15, servers: 7, keys: 100, maxRaftState: -1 };
 const snapshots = { maxRaftState: SMALL_STATE };
 const anything = { isUnreliable: true, crashes: true, partitions: true };
 
-/** Part 4B: without snapshots. */
+/** The first test of lab part 4B, which tests the key/value service without snapshots. */
 export const basic4B: GenericTest = {
   ...one,
   name: 'kvraft/basic',
@@ -22,13 +24,13 @@ export const matrix4B: readonly GenericTest[] = [
     ...five,
     name: 'kvraft/concurrent',
     test: 'TestConcurrent4B',
-    description: 'five clients on one key',
+    description: 'five clients put and get the same key',
   },
   {
     ...five,
     name: 'kvraft/unreliable',
     test: 'TestUnreliable4B',
-    description: 'five clients on one key over an unreliable network',
+    description: 'five clients put and get the same key over an unreliable network',
     isUnreliable: true,
   },
 ];
@@ -38,35 +40,36 @@ export const troubled4B: readonly GenericTest[] = [
     ...one,
     name: 'kvraft/many-partitions-one-client',
     test: 'TestManyPartitionsOneClient4B',
-    description: 'one client, with repeated partitions',
+    description: 'one client puts and gets while the servers are repeatedly partitioned',
     partitions: true,
   },
   {
     ...five,
     name: 'kvraft/many-partitions-many-clients',
     test: 'TestManyPartitionsManyClients4B',
-    description: 'five clients, with repeated partitions',
+    description: 'five clients put and get while the servers are repeatedly partitioned',
     partitions: true,
   },
   {
     ...one,
     name: 'kvraft/persist-one-client',
     test: 'TestPersistOneClient4B',
-    description: 'one client; all servers crash and restart',
+    description: 'one client puts and gets; all servers crash and restart',
     crashes: true,
   },
   {
     ...five,
     name: 'kvraft/persist-concurrent',
     test: 'TestPersistConcurrent4B',
-    description: 'five clients; all servers crash and restart',
+    description: 'five clients put and get; all servers crash and restart',
     crashes: true,
   },
   {
     ...five,
     name: 'kvraft/persist-concurrent-unreliable',
     test: 'TestPersistConcurrentUnreliable4B',
-    description: 'five clients on an unreliable network; all servers crash and restart',
+    description:
+      'five clients put and get over an unreliable network; all servers crash and restart',
     crashes: true,
     isUnreliable: true,
   },
@@ -74,7 +77,7 @@ export const troubled4B: readonly GenericTest[] = [
     ...five,
     name: 'kvraft/persist-partition',
     test: 'TestPersistPartition4B',
-    description: 'five clients, with partitions; all servers crash and restart',
+    description: 'five clients put and get during partitions; all servers crash and restart',
     crashes: true,
     partitions: true,
   },
@@ -83,7 +86,8 @@ export const troubled4B: readonly GenericTest[] = [
     ...anything,
     name: 'kvraft/persist-partition-unreliable',
     test: 'TestPersistPartitionUnreliable4B',
-    description: 'five clients, with partitions, crashes and an unreliable network',
+    description:
+      'five clients put and get during partitions and crashes, over an unreliable network',
   },
   {
     ...many,
@@ -95,14 +99,14 @@ export const troubled4B: readonly GenericTest[] = [
   },
 ];
 
-/** Part 4C: with snapshots. */
+/** The tests of lab part 4C (snapshots) that call the course's `GenericTest` helper. */
 export const matrix4C: readonly GenericTest[] = [
   {
     ...one,
     ...snapshots,
     name: 'kvraft/snapshot-recover',
     test: 'TestSnapshotRecover4C',
-    description: 'one client; all servers crash and recover from their snapshots',
+    description: 'one client puts and gets; all servers crash and recover from their snapshots',
     crashes: true,
   },
   {
@@ -111,7 +115,7 @@ export const matrix4C: readonly GenericTest[] = [
     clients: 20,
     name: 'kvraft/snapshot-recover-many-clients',
     test: 'TestSnapshotRecoverManyClients4C',
-    description: 'twenty clients; all servers crash and recover from their snapshots',
+    description: 'twenty clients put and get; all servers crash and recover from their snapshots',
     crashes: true,
   },
   {
@@ -119,7 +123,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...snapshots,
     name: 'kvraft/snapshot-unreliable',
     test: 'TestSnapshotUnreliable4C',
-    description: 'snapshots over an unreliable network',
+    description: 'servers take snapshots while clients put and get over an unreliable network',
     isUnreliable: true,
   },
   {
@@ -127,7 +131,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...snapshots,
     name: 'kvraft/snapshot-unreliable-recover',
     test: 'TestSnapshotUnreliableRecover4C',
-    description: 'snapshots over an unreliable network; all servers crash and restart',
+    description: 'servers take snapshots on an unreliable network; all servers crash and restart',
     isUnreliable: true,
     crashes: true,
   },
@@ -137,7 +141,7 @@ export const matrix4C: readonly GenericTest[] = [
     ...anything,
     name: 'kvraft/snapshot-unreliable-recover-partition',
     test: 'TestSnapshotUnreliableRecoverConcurrentPartition4C',
-    description: 'snapshots with partitions, crashes and an unreliable network',
+    description: 'servers take snapshots during partitions and crashes, on an unreliable network',
   },
   {
     ...many,

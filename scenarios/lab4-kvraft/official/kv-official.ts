@@ -4,7 +4,7 @@ import { basic4B, matrix4B, matrix4C, troubled4B } from './kv-matrix.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 import { onePartition4B, snapshotRpc4C, snapshotSize4C, speed4B, speed4C } from './kv-scripts.ts';
 
-/** Part 4B, in the official order: the key/value service without snapshots. */
+/** The course's tests of lab part 4B (the key/value service without snapshots), in their order. */
 export const tests4B: readonly Scenario[] = [
   genericScenario(basic4B),
   scriptedScenario(speed4B),
@@ -13,7 +13,7 @@ export const tests4B: readonly Scenario[] = [
   ...troubled4B.map(genericScenario),
 ];
 
-/** Part 4C: with snapshots. */
+/** The course's tests of lab part 4C: the key/value service with snapshots. */
 export const tests4C: readonly Scenario[] = [
   ...[snapshotRpc4C, snapshotSize4C, speed4C].map(scriptedScenario),
   ...matrix4C.map(genericScenario),

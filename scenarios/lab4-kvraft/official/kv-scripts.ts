@@ -10,12 +10,15 @@ import { checkSizes } from './size-check.ts';
 const SPEED_PUTS = 1000;
 const PUT_MS = 100 / 3;
 
-/** How long the test watches for a minority to make progress, which it must not, in ms. */
+/** How long the test waits to confirm that a minority partition completes no request, in ms. */
 const MINORITY_MS = 1000;
 /** Deadline for the minority's pending requests after the partition heals, in ms. */
 const COMPLETION_MS = 3000;
 
-/** Length of the values that the lagging server misses. Together they exceed an 8 kB log. */
+/**
+ * Length of each value that is written while one server is partitioned away. Together the values
+ * exceed 8 kB, the limit for the log, so that server can catch up only from a snapshot.
+ */
 const LONG_VALUE = 200;
 const LAGGING_KEYS = 50;
 
@@ -25,7 +28,8 @@ const MAX_SNAPSHOT_BYTES = 500;
 export const speed4B: ScriptedTest = {
   name: 'kvraft/speed',
   test: 'TestSpeed4B',
-  description: 'a thousand sequential puts, at least three per heartbeat interval',
+  description:
+    'one client does a thousand puts, and must complete at least three per heartbeat interval',
   servers: 3,
   maxRaftState: -1,
   measuresSpeed: true,
@@ -77,7 +81,9 @@ export const snapshotSize4C: ScriptedTest = {
 export const speed4C: ScriptedTest = {
   name: 'kvraft/snapshot-speed',
   test: 'TestSpeed4C',
-  description: 'a thousand sequential puts with snapshots, at least three per heartbeat interval',
+  description:
+    'one client does a thousand puts while servers take snapshots, and must complete at least ' +
+    'three per heartbeat interval',
   servers: 3,
   maxRaftState: SMALL_STATE,
   measuresSpeed: true,
@@ -132,7 +138,7 @@ async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void
   await inMajority.check('1', '16');
 
   replicas.heal();
-  // The course does not wait for the get.
+  // The course's test waits only for the pending put. Faultlab also waits for the pending get.
   const awaited = hasCourseRules(t.params) ? put : Promise.all([put, get]);
   const completionMs = timeForPuts(t, COMPLETION_MS);
   const isDone = await t.inTime(completionMs, awaited);
@@ -145,7 +151,10 @@ async function onePartition({ t, replicas, addClient }: ScriptRun): Promise<void
   await everywhere.check('1', '15');
 }
 
-/** Scales one of the course's time limits for a clerk that needs several operations per put. */
+/**
+ * Returns the time limit `ms`, multiplied by the number of requests that the clerk under test needs
+ * for one put. That number is 1 unless the clerk emulates versioned puts.
+ */
 function timeForPuts(t: ScriptRun['t'], ms: number): number {
   return Math.round(ms * (t.declaredLayers().makeReplicatedKvClerk.requestsPerPut ?? 1));
 }
@@ -170,13 +179,15 @@ async function snapshotRpc({ t, replicas, addClient }: ScriptRun): Promise<void>
   await client.putAtLeastOnce('b', 'B');
   checkSizes(t, replicas, SMALL_STATE);
 
-  // Make the lagging server part of the only majority.
+  // Server 2 has missed the puts above. Pair it with server 0, so that no request can commit until
+  // server 2 has caught up.
   replicas.partition([[0, 2], [1]], [['c0']]);
   await client.putAtLeastOnce('c', 'C');
   await client.putAtLeastOnce('d', 'D');
 
-  // Now only the lagging server can be elected, because its peer lacks the latest puts. The
-  // course's test skips this partition and lets any server reply.
+  // Pair server 2 with server 1, which missed the last two puts. Only server 2 can win the
+  // election, so the reads below test the state that it restored from the snapshot. The course's
+  // test skips this partition and lets any server reply.
   if (!hasCourseRules(t.params)) replicas.partition([[1, 2], [0]], [['c0']]);
   for (const key of ['a', 'b', 'c', 'd']) await client.check(key, key.toUpperCase());
   for (let key = 0; key < LAGGING_KEYS; key++) await client.check(String(key), valueOf(key));

@@ -9,15 +9,17 @@ import { stricter } from '../../stricter.ts';
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 
 const INCS = 100;
-/** Number of concurrent requests. */
+/** Number of requests that a test submits concurrently. */
 const MANY = 100;
 
-/** Downtime of the servers, and the deadline for all requests to return after a shutdown, in ms. */
+/** How long the servers stay down after a test has shut them down, in ms. */
 const DOWN_MS = 1000;
+/** The time after a shutdown within which all pending requests must return, in ms. */
 const SHUTDOWN_MS = 11_000;
 
-/** The threshold of the snapshot test, and the maximum size of the persisted state, in bytes. */
+/** The size of Raft's state at which servers take a snapshot in the snapshot test, in bytes. */
 const MAX_RAFT_STATE = 1000;
+/** The largest Raft state that a server may persist in the snapshot test, in bytes. */
 const MAX_STATE_BYTES = 2 * MAX_RAFT_STATE;
 
 /**
@@ -58,13 +60,18 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/concurrent',
     'TestConcurrent4A',
-    'fifty concurrent requests',
+    'fifty concurrent requests increment a replicated counter',
     async (cluster, t) => {
       const count = 50;
       const values = await Promise.all(Array.from({ length: count }, () => cluster.inc()));
-      // This check is stricter than the course's test, which only checks the counter.
+      // The course's test checks only the counter's final value. Faultlab also checks that every
+      // increment returned a different value.
       t.expect('every request has an answer of its own', new Set(values).size === count, () => {
-        return `${count} incs answered ${values.toSorted((a, b) => a - b).join(' ')}`;
+        const results = values.toSorted((a, b) => a - b).join(' ');
+        return {
+          kind: `${count} incs answered ${results}`,
+          message: `${count} concurrent inc requests returned duplicate values: ${results}`,
+        };
       });
       await cluster.checkCounter(count, cluster.size);
     },
@@ -107,7 +114,8 @@ export const tests4A: readonly Scenario[] = [
   rsmScenario(
     'rsm/restart-submit',
     'TestRestartSubmit4A',
-    'two shutdowns, the second with pending requests; old and new requests are not confused',
+    'all servers shut down twice, the second time with requests pending; requests from ' +
+      'before and after a restart must not be confused',
     async (cluster, t) => {
       await replay(cluster, t);
       await shutDownUnderRequests(cluster, t);
@@ -216,15 +224,16 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
   t.count('requests given up', answers.length);
   await cluster.checkCounter(value, size);
   if (hasCourseRules(t.params)) return;
-  // This request commits all earlier entries, so it would reveal a `dec` that survived in some log.
+  // Committing one more `inc` also commits all earlier entries in the leader's log. If a `dec` from
+  // the deposed leader had survived there, it would now be applied and detected.
   await expectInc(cluster, value + 1);
   await cluster.checkCounter(value + 1, size);
 }
 
 /**
- * Submits a batch of requests, then a second batch that is still in flight when all servers shut
- * down. A request whose server crashes counts as returned. Its client retries after the restart and
- * must then get a reply.
+ * Submits two batches of requests, and shuts down all servers while the second batch is still in
+ * flight. A call to Submit ends without a result when its server crashes. Each client retries after
+ * the servers restart, and must then get a reply.
  */
 async function shutDownUnderRequests(
   cluster: RsmCluster,
@@ -245,7 +254,7 @@ async function shutDownUnderRequests(
   const clients = wave();
   await t.sleep(20);
   clients.push(...wave());
-  // Wait less than any message takes, so that the second batch is still in flight.
+  // Sleep for less than the minimum message latency, so that the second batch cannot finish.
   await t.sleep(0.09);
   t.count('under way at the shutdown', waiting);
   replicas.shutDown();

@@ -6,16 +6,18 @@ import { hasCourseRules } from '../../../harness/define/params.ts';
 import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
 import { addRecordedClerk, type KvReplicas } from '../cluster.ts';
 
-/** The number of puts to one key that returned OK, and that returned ErrMaybe. */
+/** For one key, the number of puts that returned OK and the number that returned ErrMaybe. */
 interface Puts {
   ok: number;
   maybe: number;
 }
 
 /**
- * Reads all keys with a new client and checks their versions. A key's version counts the applied
- * puts, which are all that returned OK and some that returned ErrMaybe.
- * @param isQuiet true if there were no faults, so the version must equal the number of OKs
+ * Reads all keys with a new client and checks their versions. A key's version is the number of puts
+ * that were applied to it. That includes every put that returned OK, and may include any that
+ * returned ErrMaybe.
+ * @param isQuiet true if no faults were injected. The version must then equal the number of puts
+ *   that returned OK.
  */
 export async function checkVersions(
   t: Tester<unknown, ReplicatedKvLayers>,
@@ -29,7 +31,8 @@ export async function checkVersions(
   for (const [key, { ok, maybe }] of puts) {
     const { version } = answers.get(key)!;
     const most = isQuiet ? ok : ok + maybe;
-    // After faults, the course's test checks only the upper bound.
+    // If faults were injected, the course's test does not check that the version is at least the
+    // number of successful puts, so `rules=course` uses a lower bound of 0.
     const least = isQuiet || !hasCourseRules(t.params) ? ok : 0;
     t.expect('the version counts the puts', version >= least && version <= most, () => {
       const said = `${ok} puts said OK and ${maybe} ErrMaybe`;

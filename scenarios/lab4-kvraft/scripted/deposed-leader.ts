@@ -5,10 +5,11 @@ import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 const ROUNDS = 4;
 /** Pause that lets all in-flight requests get their replies, in ms. */
 const QUIET_MS = 30;
-/** How long the leader can still send while all messages to it are lost, in ms. */
+/** How long all messages to the leader are dropped while its own messages still arrive, in ms. */
 const DEAF_MS = 20;
 /**
- * How long the old leader is connected to just one follower, in ms. It covers a heartbeat or two.
+ * How long the old leader is connected to a single follower of the new leader, in ms. This is long
+ * enough for one or two heartbeats.
  */
 const MEETING_MS = 200;
 /** Deadline for a deposed leader to reply to its pending requests once the network heals, in ms. */
@@ -21,9 +22,10 @@ interface GivenUp {
   /** Number of requests that the other servers apply before the old leader is reconnected. */
   readonly meanwhile: number;
   /**
-   * If true, the old leader learns the new term from a follower before it learns what committed.
+   * If true, the old leader first reconnects to a follower only. It then learns that it was deposed
+   * before it learns which entries were committed.
    */
-  readonly isToldByOthers: boolean;
+  readonly learnsTermFromFollower: boolean;
 }
 
 /**
@@ -50,7 +52,7 @@ export const rsmGivenUp: readonly Scenario[] = [
       'if a deposed leader reports a request as not applied, its successor must not apply it',
     maxRaftState: -1,
     meanwhile: 1,
-    isToldByOthers: true,
+    learnsTermFromFollower: true,
   }),
   givenUp({
     name: 'rsm/overtaken-by-snapshot',
@@ -58,11 +60,14 @@ export const rsmGivenUp: readonly Scenario[] = [
       'a deposed leader must not misreport a request whose outcome it receives only in a snapshot',
     maxRaftState: 300,
     meanwhile: 20,
-    isToldByOthers: false,
+    learnsTermFromFollower: false,
   }),
 ];
 
-/** Number of concurrent requests per batch, so that the two batches share some log indices. */
+/**
+ * Number of concurrent requests that the leader receives in each of its two terms. With several,
+ * some new requests get the same log indices as overwritten ones.
+ */
 const AT_ONCE = 3;
 /** Time allowed for the new leader's entries to reach the old leader, in ms. */
 const CATCH_UP_MS = 200;
@@ -73,8 +78,9 @@ const FASTER = { kind: 'clock', driftPpm: 500_000 } as const;
 const SLOWER = { kind: 'clock', driftPpm: -500_000 } as const;
 
 /**
- * A re-elected leader submits new requests at the same indices as its overwritten ones. It must not
- * confuse the two.
+ * A scenario in which a leader is deposed, has its pending requests overwritten, and is elected
+ * again. Its new requests get the same log indices as the overwritten ones, and it must not confuse
+ * their results.
  */
 export const rsmIndexAgain: Scenario = defineScenario({
   name: 'rsm/index-again',
@@ -121,7 +127,10 @@ async function leadAgain(cluster: RsmCluster, round: number): Promise<void> {
   }));
 }
 
-/** Waits for one of `among` to become leader and returns it. Returns the first one on timeout. */
+/**
+ * Waits until one of the servers in `among` is the leader, and returns its index. Returns
+ * `among[0]` if none is elected in time.
+ */
 async function leaderAmong({ t, replicas }: RsmCluster, among: readonly number[]): Promise<number> {
   const untilMs = t.world.now() + ELECTION_MS;
   let leader: number | undefined;
@@ -135,10 +144,10 @@ async function leaderAmong({ t, replicas }: RsmCluster, among: readonly number[]
 async function goRound(
   cluster: RsmCluster,
   round: number,
-  { meanwhile, isToldByOthers }: GivenUp,
+  { meanwhile, learnsTermFromFollower }: GivenUp,
 ): Promise<void> {
   const { t, replicas } = cluster;
-  const before = await counted(cluster);
+  const before = await settledCounter(cluster);
   const leader = await cluster.someLeader();
   const others = [...replicas.ids.keys()].filter((i) => i !== leader);
   await t.sleep(QUIET_MS);
@@ -151,7 +160,7 @@ async function goRound(
   t.world.lift(deaf);
 
   for (let n = 0; n < meanwhile; n++) await cluster.one('null', others);
-  if (isToldByOthers) await tellByOthers(cluster, leader, others);
+  if (learnsTermFromFollower) await connectToFollower(cluster, leader, others);
   replicas.heal();
   await t.expectDone('a deposed leader answers', ANSWER_MS, request, () => ({
     kind: `a request has no answer ${ANSWER_MS} ms after the network has healed`,
@@ -160,7 +169,7 @@ async function goRound(
       'ended',
   }));
   const answer = await request;
-  const isExecuted = (await counted(cluster)) > before;
+  const isExecuted = (await settledCounter(cluster)) > before;
   const isDenied = answer?.err === 'ErrWrongLeader' && !answer.isMaybe;
   const said = `${to} answered ${JSON.stringify(answer)} to an inc`;
   t.expect('what is said not to happen does not happen', !(isDenied && isExecuted), () => ({
@@ -172,18 +181,20 @@ async function goRound(
 }
 
 /**
- * Commits a no-op, so that no earlier request is still pending, and returns the counter's value.
+ * Returns the counter's value. It first commits a no-op, so that every earlier request has been
+ * either applied or overwritten.
  */
-async function counted(cluster: RsmCluster): Promise<number> {
+async function settledCounter(cluster: RsmCluster): Promise<number> {
   const { replicas } = cluster;
   await cluster.one('null');
   return Math.max(...replicas.ids.map((_, i) => replicas.server(i)?.counter.value ?? 0));
 }
 
 /**
- * Lets the old leader learn the new term from a follower, which does not send it the commit index.
+ * Connects the old leader to one follower of the new leader. The follower's replies reveal the new
+ * term, but not which entries have been committed.
  */
-async function tellByOthers(
+async function connectToFollower(
   { t, replicas }: RsmCluster,
   old: number,
   others: readonly number[],

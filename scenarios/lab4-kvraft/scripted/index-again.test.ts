@@ -8,7 +8,10 @@ import { runScenario } from '../../../testing/index.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { rsmIndexAgain } from './deposed-leader.ts';
 
-/** A source edit that makes a new request evict the one waiting for the same index. */
+/**
+ * A source edit that inserts a bug: a new request discards any earlier request that is still
+ * waiting for the same log index.
+ */
 const ONE_AN_INDEX = [
   'this.operations.set(ticket, operation);',
   `for (const [other, { index: taken }] of this.operations) {
@@ -17,7 +20,8 @@ const ONE_AN_INDEX = [
     this.operations.set(ticket, operation);`,
 ] as const;
 /**
- * A source edit that slows down polling. Otherwise the old requests return before new ones arrive.
+ * A source edit that makes the server check less often whether it is still the leader. Without it,
+ * the old requests would return before any new request could reuse their log indices.
  */
 const SELDOM = ['const LEADER_CHECK_MS = 40;', 'const LEADER_CHECK_MS = 900;'] as const;
 

@@ -1,4 +1,7 @@
-/** Shortcuts for reads (Raft §8), one correct and several with a rare stale read. */
+/**
+ * Tests servers that reply to reads without adding them to the log (Raft §8). One of them is
+ * correct, and the others occasionally return a stale value.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
 /**
- * Reads during a change of leader. A service that answers reads without its log is correct unless
- * a read arrives within a few ms of a particular step of the change. Random faults rarely hit that
- * window, so each round constructs one. The linearizability check judges the results.
+ * A scenario that reads during leader changes. A service that serves reads without logging them may
+ * return stale data only if a read arrives within a few ms of a particular step of a leader change.
+ * Random faults rarely produce that timing, so each round of this scenario sets it up deliberately.
+ * The linearizability check verifies the results.
  */
 import type { Scenario } from '../../../harness/define/scenario.ts';
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
@@ -12,21 +13,28 @@ import type { ScriptedClient } from '../scripted-client.ts';
 const KEY = 'x';
 const ALL_PPM = 1_000_000;
 
-/** Longer than the usual election timeouts, so that an isolated server becomes a candidate. */
+/**
+ * How long a server is isolated to make it start an election, in ms. This exceeds the usual
+ * election timeouts.
+ */
 const CAMPAIGN_MS = 1500;
-/** Long enough for a request to reach the leader, and for the leader to contact its followers. */
+/**
+ * Time allowed for a request to reach the leader and for the leader to contact its followers, in
+ * ms.
+ */
 const SEND_MS = 120;
-/** The time that the old leader gets to reply after the last step of a round. */
+/** Time allowed for the old leader to reply to a read at the end of a round, in ms. */
 const REPLY_MS = 150;
-/** The time limit for operations that can reach a connected majority. */
+/** The time limit for an operation whose client can reach a majority of the servers, in ms. */
 const LIMIT_MS = 30_000;
 
 /**
- * The ways to replace the leader. Each defeats another shortcut for reads:
- * - `isolate`: the followers have not learned that the last put is committed.
- * - `restart`: in addition, the followers have not applied anything yet.
+ * The ways in which the scenario replaces the leader. Each exposes a different unsafe way to serve
+ * reads without logging them:
+ * - `isolate`: the leader is cut off before its followers learn that the last put is committed.
+ * - `restart`: like `isolate`, but the followers also restart, so they have applied nothing.
  * - `hold`: the followers' replies reach the old leader after its successor has committed a put.
- * - `pause`: the old leader's timers fire late.
+ * - `pause`: the old leader is paused, so its timers fire late.
  * - `ambush`: a candidate wins while the old leader's latest heartbeat is only a few ms old.
  */
 const HANDOVERS = ['isolate', 'restart', 'hold', 'pause', 'ambush'] as const;
@@ -43,10 +51,13 @@ class LeaderChanger {
   private readonly run: ScriptRun;
   private readonly random: Random;
   private readonly faults: FaultSwitch;
-  /** The clients that follow the new leader. */
+  /** `writer` and `reader` are the clients that switch to the new leader. */
   private readonly writer: ScriptedClient;
   private readonly reader: ScriptedClient;
-  /** The clients that stay with the old leader. One reads before the new put, and one after it. */
+  /**
+   * `early` and `late` are clients that can reach only the old leader. `early` reads before the new
+   * leader commits a put, and `late` reads afterwards.
+   */
   private readonly early: ScriptedClient;
   private readonly late: ScriptedClient;
   private pending: Promise<unknown>[] = [];
@@ -69,7 +80,8 @@ class LeaderChanger {
   private async change(handover: Handover): Promise<void> {
     const { faults, random, reader, early, late } = this;
     const { t } = this.run;
-    // The reads let each clerk find the leader, and let the leader start a lease.
+    // Start with a put and two gets, so that the clerks find the current leader. If the service
+    // uses leases for reads, the gets also let the leader acquire one.
     await this.finish([this.put().then(() => Promise.all([early.get(KEY), late.get(KEY)]))]);
     const roles = await this.drawRoles();
     if (roles === undefined) return;
@@ -90,7 +102,10 @@ class LeaderChanger {
     await this.finish(this.pending.splice(0));
   }
 
-  /** Returns undefined if no server claims to lead at the moment. */
+  /**
+   * Finds the current leader, and randomly picks one follower as the challenger and the other as
+   * the voter. Returns undefined if no server currently claims to be the leader.
+   */
   private async drawRoles(): Promise<Roles | undefined> {
     const { replicas } = this.run;
     const leader = await replicas.leader();
@@ -99,7 +114,10 @@ class LeaderChanger {
     return { old: replicas.ids[leader]!, challenger: challenger!, voter: voter! };
   }
 
-  /** Cuts off the old leader. May return a function that releases what was held back from it. */
+  /**
+   * Cuts the old leader off from its followers in the way that `handover` names. For `hold` and
+   * `pause`, returns a function that delivers the delayed replies or resumes the old leader.
+   */
   private async unseat(handover: Handover, roles: Roles): Promise<(() => void) | undefined> {
     const { faults, random } = this;
     const { t } = this.run;
@@ -114,7 +132,8 @@ class LeaderChanger {
       await t.sleep(SEND_MS);
     } else if (handover === 'pause') {
       this.pending.push(this.early.get(KEY));
-      // A read takes four message delays of up to 1 ms, so the pause can start after any of them.
+      // A read involves four messages that take up to 1 ms each. Wait for a random 0 to 4 ms, so
+      // that the pause can start at any step of the read.
       await t.sleep(random.between(0, 4000) / 1000);
       release = faults.begin({ kind: 'pause', node: old });
     } else {
@@ -125,7 +144,10 @@ class LeaderChanger {
     return release;
   }
 
-  /** Holds back the challenger's vote requests while it campaigns, and then delivers them. */
+  /**
+   * Cuts one follower (the challenger) off from the leader until it starts an election. Its vote
+   * requests to the other follower are delayed, and then delivered all at once.
+   */
   private async ambush({ old, challenger, voter }: Roles): Promise<void> {
     const { faults } = this;
     const { t } = this.run;
@@ -136,7 +158,10 @@ class LeaderChanger {
     deliver();
   }
 
-  /** Unlike a cut, a loss fails a call at once, so the clerk soon tries another server. */
+  /**
+   * Drops all requests from `clients` to `servers`. This uses a `loss` fault instead of a `cut`,
+   * because a lost call fails immediately, so the clerk soon tries another server.
+   */
   private block(clients: readonly string[], servers: readonly string[]): void {
     this.faults.begin({ kind: 'loss', from: clients, to: servers, ppm: ALL_PPM });
   }

@@ -6,7 +6,7 @@ import { scriptedScenario } from '../kv-scripted.ts';
 export const kvRaftLongOutage: Scenario = scriptedScenario({
   name: 'kvraft/long-outage',
   description:
-    'a get and a put start two minutes before their clients can reach more than one server',
+    'clients start a get and a put, but can reach only one server for the next two minutes',
   servers: 3,
   maxRaftState: -1,
   script: ({ t, replicas }) =>

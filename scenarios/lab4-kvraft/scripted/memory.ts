@@ -7,7 +7,8 @@ import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 /** Number of puts in the warm-up and between two heap measurements. */
 const PUTS = 2000;
 /**
- * Number of measurements. The smallest counts, because noise varies but a leak shows every time.
+ * Number of times that heap growth is measured. The smallest result is used, because a real leak
+ * appears in every measurement and noise does not.
  */
 const ROUNDS = 3;
 /**
@@ -39,7 +40,8 @@ export const kvMemory: Scenario = defineScenario({
         const before = t.heapBytes();
         await put(clerk, round * PUTS);
         const after = t.heapBytes();
-        // The run's events must be the same whether or not the heap can be measured.
+        // The heap cannot always be measured. Continue with the puts anyway, so that the run has
+        // the same events in both cases.
         if (before === undefined || after === undefined) continue;
         t.probe('the heap was measured');
         least = Math.min(least, Math.max(0, (after - before) / PUTS));

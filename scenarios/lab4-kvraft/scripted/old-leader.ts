@@ -2,7 +2,10 @@ import type { Scenario } from '../../../harness/define/scenario.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 const ROUNDS = 4;
-/** How long the reader continues after the put has returned, in ms. */
+/**
+ * How long one client keeps sending gets to the deposed leader after another client has overwritten
+ * the key, in ms.
+ */
 const READING_MS = 200;
 
 /**

@@ -3,21 +3,24 @@ import { addClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 /**
- * Just enough clients to keep a request in flight nearly all the time. More would slow the test,
- * because each put lengthens the log that is saved.
+ * Number of clients. Ten are enough to keep a request in flight nearly all the time. More would
+ * slow the test down, because every put lengthens the log that the servers persist.
  */
 const CLIENTS = 10;
 const THINK_MS = 3;
 /** Time allowed for all clients to find the leader, in ms. */
 const WARM_UP_MS = 100;
 /**
- * Number of puts per measurement. Using a count, not a duration, limits the effect of an election.
+ * Number of puts over which the simulator events per put are measured. With a fixed duration
+ * instead, an election during the measurement would distort the result more.
  */
 const MEASURED = 100;
-/** Time between the two measurements, in ms. */
+/** Time between the first and the second measurement of simulator events per put, in ms. */
 const BETWEEN_MS = 500;
 const POLL_MS = 5;
-/** Maximum ratio of events per put in the second measurement to those in the first. */
+/**
+ * The factor by which simulator events per put may grow from the first measurement to the second.
+ */
 const MAX_GROWTH = 1.5;
 
 /**
