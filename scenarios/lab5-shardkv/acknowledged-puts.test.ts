@@ -12,15 +12,19 @@ import { Ownership } from './ownership.ts';
 
 const KEPT = 'what is acknowledged is kept';
 
-/** Returns a shard view that holds key `a` at the given version, or no keys for version 0. */
-const having = (status: ShardView['status'], num: number, versions: number): ShardView => ({
+/**
+ * Returns the state of a shard that holds key `a` at the given version, or no keys for version 0.
+ */
+const shardState = (status: ShardView['status'], num: number, versions: number): ShardView => ({
   status,
   num,
   entries: new Map(versions === 0 ? [] : [['a', { version: versions }]]),
 });
 
-/** A fixture of groups with one shard and one key, whose views the test sets directly. */
-class ByHand {
+/**
+ * A fixture that simulates groups with one shard and one key. Tests set the shard's state directly.
+ */
+class GroupsFixture {
   readonly said: string[] = [];
   readonly acknowledged: Acknowledged;
   private readonly ownership: Ownership;
@@ -40,17 +44,22 @@ class ByHand {
     this.ownership = new Ownership(t, this.acknowledged);
   }
 
-  /** Makes server `id` apply the request at `index`, after which its view shows `shard`. */
-  carriesOut(id: string, index: number, shard: ShardView): this {
+  /**
+   * Makes server `id` apply the request at `index`, after which its shard has the state `shard`.
+   */
+  applies(id: string, index: number, shard: ShardView): this {
     this.views.set(id, { changes: ++this.changes, shards: [shard] });
     this.machine(id).doOp('', index);
     return this;
   }
 
-  /** Like `carriesOut`, but the server restores a snapshot first. */
+  /**
+   * Makes server `id` restore a snapshot and then apply the request at `index`, after which its
+   * shard has the state `shard`.
+   */
   restores(id: string, index: number, shard: ShardView): this {
     this.machine(id).restore('');
-    return this.carriesOut(id, index, shard);
+    return this.applies(id, index, shard);
   }
 
   private machine(id: string): StateMachine {
@@ -70,26 +79,26 @@ class ByHand {
 
 describe('acknowledged puts are never lost', () => {
   /** Returns a fixture in which group 1 serves the key and version 2 has been acknowledged. */
-  const begun = (): ByHand => {
-    const groups = new ByHand()
-      .carriesOut('g1.s0', 1, having('serving', 1, 2))
-      .carriesOut('g2.s0', 1, having('absent', 0, 0));
+  const withAcknowledgedPut = (): GroupsFixture => {
+    const groups = new GroupsFixture()
+      .applies('g1.s0', 1, shardState('serving', 1, 2))
+      .applies('g2.s0', 1, shardState('absent', 0, 0));
     groups.acknowledged.add('a', 2);
     groups.acknowledged.add('a', 1);
     return groups;
   };
 
   test('a correct move between groups passes', () => {
-    const { said } = begun()
-      .carriesOut('g1.s0', 2, having('frozen', 2, 2))
-      .carriesOut('g2.s0', 2, having('serving', 2, 2))
-      .carriesOut('g1.s0', 3, having('absent', 2, 0));
+    const { said } = withAcknowledgedPut()
+      .applies('g1.s0', 2, shardState('frozen', 2, 2))
+      .applies('g2.s0', 2, shardState('serving', 2, 2))
+      .applies('g1.s0', 3, shardState('absent', 2, 0));
 
     expect(said).toEqual([]);
   });
 
   test('a freeze that loses a put is reported', () => {
-    const { said } = begun().carriesOut('g1.s0', 2, having('frozen', 2, 0));
+    const { said } = withAcknowledgedPut().applies('g1.s0', 2, shardState('frozen', 2, 0));
 
     expect(said).toEqual([
       'no group stores version 2 of a, although that put was acknowledged ' +
@@ -98,33 +107,33 @@ describe('acknowledged puts are never lost', () => {
   });
 
   test('an install that lacks a put is reported, even if the source still has it', () => {
-    const { said } = begun()
-      .carriesOut('g1.s0', 2, having('frozen', 2, 2))
-      .carriesOut('g2.s0', 2, having('serving', 2, 1));
+    const { said } = withAcknowledgedPut()
+      .applies('g1.s0', 2, shardState('frozen', 2, 2))
+      .applies('g2.s0', 2, shardState('serving', 2, 1));
 
     expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g2\.s0: shard 0 is serving/)]);
   });
 
   test('a deletion is reported unless another group has the put', () => {
-    const { said } = begun()
-      .carriesOut('g1.s0', 2, having('frozen', 2, 2))
-      .carriesOut('g2.s0', 2, having('frozen', 2, 1))
-      .carriesOut('g1.s0', 3, having('absent', 2, 2));
+    const { said } = withAcknowledgedPut()
+      .applies('g1.s0', 2, shardState('frozen', 2, 2))
+      .applies('g2.s0', 2, shardState('frozen', 2, 1))
+      .applies('g1.s0', 3, shardState('absent', 2, 2));
 
     expect(said).toEqual([expect.stringMatching(/\(g1\.s0: shard 0 is absent at configuration 2/)]);
   });
 
   test('a restored snapshot must contain the put once its server is the most up-to-date', () => {
-    const frozen = begun().carriesOut('g1.s0', 2, having('frozen', 2, 2));
+    const frozen = withAcknowledgedPut().applies('g1.s0', 2, shardState('frozen', 2, 2));
 
-    expect(frozen.restores('g1.s1', 2, having('frozen', 2, 0)).said).toEqual([]);
-    expect(frozen.restores('g1.s1', 3, having('frozen', 2, 0)).said).toEqual([
+    expect(frozen.restores('g1.s1', 2, shardState('frozen', 2, 0)).said).toEqual([]);
+    expect(frozen.restores('g1.s1', 3, shardState('frozen', 2, 0)).said).toEqual([
       expect.stringMatching(/version 2 of a.*\(g1\.s1 takes over, and has shard 0 frozen/),
     ]);
   });
 
   test('groups that expose their shards but not the keys are not checked', () => {
-    const { said } = begun().carriesOut('g1.s0', 2, { status: 'frozen', num: 2 });
+    const { said } = withAcknowledgedPut().applies('g1.s0', 2, { status: 'frozen', num: 2 });
 
     expect(said).toEqual([]);
   });

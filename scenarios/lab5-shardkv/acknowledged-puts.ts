@@ -3,8 +3,9 @@ import { shardOf, type ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
 /**
- * Checks that at least one group holds the data of every acknowledged put at all times. A final
- * read would not be enough, because a controller could restore lost data from its own memory.
+ * Checks that at least one group stores the data of every acknowledged put at all times. Reading
+ * the keys at the end of the run would not be enough: a shard could exist only in a controller's
+ * memory for a while, and the read would still succeed if that controller did not crash.
  */
 export class Acknowledged {
   private readonly t: Pick<Tester<unknown, unknown>, 'expect'>;
@@ -23,9 +24,10 @@ export class Acknowledged {
   }
 
   /**
-   * Checks a shard after a change that may have lost data.
-   * @param holders the shard's copies in all groups. The check is skipped if one hides its entries.
-   * @param what describes the change for the failure message
+   * Checks that every acknowledged put to `shard` is stored in at least one of its copies.
+   * @param holders the copies of the shard. The check is skipped if any copy does not expose its
+   *   keys.
+   * @param what describes the event that prompted the check, for the failure message
    */
   judge(shard: number, holders: readonly ShardView[], what: () => string): void {
     if (holders.some(({ entries }) => entries === undefined)) return;

@@ -35,7 +35,7 @@ const registry = new Registry(packs);
 
 type Layers = Partial<Lab5Layers>;
 
-/** Returns the reference group server with some rules replaced. */
+/** Returns the reference group server with some of its decision functions replaced. */
 const group = (rules: Partial<GroupRules>): Layers => ({
   makeShardGroup: shardGroup({ ...groupRules, ...rules }, groupPorts),
 });
@@ -50,12 +50,14 @@ const readsOfLeaders: Layers = {
   }),
 };
 
-/** Hides the view of the given group implementation. */
+/**
+ * Wraps a group implementation so that it does not expose the state of its shards to the checks.
+ */
 const closed = ({ makeShardGroup: make }: Layers): Layers => ({
   makeShardGroup: closedGroup(make!),
 });
 
-/** Returns the reference controller with some rules or ports replaced. */
+/** Returns the reference controller with some decision functions or I/O functions replaced. */
 const ctrlerOf = (rules: Partial<CtrlerRules>, ports: Partial<CtrlerPorts> = {}): Layers => ({
   makeShardCtrler: shardCtrler({ ...ctrlerRules, ...rules }, { ...ctrlerPorts, ...ports }),
 });
@@ -401,7 +403,7 @@ const changes: readonly BrokenCase[] = [
 
 const data: readonly BrokenCase[] = [
   {
-    broken: 'a group that refuses puts',
+    broken: 'a group that rejects puts',
     scenario: 'shardkv/static-one-group',
     layers: group({ judgePut: () => 'ErrVersion' }),
     check: 'a put of a new key succeeds',
@@ -623,7 +625,10 @@ const histories: readonly BrokenCase[] = [
   },
 ];
 
-/** For each check without a case in this file, what covers it or why it cannot be tested. */
+/**
+ * The checks that no test case in this file triggers. Each value names the known bug that triggers
+ * the check instead, or says why it cannot be tested.
+ */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   'nobody goes back': 'S11',
   'what was carried out is not refused': 'S13',

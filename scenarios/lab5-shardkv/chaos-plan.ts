@@ -39,10 +39,16 @@ const KINDS: Kinds = {
   clock: 2,
 };
 
-/** Number of changes drawn per controller. It is more than a run has time for. */
+/**
+ * Number of configuration changes that are planned for each controller. It is more than a run has
+ * time for, so the controllers never run out of work.
+ */
 const CHANGES = 100;
 
-/** Id prefix of the controllers among a plan's clients. All other clients issue gets and puts. */
+/**
+ * A client in a plan is a controller if its id starts with this prefix. All other clients issue
+ * gets and puts.
+ */
 const CTRLER = 'ctrl';
 
 export function isCtrler({ id }: Pick<ClientPlan, 'id'>): boolean {
@@ -136,7 +142,8 @@ function clusterFaults({ groups }: ChaosParams, servers: readonly string[]): Aim
     },
     {
       ...leaders,
-      // Use a selector, because the number of store servers is not known when the plan is drawn.
+      // Target the leader of the configuration store through a selector, which is resolved during
+      // the run. The number of store servers is not known yet when the plan is generated.
       name: 'store leader ',
       node: { select: STORE_LEADER },
       counts: [0, 2, 5],

@@ -48,8 +48,8 @@ export function shardChaos(groups: number): Scenario {
     name: `shardkv/chaos-${groups}`,
     isChaos: true,
     description:
-      `${groups} groups and crashing controllers under all kinds of fault; the cluster must ` +
-      'converge afterwards',
+      `${groups} groups serve clients while controllers move shards and crash, under all ` +
+      'kinds of fault; the cluster must converge after the faults end',
     params: z.object({
       groups: z.int().min(1).max(9).default(groups).describe('number of groups'),
       servers: z.int().min(1).max(7).default(3).describe('servers per group'),
@@ -64,7 +64,10 @@ export function shardChaos(groups: number): Scenario {
       store: z
         .enum(['drawn', 'single', 'replicated'])
         .default('drawn')
-        .describe('where configurations are stored: the lab 2 server or the lab 4 service'),
+        .describe(
+          'where configurations are stored: the single server of lab 2, the replicated service ' +
+            'of lab 4, or a random choice ("drawn")',
+        ),
       keys: z.int().min(1).max(10_000).default(30).describe('number of keys'),
       operations: z
         .int()
@@ -77,7 +80,7 @@ export function shardChaos(groups: number): Scenario {
       view: z
         .boolean()
         .default(true)
-        .describe("inspect each group's shards; if false, check only the replies"),
+        .describe('check the internal shard state of each group; if false, check only the replies'),
       ...phaseFields,
       warmUpMs: settableMs(0, 600, 'time before the first fault'),
       chaosMs: settableMs(1, 4000, 'duration of the fault phase'),

@@ -15,13 +15,13 @@ import {
 } from '../lab2-kv/cluster-view.ts';
 import { narrateLeadership, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
 
-/** A change of a shard's state in one group, which the scenario reveals as `shards`. */
+/** A change of a shard's state in one group. The scenario sends these to the viewer as `shards`. */
 export interface ShardChange extends Pick<ShardView, 'status' | 'num'> {
   readonly gid: Gid;
   readonly shard: number;
 }
 
-/** Returns a run in which a client writes two keys, and then group 2 joins. */
+/** Returns the settings of a run in which a client writes two keys, and then group 2 joins. */
 export function groupJoins(servers: number): RunSpec {
   const intents = [{ op: 'toggle', gid: 2, thinkMs: 0 }];
   return {
@@ -62,11 +62,14 @@ function shardOwners(state: ClusterState<RaftFields>): ShardOwners {
   return { owners };
 }
 
-/** The cluster view of the sharded service. Raft's own messages are drawn as dots. */
+/**
+ * Defines how the viewer draws the sharded service. Raft's messages are drawn as unlabelled dots.
+ */
 export const shardCluster: ClusterView = clusterView<RaftFields>({
   layout: 'groups',
   groupOf,
-  // The other nodes only set up the run and check its final state.
+  // Show only group servers, the configuration store, clients and controllers. All other nodes only
+  // set up the run or check its final state.
   isHidden: (id) => !/^(g\d|store|c\d|ctrl)/.test(id),
   background: [
     'AppendEntries',
@@ -79,7 +82,7 @@ export const shardCluster: ClusterView = clusterView<RaftFields>({
     if (node.id.startsWith('ctrl')) return { role: 'controller' };
     if (node.id.startsWith('store')) return { role: 'configuration store' };
     if (node.isClient) return clientLook(node, state);
-    // A server has the colour of its group's shards.
+    // Draw each server in the same colour as the shards that its group owns.
     return { ...raftLook(node), color: groupOf(node.id) };
   },
   narrate: narrateLeadership,

@@ -63,7 +63,7 @@ export const FIRST_GID: Gid = 1;
 /** Default number of servers in a group. */
 export const GROUP_SIZE = 3;
 
-/** Name prefix of the configuration store's servers. In the course's lab there is only one. */
+/** Name prefix of the configuration store's servers. The course's lab uses a single such server. */
 const STORE = 'store';
 export const STORE_SERVER: string = `${STORE}.s0`;
 
@@ -71,7 +71,10 @@ export const STORE_SERVER: string = `${STORE}.s0`;
 export const STORES = ['single', 'replicated'] as const;
 
 export interface ClusterOptions {
-  /** See {@link RsmHost.maxRaftState}. Default: small, so that groups restart from snapshots. */
+  /**
+   * The size of Raft's state in bytes at which a server takes a snapshot, or -1 for never. The
+   * default is small, so that groups often restart from snapshots.
+   */
   readonly maxRaftState?: number;
   /** Number of shards. Default: {@link SHARDS}. */
   readonly shards?: number;
@@ -90,7 +93,7 @@ export interface ClusterOptions {
 }
 
 const USUAL: Required<ClusterOptions> = {
-  // Enough for a few dozen small requests.
+  // A server takes a snapshot after a few dozen small requests.
   maxRaftState: 2000,
   shards: SHARDS,
   groups: 1,
@@ -238,8 +241,9 @@ export class ShardCluster {
   }
 
   /**
-   * Sends a get to every group. A new leader commits entries of earlier terms only along with one
-   * of its own (Raft §5.4.2), and clients never contact groups that have no shards.
+   * Sends a get to every group, so that each group commits all entries in its leader's log. A new
+   * leader commits entries of earlier terms only together with one of its own term (Raft §5.4.2). A
+   * group without shards would otherwise get no such entry, because clients never contact it.
    */
   async askAll(env: Env): Promise<void> {
     const { makeGroupClerk: make } = this.t.layers(env);

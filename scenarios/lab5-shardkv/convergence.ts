@@ -3,18 +3,17 @@ import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
 
-/**
- * Interval between convergence checks, in ms. If the cluster has not converged after `LOOKS`
- * checks, the keys are read again.
- */
-const LOOK_MS = 50;
-const LOOKS = 20;
+/** Interval between two checks of whether the cluster has converged, in ms. */
+const POLL_MS = 50;
+/** Number of failed checks after which all keys are read again, which makes the leaders commit. */
+const POLLS_PER_READ = 20;
 
 /**
- * Waits for the cluster to converge. All clients and controllers must finish, no change may be
- * pending, each shard must be held only by its owner, and the servers of each group must agree.
- * Also reads all keys again.
- * @param progress updated with the unmet condition, for the timeout message
+ * Waits for the cluster to converge. All clients and controllers must finish, no configuration
+ * change may be pending, each shard must be held only by its owner, and the servers of each group
+ * must agree. It also reads every key once more.
+ * @param progress its `lacks` field is set to the condition that is not met yet, so that the caller
+ *   can report it after a timeout
  */
 export async function waitForConvergence(
   cluster: ShardCluster,
@@ -25,7 +24,7 @@ export async function waitForConvergence(
   progress.lacks = 'clients are not done';
   await t.clientsDone();
   progress.lacks = 'controllers are not done';
-  while (!changes.isQuiet) await t.sleep(LOOK_MS);
+  while (!changes.isQuiet) await t.sleep(POLL_MS);
   progress.lacks = 'a change is half-done';
   const config = await settled(cluster);
   changes.judge(config);
@@ -33,12 +32,12 @@ export async function waitForConvergence(
     progress.lacks = 'not all keys are read';
     t.addClient(`asker${round}`, (env) => cluster.askAll(env));
     await readBack(t, keysOf(t.history.lines), (env) => cluster.clerk(env), `reader${round}`);
-    for (let look = 0; look < LOOKS; look++) {
+    for (let poll = 0; poll < POLLS_PER_READ; poll++) {
       const problem =
         misplaced(cluster, config) ?? leftOver(cluster) ?? (await differences(cluster));
       if (problem === undefined) return;
       progress.lacks = problem;
-      await t.sleep(LOOK_MS);
+      await t.sleep(POLL_MS);
     }
   }
 }
@@ -68,15 +67,15 @@ function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): string
   return undefined;
 }
 
-/** Asserts that every shard is served by its owner. Does nothing if no group exposes a view. */
+/** Asserts that every shard is served by its owner. Does nothing if no group exposes its shards. */
 export function expectServed(cluster: ShardCluster, config: ShardConfig): void {
   const problem = misplaced(cluster, config);
   cluster.t.expect('whoever owns a shard serves it', problem === undefined, () => problem!);
 }
 
 /**
- * Describes a shard that has moved but is still stored by its old group. Returns undefined if no
- * group is seen to have one.
+ * Describes a shard that has moved but is still stored by its old group. Returns undefined if there
+ * is none among the groups that expose their shards.
  */
 export function leftOver({ ownership, shards }: ShardCluster): string | undefined {
   for (let shard = 0; shard < shards; shard++) {

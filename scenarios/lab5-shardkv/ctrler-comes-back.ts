@@ -6,7 +6,7 @@ import { type ScriptedClient, ScriptedCtrler, type ScriptRun } from './scripted.
 /** Time allowed for a new controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 10_000;
 
-/** How long the course's test lets the reconnected controller run, in ms. */
+/** How long the course's test lets a partitioned controller run after reconnecting it, in ms. */
 const BACK_MS = 1000;
 
 /** A controller that was disconnected while it was adding a group. */
@@ -17,9 +17,9 @@ export interface CutOffJoin {
 }
 
 /**
- * A new controller finishes the interrupted join and, unless `rules=course`, removes the group
- * again. The old controller is then reconnected and resumes its stale change, which must have no
- * effect.
+ * Tests a controller that was disconnected while it was adding a group. A new controller finishes
+ * that join and, unless `rules=course`, removes the group again. The old controller is then
+ * reconnected and resumes its outdated change, which must have no effect.
  */
 export async function comesBackTooLate(
   run: ScriptRun,

@@ -1,6 +1,6 @@
 import type { GroupClerk } from '../../shardkv/index.ts';
 
-/** The requests to groups that move a shard. */
+/** The three steps of a shard move. For each step, a controller sends one request to a group. */
 export const steps = ['freezing', 'installing', 'deleting'] as const;
 export type Step = (typeof steps)[number];
 
@@ -8,7 +8,10 @@ export type Step = (typeof steps)[number];
 export class StepsUnderWay {
   private readonly counts: Record<Step, number> = { freezing: 0, installing: 0, deleting: 0 };
 
-  /** The steps in progress. There may be several, because shards can move concurrently. */
+  /**
+   * The steps of shard moves for which the controller is waiting for a reply. There may be several,
+   * because shards can move concurrently.
+   */
   get now(): readonly Step[] {
     return steps.filter((step) => this.counts[step] > 0);
   }

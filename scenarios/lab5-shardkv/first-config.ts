@@ -11,7 +11,10 @@ const POLL_MS = 5;
 export class FirstConfigGate {
   private isOpen = false;
 
-  /** Wraps a controller. Its `initConfig` opens the gate for all clerks and controllers. */
+  /**
+   * Wraps a controller. When its `initConfig` has stored the first configuration, the delayed calls
+   * of all clerks and controllers proceed.
+   */
   ctrler(env: Env, ctrler: ShardCtrler): ShardCtrler {
     return {
       initConfig: async (config) => {

@@ -64,10 +64,12 @@ function plansOn(store: Store): fc.Arbitrary<Plan> {
       untilMs: CHAOS_MS,
       most: 6,
       only: {
-        // Clients never crash, since they could not resume. Controllers recover from the store.
+        // Crash only servers and controllers. A controller recovers from the configuration store,
+        // but a client could not resume its operation.
         crash: crashing,
         'crash-point': crashing,
-        // Lab 2's contract does not cover duplicated client requests.
+        // Duplicate only the servers' messages, because lab 2 does not require a service to handle
+        // client requests that the network duplicates.
         duplicate: SERVERS,
       },
     }),
@@ -117,7 +119,8 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
 
     expect((details.errorInstance as Error).message).toMatch(check);
     expect(smallest!.faults.length).toBeLessThanOrEqual(1);
-    // The shrunk plan must keep a configuration change, because every bug here needs one.
+    // The minimized plan must still contain a configuration change, because none of these bugs can
+    // occur without one.
     expect(intents(CTRLERS)).toBeGreaterThanOrEqual(1);
     expect(intents([...CTRLERS, ...CLIENTS])).toBeLessThanOrEqual(most);
   });

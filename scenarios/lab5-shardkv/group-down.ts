@@ -7,8 +7,9 @@ const WINDOW_MS = 2000;
 const BACK_MS = 2000;
 
 /**
- * Shuts down a group and checks that gets of its shards block while all others succeed. After the
- * group restarts, the blocked gets must succeed too. The course only requires that some get blocks.
+ * Shuts down a group, and checks that gets of its keys block while all other gets succeed. After
+ * the group restarts, the blocked gets must succeed too. The course's test requires only that at
+ * least one get blocks.
  */
 export async function checkWithout(
   run: ScriptRun,

@@ -14,7 +14,8 @@ export const hints: readonly Hint[] = [
     questions: [
       'If two controllers propose configurations with the same number, which write decides ' +
         'the winner?',
-      'What does the losing controller do? What if its write returned ErrMaybe?',
+      'What does a controller do if another one stored its configuration first? What if its ' +
+        'own write returned ErrMaybe?',
     ],
   },
   {
@@ -23,7 +24,8 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: freeze, install, delete',
     tests: CLERKS,
     questions: [
-      'When does the old group start to reject requests, and what determines that point?',
+      "At what point of a move does a shard's old group start to reject requests for that " +
+        'shard?',
       'Is ownership checked when a request arrives or when it is applied?',
       'Does a server recover the ownership of its shards when it restarts from a snapshot?',
     ],
@@ -65,7 +67,8 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A',
     tests: ['TestJoinBasic5A', 'TestJoinLeaveBasic5A', ...CLERKS],
     questions: [
-      'In what order are the two groups updated, and what happens if a step is repeated?',
+      'In what order does a move update the old and the new group, and what happens if one ' +
+        'of its steps is repeated?',
       'Can a write reach a shard after it was frozen? Can an install overwrite newer data?',
     ],
   },
@@ -88,7 +91,8 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B, 5C',
     tests: [...RECOVERY, 'TestConcurrentReliable5C'],
     questions: [
-      'Which write decides which controller gets a number, and what does the other controller do?',
+      'If two controllers want the same configuration number, which write decides between ' +
+        'them, and what does the loser do?',
       'Does a new controller complete the interrupted change, or replace it with its own?',
     ],
   },
@@ -141,7 +145,8 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B',
     tests: ['TestJoinLeave5B', ...RECOVERY],
     questions: [
-      'What does each step return if it was already applied, or superseded by a later change?',
+      'What does a group reply to a freeze, install or delete that it has already applied, ' +
+        'or that a later change has superseded?',
       'Which loops never exit if another controller has already completed the change?',
     ],
   },
@@ -175,7 +180,9 @@ export const hints: readonly Hint[] = [
       'result',
     source: 'lab 5B: TestJoinLeave5B',
     tests: ['TestJoinLeave5B', 'TestJoinBasic5A'],
-    questions: ['What does a step do if it receives no reply?'],
+    questions: [
+      'What does the controller do if a freeze, install or delete request gets no reply?',
+    ],
   },
   {
     checks: ['moved shards are deleted', 'a group without shards keeps nothing'],
@@ -183,8 +190,10 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: TestDeleteBasic5A',
     tests: ['TestDeleteBasic5A'],
     questions: [
-      'Which code deletes the shard, and when? What remains in the snapshot?',
-      'What deletes the shard if the controller crashes just before that step?',
+      'Which code deletes a moved shard from its old group, and when? What remains in that ' +
+        "group's snapshot?",
+      'If the controller crashes just before it deletes a moved shard, what deletes the ' +
+        'shard later?',
     ],
   },
 ];

@@ -3,7 +3,10 @@ import { registry } from '../testing/caught.ts';
 import { expectPass, results } from '../testing/passing.ts';
 import { experiments } from './scripted/experiments.ts';
 
-/** The minimum activity of each test's run. A pass with less would prove little. */
+/**
+ * For each course test, the minimum value of each activity counter (such as shards moved) in a run.
+ * This ensures that a test does not pass merely because little happened.
+ */
 const OFFICIAL: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'shardkv/init-query': { messages: 6 },
   'shardkv/static-one-group': { 'keys checked': 120, crashes: 1, leaders: 2 },
@@ -40,7 +43,10 @@ const OFFICIAL: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   },
 };
 
-/** The minimum activity of the extra scenarios that declare no `atLeast` themselves. */
+/**
+ * The minimum values of the activity counters for scenarios that are not course tests and do not
+ * declare their own minimums in `atLeast`.
+ */
 const RARE: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'shardkv/late-ctrler': { 'held up': 1, 'shards moved': 12, 'keys checked': 180 },
   'shardkv/dead-destination': { 'shards that went past it': 2, changes: 2, crashes: 3 },
@@ -69,8 +75,8 @@ test('every extra scenario without its own activity bounds has a bound here', ()
 });
 
 /**
- * The slowest scenarios. seeds.deep.test.ts runs them, and this file runs their unreliable
- * variants.
+ * The slowest scenarios, which this file skips. It runs only their variants with an unreliable
+ * network, and seeds.deep.test.ts runs these.
  */
 const LONG = ['shardkv/many-clerks', 'shardkv/partition-recovery-clerks'];
 

@@ -1,10 +1,15 @@
 import type { Lesson, RunSpec } from '../../harness/index.ts';
 import { groupJoins } from './cluster-view.ts';
 
-/** Each group has one server, so that the moves of the shards are easy to follow. */
+/**
+ * The run that the lesson shows. Each group has one server, so that shard moves are easy to follow.
+ */
 const run: RunSpec = groupJoins(1);
 
-/** Lab 5A: freeze at the source, install at the destination, delete at the source. */
+/**
+ * A lesson on the three steps of a shard move in lab 5A: freeze the shard at its old group, install
+ * it at the new group, and delete it at the old group.
+ */
 export const movingShard: Lesson = {
   name: 'moving-shard',
   title: 'Where is a shard while it moves?',
@@ -18,8 +23,8 @@ export const movingShard: Lesson = {
       act: 'Freeze the shards at group 1',
       ask: {
         question:
-          'Group 1 returns the keys of each shard that it freezes. Which group serves shard 2 ' +
-          'then?',
+          "When group 1 freezes a shard, it sends the shard's keys to the controller. Which " +
+          'group serves shard 2 right after the freeze?',
         options: ['Group 1', 'Group 2', 'Neither'],
         answer: 'Neither',
       },
@@ -69,8 +74,8 @@ export const movingShard: Lesson = {
       change: { specimen: 'S29' },
       ask: {
         question:
-          'With this bug, group 1 discards the keys as it returns them. Where is the only copy ' +
-          'then?',
+          "With this bug, group 1 discards a shard's keys as soon as it has sent them to the " +
+          'controller. Where is the only copy of those keys then?',
         options: ['At group 2', 'In a message'],
         answer: 'In a message',
       },
@@ -90,15 +95,16 @@ export const movingShard: Lesson = {
   challenge: {
     title: 'Erase a write with a late message',
     text:
-      'This group installs a shard whenever it is asked to, even if it has the shard already. ' +
-      'Make it lose a write. The key k3 is in shard 3.',
+      'With this bug, a group installs a shard whenever it is asked to, even if it has the ' +
+      'shard already. Your goal is to make it lose a write. The key k3 is in shard 3.',
     run,
     bug: 'S3',
     goal: { check: 'what is acknowledged is kept' },
     maxMoves: 2,
     startMs: 1005,
     hints: [
-      'If an install is slow, the controller sends it again. The first one can still arrive later.',
+      'If an install request is slow, the controller sends it again. The first request can ' +
+        'still arrive later.',
       'Delay "install shard 3" by 1000 ms, and send a put before it arrives.',
     ],
     diff: {

@@ -1,6 +1,7 @@
 /**
- * Tests an independent sharded KV, both whole and mixed with the reference implementation. The
- * layers of lab 5 depend only on the contract, so either half must work with the other's.
+ * Tests an independently written solution to lab 5, both alone and mixed with the reference
+ * implementation. The groups of either one must work with the controllers and clerks of the other,
+ * because they depend only on the interfaces in the lab's contract.
  */
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
@@ -28,8 +29,8 @@ async function only(names: readonly string[]): Promise<Implementation> {
 
 describe.each([
   { whose: 'the independent implementation', names: [...GROUPS, ...CLIENTS] },
-  { whose: 'its groups under our controllers and clerks', names: GROUPS },
-  { whose: 'our groups under its controllers and clerks', names: CLIENTS },
+  { whose: 'the independent groups with the reference controllers and clerks', names: GROUPS },
+  { whose: 'the reference groups with the independent controllers and clerks', names: CLIENTS },
 ])('$whose', ({ names }) => {
   test('passes under chaos with enough activity', async () => {
     const implementation = await only(names);
@@ -44,7 +45,8 @@ describe.each([
     expect(activity['OK']).toBeGreaterThan(20);
   });
 
-  // The long-shard scenario is slow, so run it only once, with both independent halves.
+  // The long-shard scenario is slow, so run it only when all parts come from the independent
+  // solution.
   const long = names.length > CLIENTS.length ? ['shardkv/long-shard'] : [];
   test.each([...long, 'shardkv/lost-reply', 'TestPartitionControllerJoin5C'])(
     'passes %s',

@@ -44,7 +44,8 @@ const WRONG: Readonly<Record<string, Partial<ShardLayers>>> = {
   }),
 };
 
-// These tests create a new controller for each change and run its recovery first.
+// The course's 5C tests create a new controller for each change and call its `initController`
+// first, so they must detect a broken `initController`.
 test.each(Object.keys(WRONG))('controllers %s do not pass the tests of 5C', async (what) => {
   for (const name of ['concurrent-ctrlers', 'concurrent-ctrlers-unreliable']) {
     const scenario = registry.scenario(`shardkv/${name}`);

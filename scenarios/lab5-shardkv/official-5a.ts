@@ -15,20 +15,30 @@ import {
 } from './scripted.ts';
 import { startWorkers } from './workers.ts';
 
-/** How long all groups are down, in ms. */
+/** How long all groups stay down in the test that restarts them, in ms. */
 const DOWN_MS = 200;
 
 const MANY_GROUPS = 8;
 
-/** Settings of the deletion test: snapshot threshold, value length, and gets after the move. */
+/**
+ * The size of Raft's state at which servers take a snapshot in the shard deletion test, in bytes.
+ */
 const DELETE_STATE = 10_000;
+/** The length of each value in the shard deletion test. */
 const DELETE_LENGTH = 1000;
+/** The number of gets after the move in the shard deletion test. They make both groups snapshot. */
 const DELETE_GETS = 300;
 
 const PROGRESS_MS = 2000;
-/** Number of groups that join at the start of a progress test and never leave. */
+/**
+ * Number of groups that join at the start and never leave, in the tests of whether unaffected
+ * shards are still served.
+ */
 const STANDING_GROUPS = 4;
-/** Number of gets of unmoved shards that must complete within `JOIN_MS`. */
+/**
+ * Number of gets that must complete within `JOIN_MS` while groups join and leave. The gets read
+ * only shards that do not move.
+ */
 const JOIN_GETS = 100;
 const JOIN_MS = 4000;
 /** Number of keys that the course's test reads in each round of gets. */
@@ -84,7 +94,8 @@ export const tests5A: readonly ScriptedTest[] = [
     name: 'shardkv/delete-basic',
     test: 'TestDeleteBasic5A',
     description:
-      'moved shards are deleted from their old group; groups restart from the remaining state',
+      'moved shards must be deleted from their old group, and the groups must still restart ' +
+      'correctly',
     maxRaftState: DELETE_STATE,
     script: deleteBasic,
   },
@@ -234,7 +245,7 @@ async function deleteBasic(run: ScriptRun): Promise<void> {
     }));
   };
   checkSizes();
-  // The course's test does not restart the groups.
+  // The course's test ends here. Faultlab also restarts both groups and repeats the checks.
   if (hasCourseRules(t.params)) return;
   for (const group of groups) {
     group.shutDown();
@@ -249,7 +260,8 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   const { ctrler, client } = await begin(run);
   await joinInTurn(run, ctrler, addGroups(run, STANDING_GROUPS));
   const configs = [await ctrler.query()];
-  // The group that joins and leaves always gets the highest gid, so the same shards move each time.
+  // Predict which shards will move. The group that joins and leaves in each round always has the
+  // highest gid, so it receives the same shards every time.
   const passing = { [cluster.groups.size + 1]: [] };
   for (let round = 0; round < 2; round++) {
     configs.push(joined(configs.at(-1)!, passing));
@@ -262,8 +274,8 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   t.expect('groups that take part have shards that stay', staying.length > 0, () => ({
     kind: `of ${[...sources].join(', ')} none has any`,
     message:
-      'the test needs a shard that stays in a group which loses other shards, but groups ' +
-      `${[...sources].join(', ')} have none`,
+      'the test needs a group that loses some shards and keeps others, but groups ' +
+      `${[...sources].join(', ')} keep none of their shards`,
   }));
   const until = t.world.now() + JOIN_MS;
   const stage = { changes: 0, gets: 0 };
@@ -274,8 +286,9 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       await leaveInTurn(run, ctrler, gids);
     }
   })();
-  // The course's test reads the keys in rounds, and looks at the clock only between two rounds. The
-  // gets of the last round therefore count, if that round ends within twice the time.
+  // The course's test reads `JOIN_ROUND` keys at a time, and checks its deadline only between such
+  // rounds. So a round that is in progress at the deadline may finish, and its gets count. It is
+  // allowed another `JOIN_MS` for that.
   const needsRestOfRound = (): boolean => stage.gets < JOIN_GETS && stage.gets % JOIN_ROUND !== 0;
   const nextKey = (): string =>
     hasCourseRules(t.params)
@@ -290,8 +303,9 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => ({
     kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
     message:
-      `only ${inTime} gets finished in ${JOIN_MS} ms, and ${stage.gets} with the rest of their ` +
-      `round of ${JOIN_ROUND} keys; ${JOIN_GETS} are required`,
+      `only ${inTime} gets finished within ${JOIN_MS} ms, and ${stage.gets} when the last ` +
+      `round of ${JOIN_ROUND} keys had extra time to finish; at least ${JOIN_GETS} are ` +
+      'required',
   }));
   await Promise.all([changing, getting]);
   t.expect('groups come and go meanwhile', stage.changes > 4, () => ({

@@ -4,7 +4,10 @@ import { FIRST_GID } from './cluster.ts';
 import { addGroup, begin, type ScriptedTest, type ScriptRun, TEST_MS } from './scripted.ts';
 import { cutOffInAChange } from './partitioned-ctrler.ts';
 
-/** How long a change that needs a dead group is observed to stay blocked, in ms. */
+/**
+ * How long the test waits to confirm that a configuration change blocks while a group that it needs
+ * is down, in ms.
+ */
 const STUCK_MS = 1000;
 /** Deadline for the change to finish after the group restarts, in ms. */
 const BACK_MS = 2000;
@@ -19,7 +22,8 @@ export const tests5B: readonly ScriptedTest[] = [
     async script(run) {
       const { ctrler, client } = await begin(run);
       const gid = addGroup(run);
-      // With the course's rules, do not wait, because the course's test waits only 2 ns here.
+      // Normally the test waits to confirm that the join blocks. The course's test waits only 2 ns,
+      // so `rules=course` does not wait at all.
       const stuckMs = hasCourseRules(run.t.params) ? 0 : STUCK_MS;
       await waitsFor(run, FIRST_GID, () => ctrler.join(gid), stuckMs);
       await client.checkAll();
@@ -58,7 +62,8 @@ async function waitsFor(
     message: `the change finished within ${stuckMs} ms, although group ${gid} was down`,
   }));
   cluster.group(gid).startAgain();
-  // The tests up to 2024, in which the controller assigns the shards, have no deadline for this.
+  // A controller that assigns the shards itself follows the lab's editions up to 2024. Their tests
+  // have no separate deadline for the change, so only the limit for the whole test applies.
   const backMs = t.declaredLayers().makeShardCtrler.choosesOwners === true ? TEST_MS : BACK_MS;
   const isDone = await t.inTime(backMs, work);
   t.expectInTime('a change ends when the group is back', isDone, () => ({

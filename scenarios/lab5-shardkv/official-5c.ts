@@ -19,17 +19,17 @@ import {
 import { comesBackTooLate } from './ctrler-comes-back.ts';
 import { startWorkers } from './workers.ts';
 
-/** Number of concurrent controllers. They run for `CONCURRENT_MS`. */
+/** Number of controllers that change the configuration concurrently. */
 const CTRLERS = 4;
+/** How long the concurrent controllers keep starting changes, in ms. */
 const CONCURRENT_MS = 2000;
 
-/**
- * How long the clerks run, in ms. A clerk pauses for up to `THINK_MS` times the number of clerks.
- */
+/** How long the clerks keep issuing gets and puts, in ms. */
 const CLERKS_MS = 60_000;
+/** A clerk's maximum pause between keys is this many ms, multiplied by the number of clerks. */
 const THINK_MS = 20;
 
-/** Time allowed for a controller to block on a dead group, in ms. */
+/** How long the test waits for a controller to become blocked on a group that is down, in ms. */
 const STUCK_MS = 1000;
 
 export const tests5C: readonly ScriptedTest[] = [
@@ -51,7 +51,8 @@ export const tests5C: readonly ScriptedTest[] = [
     name: 'shardkv/partition-ctrler-join',
     test: 'TestPartitionControllerJoin5C',
     description:
-      'a controller blocks on a dead group, is partitioned, and returns after it was superseded',
+      'a controller blocks on a dead group and is partitioned; it reconnects after another ' +
+      'controller has finished its change',
     script: partitionJoin,
   },
   recovery('TestPartitionRecoveryReliableNoClerk5C', 'partition-recovery', 5, 0, false),
@@ -117,10 +118,11 @@ async function concurrent(run: ScriptRun): Promise<void> {
 }
 
 /**
- * Checks that each configuration number belongs to exactly one change that returned OK or ErrMaybe,
- * and that the last change is in effect. The course's tests require neither this nor a minimum
- * number of changes. Over 60 seeds, the median is 6 changes on the reliable network and 4 on the
- * unreliable one.
+ * Checks that no configuration change was lost. Changes that returned OK must have distinct
+ * configuration numbers, every number must come from a change that returned OK or ErrMaybe, and the
+ * last change must be in effect. The course's tests check none of this, and require no minimum
+ * number of changes. Over 60 seeds, the median run makes 6 changes on the reliable network and 4 on
+ * the unreliable one.
  */
 async function checkNoneLost(
   { t }: ScriptRun,

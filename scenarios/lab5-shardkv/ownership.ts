@@ -23,7 +23,8 @@ interface Group {
 
 /**
  * Checks shard ownership across groups. All servers of a group apply the same log, so each change
- * is checked when the first server applies it. Groups that expose no view are not checked.
+ * of a shard's state is checked once, when the first server applies it. Groups that do not expose
+ * their shards are not checked.
  */
 export class Ownership {
   private readonly t: Judge;
@@ -40,8 +41,8 @@ export class Ownership {
   }
 
   /**
-   * Wraps a replicated state machine factory so that shard changes are checked.
-   * @param view returns the view of the server that runs the state machine
+   * Wraps a replicated state machine factory so that every change of a shard's state is checked.
+   * @param view returns the state of the shards on the server that runs the state machine
    */
   judged(gid: Gid, make: MakeRsm, view: () => GroupView | undefined): MakeRsm {
     const judged: MakeRsm = (env, host, machine) =>
@@ -49,7 +50,7 @@ export class Ownership {
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
   }
 
-  /** True if no group exposes its shards through a view. */
+  /** True if no group exposes the state of its shards, so that ownership cannot be checked. */
   get isBlind(): boolean {
     return [...this.groups.values()].every(({ shards }) => shards.length === 0);
   }
@@ -81,7 +82,8 @@ export class Ownership {
     machine: StateMachine,
     view: () => GroupView | undefined,
   ): StateMachine {
-    // The value of `view.changes` at the last check. Undefined after a start or a snapshot restore.
+    // The server's count of shard changes (`view.changes`) when its shards were last checked. It is
+    // undefined after the server starts or restores a snapshot.
     let seen: number | undefined = undefined;
     const { read } = machine;
     return {
@@ -93,7 +95,7 @@ export class Ownership {
         group.lastIndex = index;
         group.view = now;
         if (now.changes !== seen) this.look(gid, node, group, now);
-        if (seen === undefined) this.takesOver(node, now);
+        if (seen === undefined) this.checkRestoredShards(node, now);
         seen = now.changes;
         return answer;
       },
@@ -133,23 +135,27 @@ export class Ownership {
       if (wasNeverHere) continue;
       if (status === 'serving') this.serving(gid, node, shard, num);
       else if (status === 'absent') this.deleted(gid, node, shard, num);
-      this.keeps(shard, own, () => `${at} is ${status} at configuration ${num}`);
+      this.checkWritesKept(shard, own, () => `${at} is ${status} at configuration ${num}`);
     }
   }
 
   /** Checks that a server lost no acknowledged write in a restart or a snapshot restore. */
-  private takesOver(node: string, view: GroupView): void {
+  private checkRestoredShards(node: string, view: GroupView): void {
     for (const [shard, own] of view.shards.entries()) {
       if (own.status === 'absent') continue;
-      this.keeps(shard, own, () => `${node} takes over, and has shard ${shard} ${own.status}`);
+      this.checkWritesKept(
+        shard,
+        own,
+        () => `${node} takes over, and has shard ${shard} ${own.status}`,
+      );
     }
   }
 
   /**
-   * Checks that the group which serves a shard has all of its acknowledged writes. If the copy
-   * `own` is not being served, the writes may be in any group that holds the shard.
+   * Checks that no acknowledged write to a shard has been lost. If the copy `own` is being served,
+   * it must contain all of those writes. Otherwise each write may be in any group's copy.
    */
-  private keeps(shard: number, own: ShardView, what: () => string): void {
+  private checkWritesKept(shard: number, own: ShardView, what: () => string): void {
     const holders = own.status === 'serving' ? [own] : this.holders(shard);
     this.acknowledged.judge(shard, holders, what);
   }

@@ -11,14 +11,14 @@ import {
   tryJoinAndLeave,
 } from './scripted.ts';
 
-/** How long the controller runs before the group is shut down, in ms. */
+/** The minimum and maximum time that the controller runs before a group is shut down, in ms. */
 const WORK_MS = [1000, 1400] as const;
 /** How long the group stays down and blocks the controller, in ms. */
 const DOWN_MS = 1000;
 /** Time allowed for a new controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 10_000;
 
-/** The time that the course gives a reconnected controller, in ms. */
+/** How long the course's test lets a controller run after reconnecting it, in ms. */
 const RECONNECT_MS = 100;
 
 /** A controller that was disconnected in the middle of a change. */
@@ -53,7 +53,8 @@ export async function cutOffInAChange(run: ScriptRun, round: number): Promise<Cu
   return {
     async comeBack() {
       old.reconnect();
-      // The course does not wait for the old controller, which may retry a group that has left.
+      // With `rules=course`, do not wait for the old controller to finish, because the course's
+      // test does not. The controller may retry forever with a group that has left.
       await (hasCourseRules(t.params) ? t.sleep(RECONNECT_MS) : work);
     },
   };

@@ -25,7 +25,8 @@ export const changeIntent: z.ZodType<Change> = z.discriminatedUnion('op', [
 ]);
 
 /**
- * Number of consecutive rejections after which a controller finishes another controller's change.
+ * After this many of its changes have failed in a row, a controller assumes that another
+ * controller's change was interrupted, and runs recovery to finish that change.
  */
 const MAX_ATTEMPTS = 5;
 /** Pause after a rejected change, in ms. */
@@ -51,7 +52,8 @@ export class Changes {
   }
 
   /**
-   * Records that a controller has started or restarted. Returns a tracker for its group requests.
+   * Records that a controller has started or restarted. Returns an object that tracks the
+   * controller's pending requests to groups.
    */
   began(ctrler: string): StepsUnderWay {
     const { t, busy, changing, steps } = this;
@@ -134,8 +136,8 @@ export async function runCtrler(
   await recover();
   let refused = 0;
   while (!isOver()) {
-    // Remove the change from the plan first, so that a controller continues with the next one after
-    // a crash.
+    // Remove the change from the list before making it. If the controller crashes, it then
+    // continues with the next change instead of repeating this one.
     const intent = intents.shift();
     if (intent === undefined) break;
     const next = nextOf(await ctrler.query(), intent, cluster);
@@ -150,7 +152,10 @@ export async function runCtrler(
   changes.ended(env.id);
 }
 
-/** Returns the configuration that results from `intent`, or undefined if it changes nothing. */
+/**
+ * Returns the configuration that results from applying the planned change `intent` to `config`.
+ * Returns undefined if the change should be skipped.
+ */
 function nextOf(
   config: ShardConfig,
   intent: Change,
@@ -158,8 +163,9 @@ function nextOf(
 ): ShardConfig | undefined {
   const { gid } = intent;
   const isMember = gid in config.groups;
-  // If the service assigns the shards itself, it does not reject stale changes. Never remove the
-  // first group, so that at least one always remains.
+  // A service that assigns shards itself cannot be told to move a particular shard. It also does
+  // not reject outdated changes, so concurrent controllers could remove every group. To prevent
+  // that, the first group never leaves.
   if (cluster.choosesOwners && (intent.op === 'move' || gid === FIRST_GID)) return undefined;
   if (intent.op === 'move') {
     const shard = intent.shard % config.shards.length;

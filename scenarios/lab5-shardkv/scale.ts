@@ -17,7 +17,10 @@ import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 /** Id of the node that stores the first two configurations. */
 const ADMIN = 'admin';
 
-/** Time allowed for the first half of the groups to receive their shards, in ms. */
+/**
+ * Time allowed for the initial configuration change, which spreads the shards over half of the
+ * groups, in ms.
+ */
 const SPREAD_MS = 20_000;
 /** Time allowed for the cluster to converge after the last change, in ms. */
 const REST_MS = 60_000;
@@ -29,7 +32,7 @@ const params = z.object({
     .min(2)
     .max(200)
     .default(10)
-    .describe('number of groups; half of them are members at the start'),
+    .describe('number of groups; half of them own shards at the start'),
   servers: z.int().min(1).max(7).default(3).describe('servers per group'),
   shards: z.int().min(1).max(10_000).default(60).describe('number of shards'),
   clients: z.int().min(1).max(1000).default(20).describe('number of clients'),
@@ -64,7 +67,8 @@ interface Stage {
 /** Tests large clusters, without faults. */
 export const scale: Scenario = defineScenario({
   name: 'shardkv/scale',
-  description: 'many groups, shards and clients, while groups join and leave',
+  description:
+    'a large cluster with many groups, shards and clients, in which groups join and leave',
   params,
   layers: shardLayers,
   checks: [kvIsLinearizable],
@@ -92,7 +96,8 @@ export const scale: Scenario = defineScenario({
 
 function clientsOf(stream: DrawStream, own: Params): ClientPlan[] {
   const { clients, ctrlers, groups, keys, forMs, restMs } = own;
-  // Share each key between two clients. With more, almost every put would use a stale version.
+  // The number of keys that each client uses, chosen so that about two clients share each key. If
+  // more clients shared a key, almost every put would fail with an outdated version.
   const reach = Math.ceil((2 * keys) / clients);
   const drawKey =
     (client: number) =>

@@ -72,7 +72,8 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 
   /**
-   * Applies `change` to the current configuration and requests the result, which may be rejected.
+   * Computes a new configuration by calling `change` on the current one, and asks the controller to
+   * switch to it. Returns the outcome, which may be a rejection.
    */
   async tryTo(change: (config: ShardConfig) => ShardConfig): Promise<Attempt> {
     const config = change(await this.query());
@@ -94,9 +95,10 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 
   /**
-   * Like {@link change}, for use while another controller is running its recovery. The course lets
-   * that controller supersede this one, whose `ChangeConfigTo` then returns without a result. In
-   * that case the same configuration is requested again.
+   * Like {@link change}, but for use while another controller is running `InitController`. The
+   * course allows that other controller to supersede this one, in which case `ChangeConfigTo`
+   * returns without saying whether the change was made. The same configuration is then requested
+   * again.
    */
   changeDuringRecovery(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
     const { t, cluster } = this.run;
@@ -219,13 +221,17 @@ export function hasSameMembers(one: ShardConfig, other: ShardConfig): boolean {
   return gidsOf(one).join() === gidsOf(other).join();
 }
 
-/** Returns the timeout for a step: `ms`, or the limit for a whole test with `rules=course`. */
+/**
+ * Returns the timeout for one step of a test, which is normally `ms`. With `rules=course`, it is
+ * the course's time limit for a whole test.
+ */
 export function timeLimitMs({ params }: Pick<Run, 'params'>, ms: number): number {
   return hasCourseRules(params) ? TEST_MS : ms;
 }
 
 function describeOutcome(result: Attempt['result']): string {
-  // A controller in Go returns nothing, so its outcome is inferred from the next query.
+  // In Go, `ChangeConfigTo` returns no result (`isUntold`). Whether it succeeded is inferred by
+  // querying the configuration afterwards.
   return 'isUntold' in result && result.isUntold
     ? 'had not taken effect when ChangeConfigTo returned'
     : `returned ${JSON.stringify(result)}`;
@@ -253,7 +259,7 @@ export interface ScriptedTest extends ClusterOptions {
   readonly measuresSpeed?: boolean;
   /** A network profile to use instead of the lab's reliable or unreliable one. */
   readonly profile?: string;
-  /** See {@link Scenario.atLeast}. */
+  /** Minimum values of activity counters, such as crashes. See {@link Scenario.atLeast}. */
   readonly atLeast?: Scenario['atLeast'];
   script(run: ScriptRun): Promise<void>;
 }
@@ -272,7 +278,10 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
       store: z
         .enum(STORES)
         .default('single')
-        .describe('where configurations are stored: the lab 2 server or the lab 4 service'),
+        .describe(
+          'where configurations are stored: the single server of lab 2, or the replicated ' +
+            'service of lab 4',
+        ),
     }),
     layers: shardLayers,
     checks: [kvIsLinearizable],
@@ -284,7 +293,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     setup(t) {
       const isCourse = hasCourseRules(t.params);
       const view = t.params.view && !isCourse;
-      // Most of the course's tests never take a snapshot.
+      // With `rules=course`, disable snapshots by default, because most of the course's tests do.
       const sizes = isCourse ? { maxRaftState: -1 } : {};
       const { store } = t.params;
       return new ShardCluster(t, { ...sizes, store, ...row, view, looksBelow: view });
@@ -294,7 +303,8 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
 }
 
 /**
- * A run whose first configuration and keys exist, with the controller and client that made them.
+ * A test run after the common setup, with the controller that stored the first configuration and
+ * the client that created the keys.
  */
 export interface StartedRun extends ScriptRun {
   readonly ctrler: ScriptedCtrler;

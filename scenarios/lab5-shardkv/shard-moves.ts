@@ -16,14 +16,16 @@ export class Moves {
   private readonly made = new Set<string>();
   private readonly moved = new Set<number>();
   private readonly present = new Map<number, Gid>();
-  /** All pairs of a shard and a group that has served that shard. */
+  /**
+   * Has an entry such as `3 at 2` (shard 3, group 2) for every group that has ever served a shard.
+   */
   private readonly homes = new Set<string>();
 
   constructor(t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>) {
     this.t = t;
   }
 
-  /** Number of moves that were inferred from configurations alone. */
+  /** Number of moves that were not observed directly, but inferred by comparing configurations. */
   private fromConfigs = 0;
 
   /** How many shards have moved at least once. */
@@ -47,8 +49,9 @@ export class Moves {
   }
 
   /**
-   * Infers moves from a configuration that has taken effect. This is the fallback if neither the
-   * groups' state nor their replies can be observed, as with controllers that use their own clerks.
+   * Counts the moves that a newly effective configuration implies. This is a fallback for when
+   * moves cannot be observed directly, because the groups do not expose their shards and the
+   * controller does not use the test's group clerks.
    */
   inForce({ num, shards }: ShardConfig): void {
     if (this.made.size > this.fromConfigs) return;
@@ -58,7 +61,10 @@ export class Moves {
     this.fromConfigs = this.made.size;
   }
 
-  /** Wraps a controller's group clerk to count the moves that its replies confirm. */
+  /**
+   * Wraps the clerk through which a controller calls group `gid`, to count each shard move that the
+   * group's replies confirm.
+   */
   heard(gid: Gid, own: GroupClerk): GroupClerk {
     // Copy the methods one by one. A spread would miss them if the user's clerk is a class
     // instance.
@@ -75,7 +81,8 @@ export class Moves {
           ({ reply }) => {
             if (reply?.err === 'OK' && isWhole) this.add(gid, shard, num);
           },
-          // Ignore a rejection here, because the caller handles it.
+          // Ignore a rejected promise here, because the caller receives the same promise and
+          // handles it.
           () => {},
         );
         return tried;

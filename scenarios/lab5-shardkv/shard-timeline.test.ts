@@ -18,7 +18,7 @@ function runOf(name: string, params: JsonObject = {}): Promise<Run> {
 }
 
 /** A fixture that feeds shard changes to a timeline, one per second. */
-class ByHand {
+class TimelineFixture {
   readonly spans: Span[] = [];
   private readonly timeline: ShardTimeline;
   private nowMs = 0;
@@ -50,7 +50,7 @@ const absent = (num: number): ShardView => ({ status: 'absent', num });
 
 describe('a move', () => {
   test('is drawn as the old owner, the time in transit and the new owner', () => {
-    const told = new ByHand(1)
+    const told = new TimelineFixture(1)
       .tell(1, 0, served(1))
       .tell(1, 0, frozen(2), served(1))
       .tell(12, 0, served(2), absent(0))
@@ -68,7 +68,7 @@ describe('a move', () => {
   });
 
   test('that loses the shard leaves the row empty', () => {
-    const told = new ByHand(1)
+    const told = new TimelineFixture(1)
       .tell(1, 0, served(1))
       .tell(1, 0, frozen(2), served(1))
       .tell(1, 0, absent(2), frozen(2));
@@ -80,7 +80,7 @@ describe('a move', () => {
   });
 
   test('appears in the rows of its groups if there are many shards', () => {
-    const told = new ByHand(1000)
+    const told = new TimelineFixture(1000)
       .tell(1, 0, served(1))
       .tell(1, 1, served(1))
       .tell(1, 0, frozen(2), served(1))
@@ -121,7 +121,7 @@ test('each shard has one owner at a time, and is in transit between owners', asy
 });
 
 test('the text timeline shows the owner of each shard below the configurations', () => {
-  const { spans } = new ByHand(2)
+  const { spans } = new TimelineFixture(2)
     .tell(1, 0, served(1))
     .tell(1, 1, served(1))
     .tell(1, 1, frozen(2), served(1))

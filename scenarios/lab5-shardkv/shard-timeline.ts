@@ -22,14 +22,15 @@ interface Line {
 }
 
 /**
- * Records a timeline of which group serves which shard. It has one row per shard, or one per group
- * if there are many shards, below a row for the latest configuration number.
+ * Records a timeline of which group serves which shard. Its first row shows the latest
+ * configuration number. Below that, it has one row per shard, or one row per group if there are
+ * more than `MAX_ROWS` shards.
  */
 export class ShardTimeline {
   private readonly t: SpanRecorder;
   private readonly isByShard: boolean;
   private readonly lines = new Map<string, Line>();
-  /** The group under which each shard is currently displayed. */
+  /** For each shard, the group that the timeline currently shows as its holder. */
   private readonly holders = new Map<number, Gid>();
   private readonly groups = new Map<Gid, { serving: number; frozen: number }>();
   private num = 0;
@@ -52,7 +53,8 @@ export class ShardTimeline {
 
   private showShard(gid: Gid, shard: number, { status }: ShardView): void {
     const row = `shard ${shard}`;
-    // A shard may be observed as frozen before it was ever observed as served.
+    // If the first observed state of a shard is frozen, treat the group that froze it as its
+    // holder.
     if (status !== 'absent' && !this.holders.has(shard)) this.holders.set(shard, gid);
     if (status === 'serving') {
       this.holders.set(shard, gid);

@@ -3,7 +3,10 @@ import { hasCourseRules } from '../../harness/define/params.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import { keys, type ScriptRun } from './scripted.ts';
 
-/** Separate keys for the workers, because the script's keys must keep their values. */
+/**
+ * The keys that the background clients (workers) write. They differ from the test script's keys,
+ * because the script checks that its own keys keep their values.
+ */
 const workKeys: readonly string[] = keys.map((key) => `w${key}`);
 
 /**

@@ -9,8 +9,9 @@ export const ctrlerBugs: readonly Bug[] = [
     title: 'A controller replaces the interrupted change with a different one',
     guarantee: 'each number identifies one configuration',
     lesson:
-      'Some shards have already moved for the posted change. Withdrawing that change, or ' +
-      'replacing it under the same number, strands them in groups that clients never contact.',
+      'Some shards have already moved for the interrupted change. If a controller withdraws ' +
+      'that change, or replaces it with another one of the same number, those shards stay in ' +
+      'groups that clients never ask for them.',
     scenarios: ['shardkv/recover-ctrler', 'shardkv/chaos-3'],
     layers: withCtrlerRule({
       unfinished(both) {
@@ -25,8 +26,9 @@ export const ctrlerBugs: readonly Bug[] = [
     title: 'A delayed controller publishes a stale configuration',
     guarantee: 'the current configuration never moves backwards',
     lesson:
-      'The controller had finished all of its moves, so no group rejected its requests. Only ' +
-      'the store shows that later changes have completed since then.',
+      'The delayed controller had already moved all of its shards, so no group had a chance ' +
+      'to reject it. Before it publishes its configuration, it must check in the ' +
+      'configuration store that no later change has completed.',
     scenarios: ['shardkv/late-ctrler'],
     layers: withCtrlerRule({ mayReplace: (current, { num }) => current?.num !== num }),
   },
@@ -35,9 +37,10 @@ export const ctrlerBugs: readonly Bug[] = [
     title: 'The clerk forgets earlier attempts when it switches groups',
     guarantee: 'ErrVersion means that the put was not applied',
     lesson:
-      'A put whose reply was lost moves with its shard. The new group then rejects the retry ' +
-      'because the put was already applied, so the clerk must remember its attempt at the old ' +
-      'group.',
+      'Suppose that the old group applies a put, its reply is lost, and the shard moves. The ' +
+      'new group rejects the retry, because the version has already increased. The clerk ' +
+      'must remember its attempt at the old group, and return ErrMaybe instead of ' +
+      'ErrVersion.',
     scenarios: ['shardkv/lost-reply', 'shardkv/chaos-3'],
     layers: withClerkRule({ carriedOver: (_before, here) => here }),
   },
@@ -48,8 +51,9 @@ export const ctrlerBugs: readonly Bug[] = [
     guarantee: 'a group that is down delays only its own shards',
     class: 'liveness',
     lesson:
-      'The first move that needs a dead group blocks all later moves, even those between live ' +
-      'groups. No official test checks shards before the change completes.',
+      'If shards move one at a time, a move that involves a dead group blocks all later ' +
+      "moves, even those between live groups. The course's tests miss this, because they do " +
+      'not read moved shards before the whole change completes.',
     scenarios: ['shardkv/dead-destination'],
     layers: withCtrlerPort({
       async moveAll(_env, moves, moveOne) {
@@ -63,8 +67,8 @@ export const ctrlerBugs: readonly Bug[] = [
     seam: 'port',
     guarantee: 'at least one group has the data at all times',
     lesson:
-      "Between the two steps, the only copy is in the controller's memory. The bug stays " +
-      'hidden until the controller crashes at that point.',
+      'After the delete and before the install, the only copy of the shard is in the ' +
+      "controller's memory. The bug stays hidden until the controller crashes at that point.",
     scenarios: ['shardkv/join-basic', 'shardkv/chaos-3'],
     layers: withCtrlerPort({
       async moveOne(_env, move, steps) {

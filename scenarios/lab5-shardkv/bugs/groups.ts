@@ -7,8 +7,8 @@ import { withGroup } from './parts.ts';
 const largest = (all: Shards): number => Math.max(...all.map(({ num }) => num));
 
 /**
- * Returns true if the server currently serves the request's shard. Requests other than get and put
- * always pass.
+ * Returns true if the server currently serves the shard of a get or put. Always returns true for
+ * other kinds of request.
  */
 function isServedNow(request: GroupRequest, shards: Shards): boolean {
   if (request.op !== 'get' && request.op !== 'put') return true;
@@ -22,9 +22,10 @@ export const groupBugs: readonly Bug[] = [
     title: 'A group serves a frozen shard',
     guarantee: 'writes after a shard was frozen are not lost',
     lesson:
-      'Once a shard is frozen, its state is in transit. A put that the source accepts is ' +
-      'missing from the copy, and a get at the source misses later writes at the destination. ' +
-      'The official tests can expose this only when the shard of one particular key moves.',
+      'Once a shard is frozen, a copy of it is on its way to the new group. A put that the ' +
+      'old group still accepts is missing from that copy, and a get at the old group misses ' +
+      "later writes at the new one. The course's tests can expose this only when the shard " +
+      'of one particular key moves.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup({ mayServe: ({ status }) => status !== 'absent' }),
   },
@@ -33,9 +34,9 @@ export const groupBugs: readonly Bug[] = [
     title: 'An install is applied regardless of its configuration number',
     guarantee: 'a shard is installed once per configuration, and older state never returns',
     lesson:
-      'After a lost reply or a controller crash, the same state is installed again and ' +
-      "overwrites newer client writes. The shard's configuration number shows that it is " +
-      'already installed.',
+      'After a lost reply or a controller crash, the controller sends the same install ' +
+      "again, which overwrites newer client writes. The group must use the shard's " +
+      'configuration number to recognize that it has already installed the shard.',
     scenarios: ['shardkv/late-requests', 'shardkv/repeated-requests', 'shardkv/chaos-3'],
     layers: withGroup({ judgeInstall: () => 'OK' }),
   },
@@ -70,8 +71,9 @@ export const groupBugs: readonly Bug[] = [
     seam: 'contract',
     guarantee: 'no request is applied to a frozen shard',
     lesson:
-      'A freeze can be logged between the ownership check and the request. Only the log ' +
-      'determines which came first.',
+      'A freeze can enter the log after the server has checked that it owns the shard, but ' +
+      "before the client's request does. Only the log order determines which came first, so " +
+      'ownership must be checked when the request is applied.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup(
       { mayServe: () => true },
@@ -102,9 +104,10 @@ export const groupBugs: readonly Bug[] = [
     title: 'Duplicate detection state does not move with its shard',
     guarantee: 'a put is applied once, wherever its shard is',
     lesson:
-      'Earlier versions of the lab used a duplicate table, and the current one uses key ' +
-      'versions. The official tests put each checked key only once, so they cannot ' +
-      'distinguish version 1 from a lost version.',
+      'The state that detects duplicate puts must move with the shard. Earlier editions of ' +
+      'the lab used a table of requests for this, and the current one uses key versions. The ' +
+      "course's tests put each checked key only once, so they do not notice if a move resets " +
+      'its version to 1.',
     scenarios: ['shardkv/chaos-3'],
     layers: withGroup({
       entriesOf: (state) =>

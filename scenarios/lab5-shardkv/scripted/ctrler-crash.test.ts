@@ -40,8 +40,9 @@ test('another controller completes the change after a crash at any step', async 
   const { failed, recoveries, crashes } = await outcomes(points);
 
   expect(failed).toEqual([]);
-  // Expect a point before and after each request: three for each of six shard moves, and five store
-  // requests for each of the two changes.
+  // There must be a crash point before and after each of the controller's requests. It sends three
+  // requests for each of six shard moves, and five requests to the configuration store for each of
+  // its two changes.
   expect(points.length).toBeGreaterThanOrEqual(2 * (6 * 3 + 2 * 5));
   expect(crashes).toBe(points.length);
   expect(recoveries).toBeGreaterThan(30);

@@ -13,15 +13,18 @@ export const DOOMED = 'doomed';
 
 /** Number of shards. Half move when the second group joins, and the rest when the first leaves. */
 const SHARDS = 4;
-/**
- * The time by which the controller has crashed, if it crashes at all, in ms. It never restarts,
- * because `DOWN_MS` is longer than the run.
- */
+/** The time by which the controller has reached its crash point, if it reaches it at all, in ms. */
 const CRASHED_MS = 500;
+/** How long the crashed controller stays down, in ms. The run ends first, so it never restarts. */
 const DOWN_MS = 100_000;
-/** Approximate number of `Env` calls that the controller makes during its two changes. */
+/**
+ * Approximate number of calls to the simulator (`Env`) that the controller makes during its two
+ * configuration changes. The controller crashes at one of these calls.
+ */
 const CALLS = 32;
-/** How long the change stays half-done while clients continue, in ms. */
+/**
+ * How long clients run against the interrupted change before a new controller finishes it, in ms.
+ */
 const HALF_DONE_MS = 200;
 /** Time allowed for another controller to finish the interrupted change, in ms. */
 const RECOVERY_MS = 5000;
@@ -29,7 +32,8 @@ const RECOVERY_MS = 5000;
 interface Stage {
   readonly cluster: ShardCluster;
   /**
-   * Starts the changes of the controller that will crash. Must be called in an event of its node.
+   * Makes the controller that will crash start its configuration changes. Must be called from a
+   * simulator event of that controller's node.
    */
   beginChanges: () => void;
 }
@@ -99,15 +103,20 @@ async function script(t: Run, { cluster, beginChanges }: Stage): Promise<void> {
     t.probe('a half-done change was finished');
   }
   const now = await ctrler.query();
-  t.expect('configurations go on', now.num === before.num + Number(hadWork), () => {
-    return `configuration ${now.num} after ${before.num}`;
-  });
+  t.expect('configurations go on', now.num === before.num + Number(hadWork), () => ({
+    kind: `configuration ${now.num} after ${before.num}`,
+    message:
+      `the configuration number is ${now.num} after the recovery and was ${before.num} before ` +
+      `it; expected ${before.num + Number(hadWork)}`,
+  }));
   expectServed(cluster, now);
   const rest = leftOver(cluster);
   t.expectWithin('moved shards are deleted', rest === undefined, () => rest!);
   await t.expectDone('a clerk finds the shard where it is now', RECOVERY_MS, meanwhile, () => ({
     kind: `what was asked over half a change has no answer, ${RECOVERY_MS} ms after its end`,
-    message: `a request sent during the change got no reply within ${RECOVERY_MS} ms of its end`,
+    message:
+      'a request that was sent during the interrupted configuration change was still pending ' +
+      `${RECOVERY_MS} ms after the change completed`,
   }));
   await client.checkAll();
 }

@@ -2,25 +2,29 @@ import type { Gid } from '../../../shardkv/index.ts';
 import { FIRST_GID, GROUP_SIZE } from '../cluster.ts';
 import { addGroups, begin, keys, type ScriptedTest, type ScriptRun } from '../scripted.ts';
 
-/** Length of each value. */
+/** Length of each value that the test stores, in characters. */
 const LENGTH = 1000;
 
-/** Snapshot after every request, so that deleted shards disappear from the disk immediately. */
+/**
+ * A snapshot threshold of 1 byte. Servers then take a snapshot after every request, so a deleted
+ * shard disappears from their disks immediately.
+ */
 const MAX_RAFT_STATE = 1;
 
 /** Allowed overhead per key, in bytes: the key itself, its version and delimiters. */
-const AROUND_A_KEY = 40;
+const OVERHEAD_PER_KEY = 40;
 /** Allowed overhead per server, in bytes: its shards' configuration numbers and recent requests. */
-const BESIDE_KEYS = 1000;
+const OVERHEAD_PER_SERVER = 1000;
 
 /** Time allowed for followers to apply the last change, in ms. */
-const HEARD_MS = 500;
+const CATCH_UP_MS = 500;
 
 /** Number of times that each group leaves and rejoins. */
 const ROUNDS = 2;
 
 /**
- * Checks that old owners delete moved shards, so that all disks together hold only three copies.
+ * Checks that groups delete the shards that have moved away. All disks together may hold only three
+ * copies of the data: one for each server of the group that owns a shard.
  */
 export const deletionBound: ScriptedTest = {
   name: 'shardkv/deletion-bound',
@@ -46,21 +50,25 @@ export const deletionBound: ScriptedTest = {
   },
 };
 
-/** Checks the total persisted size, and that the departed group `gone` stores almost nothing. */
+/**
+ * Checks the total size of all groups' persisted state. If `gone` is set, also checks that this
+ * group, which has left, stores almost nothing.
+ */
 async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Promise<void> {
   const { t, cluster } = run;
-  // Send new requests to trigger a snapshot, because those already in the log do not trigger one.
+  // Send new requests to every group. Applying them makes each server take a fresh snapshot, which
+  // omits the deleted shards.
   t.addClient(`asker at ${t.world.now()}`, async (env) => {
     await cluster.askAll(env);
     await cluster.askAll(env);
   });
   await t.clientsDone();
-  await t.sleep(HEARD_MS);
+  await t.sleep(CATCH_UP_MS);
   const sizes = gids.map((gid) => cluster.group(gid).totalSize());
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const servers = gids.length * GROUP_SIZE;
-  const copies = GROUP_SIZE * keys.length * (LENGTH + AROUND_A_KEY);
-  const most = copies + servers * BESIDE_KEYS;
+  const copies = GROUP_SIZE * keys.length * (LENGTH + OVERHEAD_PER_KEY);
+  const most = copies + servers * OVERHEAD_PER_SERVER;
   t.count('sizes checked');
   t.expectWithin('moved shards are deleted', total <= most, () => {
     const each = sizes.map((size, i) => `${size} of group ${gids[i]}`).join(', ');
@@ -74,8 +82,12 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
   });
   if (gone === undefined) return;
   const size = cluster.group(gone).totalSize();
-  t.expectWithin('a group without shards keeps nothing', size <= GROUP_SIZE * BESIDE_KEYS, () => ({
-    kind: `group ${gone} has left, and has ${size} bytes on its disks`,
-    message: `group ${gone} has left and owns no shards, but still stores ${size} bytes on disk`,
-  }));
+  t.expectWithin(
+    'a group without shards keeps nothing',
+    size <= GROUP_SIZE * OVERHEAD_PER_SERVER,
+    () => ({
+      kind: `group ${gone} has left, and has ${size} bytes on its disks`,
+      message: `group ${gone} has left and owns no shards, but still stores ${size} bytes on disk`,
+    }),
+  );
 }

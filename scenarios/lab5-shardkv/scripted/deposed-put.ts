@@ -3,7 +3,7 @@ import { FIRST_GID } from '../cluster.ts';
 import { keys, ScriptedClient, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
 const ROUNDS = 3;
-/** How long the leader can still send while all messages to it are lost, in ms. */
+/** How long all messages to the leader are dropped while its own messages still arrive, in ms. */
 const DEAF_MS = 20;
 const POLL_MS = 10;
 /** How long the put may stay pending before another client adds an entry to the log, in ms. */
@@ -38,7 +38,8 @@ export const deposedPut: ScriptedTest = {
       faults.begin({ kind: 'loss', from: leader, to: followers, ppm: 1_000_000 });
       while ((await group.leader(others)) === undefined) await t.sleep(POLL_MS);
       faults.liftAll();
-      // A server may notice its lost leadership only when an entry of the new term is applied.
+      // The old leader may notice that it was deposed only when it applies an entry of the new
+      // term. So while the put is pending, let another client add such entries.
       while (!(await t.inTime(QUIET_MS, put))) await other.put(keys[1]!, value, 0);
       // The linearizability check compares this get with the result of the put.
       await client.get(key);

@@ -54,7 +54,10 @@ export const eightCtrlers: ScriptedTest = {
   },
 };
 
-/** Retries `change` on the latest configuration until it returns undefined. */
+/**
+ * Repeatedly passes the latest configuration to `change`, and requests the configuration that it
+ * returns. Stops when `change` returns undefined, which means that nothing is left to change.
+ */
 async function retryUntilChanged(
   { t }: ScriptRun,
   ctrler: ScriptedCtrler,

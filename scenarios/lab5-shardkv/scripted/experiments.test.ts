@@ -36,7 +36,10 @@ test.each(experiments.filter(({ atLeast }) => atLeast !== undefined))(
   },
 );
 
-/** Caches one clerk per gid, even if the group's servers change. */
+/**
+ * Returns a buggy source of group clerks, which keeps using the first clerk that it created for a
+ * gid even after the group's servers have changed.
+ */
 function keptByGid(groups: GroupClerks): GroupClerks {
   const kept = new Map<Gid, GroupClerk>();
   return (gid, servers) => {

@@ -40,7 +40,7 @@ export const experiments: readonly ScriptedTest[] = [
   slowCtrler,
   skippedNumber,
   interruptedMoves,
-  // Cases that older editions of the lab test.
+  // Cases from the tests of the lab's older editions, which the current edition no longer has.
   joinLeaveMove,
   missedChanges,
   eightCtrlers,

@@ -10,18 +10,16 @@ import {
   type ScriptedTest,
 } from '../scripted.ts';
 
-/** Time allowed for the shards that are not blocked to move, in ms. */
+/** Time allowed for moving the shards whose old and new groups are both up, in ms. */
 const UNDER_WAY_MS = 1000;
 /** Deadline for requests to available shards while the change is blocked, in ms. */
 const WINDOW_MS = 2000;
 /** Deadline for the change and all requests to finish after the dead group restarts, in ms. */
 const BACK_MS = 2000;
 
-/**
- * Number of shards that cannot move because of the dead group. The same change also moves `MOVING`
- * other shards.
- */
+/** Number of shards in a configuration change that cannot move, because a group is down. */
 const STUCK = 2;
+/** Number of shards in the same change that move between groups that are up. */
 const MOVING = 1;
 
 const putKeys: readonly string[] = keys.map((key) => `put ${key}`);
@@ -43,13 +41,14 @@ export const halfMoved: ScriptedTest = {
     await run.ctrler.join(second, third);
     const shardsOf = (now: ShardConfig, gid: Gid): number[] =>
       now.shards.flatMap((owner, shard) => (owner === gid ? [shard] : []));
-    // First case: the destination is down. The blocked shards come first in shard order.
+    // First case: the group that should receive shards is down. The blocked shards have lower
+    // numbers than the one that can move, so a controller that moves shards in order gets stuck.
     await changeWithout(run, third, (now) => {
       const own = shardsOf(now, FIRST_GID);
       const [stuck, moving] = [own.slice(0, STUCK), own.slice(STUCK, STUCK + MOVING)];
       return given(given(now, stuck, third), moving, second);
     });
-    // Second case: the source is down.
+    // Second case: the group that should give up shards is down.
     await changeWithout(run, third, (now) => {
       const stuck = shardsOf(now, third).slice(0, STUCK);
       return given(given(now, stuck, FIRST_GID), shardsOf(now, second).slice(-MOVING), FIRST_GID);
@@ -85,8 +84,9 @@ async function changeWithout(
     const isStuck = from === dead || to === dead;
     const fate = isStuck ? 'is stuck' : from === to ? 'stays' : 'moves';
     t.count(`${isAnswered ? 'answered' : 'hung'}: ${fate}`);
-    // A blocked shard may still be served until it is frozen. A write accepted after the freeze
-    // would be reported as lost.
+    // Nothing is required of a shard whose move is blocked, because its old group may serve it
+    // until it is frozen. If that group accepts a write after the freeze, another check reports the
+    // write as lost.
     const late = (): Problem => ({
       kind: `${key} of shard ${shard}, which ${fate}, has no answer after ${WINDOW_MS} ms`,
       message:
@@ -115,7 +115,10 @@ async function changeWithout(
   await client.checkAll();
 }
 
-/** Gets all keys and puts as many other keys, using a separate client for each. */
+/**
+ * Concurrently gets every test key and writes the same number of other keys, with one client per
+ * key. Adds each key to `answered` when its operation returns.
+ */
 async function askAll(run: StartedRun, round: number, answered: Set<string>): Promise<void> {
   const gets = keys.map(async (key) => {
     await new ScriptedClient(run, `get ${key} #${round}`).check(key);

@@ -1,4 +1,7 @@
-/** Bugs that need a request between two steps of a move, in a service that exposes no state. */
+/**
+ * Tests that the scenario finds bugs which appear only if a request arrives between two steps of a
+ * shard move, even if the service does not expose its internal state.
+ */
 import { expect, test } from 'vitest';
 import type { Change } from '../../source-changes.ts';
 import { failedCheck, loadChanged } from '../../testing/node-changed-example.ts';

@@ -1,8 +1,9 @@
 /**
- * Requests during a shard move. On the lab's network a move takes a few ms, so random faults and
- * requests rarely fall between two of its steps. Here the links between servers are slow, and the
- * move is stopped at random moments. During a stop, clients use the shard and one of the
- * two groups is disturbed. No step depends on the names of messages or on who sends the shard.
+ * A scenario that sends requests in the middle of a shard move. On the lab's network a move takes
+ * only a few ms, so random faults and requests rarely fall between two of its steps. This scenario
+ * slows down the links between servers, and stops the move at random moments by holding back its
+ * messages. During each stop, clients use the shard, and the old or the new group may suffer a
+ * fault. The scenario does not depend on the names of messages or on which node sends the shard.
  */
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
 import {
@@ -28,26 +29,29 @@ const MOVES = 4;
 const MAX_STOPS_PER_MOVE = 5;
 const CLIENTS = 5;
 
-/** The extra latency between servers, and the longest time between two stops, in ms. */
+/**
+ * The minimum and maximum extra latency of messages among the servers and the controller, in ms.
+ */
 const HOP_MS = [4, 12] as const;
+/** The longest time that a shard move may proceed before it is stopped again, in ms. */
 const MAX_ADVANCE_MS = 45;
 
-/** How long clients use the shard at a stop before the move continues, in ms. */
+/** The longest wait after each client request while a shard move is stopped, in ms. */
 const SERVE_MS = 150;
-/** Enough puts to make a group take a snapshot. */
+/** The number of large puts that is enough to make a group take a snapshot. */
 const PUTS_PER_SNAPSHOT = 6;
 const PADDING = '.'.repeat(400);
 const FILL_MS = 1000;
 
-/** The time limit for operations while all links work. */
+/** The time limit for an operation while no messages are being held back or dropped, in ms. */
 const LIMIT_MS = 60_000;
 
 /**
- * The events at a stop:
- * - `requests`: only the clients' requests, which every stop has.
+ * What can happen while a shard move is stopped. Clients send requests in every case.
+ * - `requests`: nothing else happens.
  * - `restart`: a group takes a snapshot, and all its servers restart from it.
- * - `lost reply`: the group applies the next step, but the sender has to repeat it.
- * - `late request`: a client's request is held back until a later stop.
+ * - `lost reply`: a group applies the next step of the move, but its reply is lost.
+ * - `late request`: a client's request is held back until the move is stopped again.
  */
 const DISTURBANCES = ['requests', 'restart', 'lost reply', 'late request'] as const;
 
@@ -60,7 +64,7 @@ class MoveInterrupter {
   private key = keys[0]!;
   private readonly idle: ScriptedClient[];
   private readonly pending: Promise<void>[] = [];
-  /** Each function delivers the requests of a client that are being held back. */
+  /** One function per client whose requests are being held back. Calling it delivers them. */
   private readonly held: (() => void)[] = [];
   private isOver = false;
   private puts = 0;
@@ -94,7 +98,8 @@ class MoveInterrupter {
     const before = await this.finish(ctrler.query());
     const state = { isDone: false };
     const change = ctrler.tryTo(() => this.next(before)).then(() => void (state.isDone = true));
-    // A service that chooses the owners itself moves the shards after the change has returned.
+    // If the service assigns shards itself, its change returns before the shards have moved. The
+    // end of the move is then unknown, so always stop it the maximum number of times.
     const minStops = cluster.choosesOwners ? MAX_STOPS_PER_MOVE : 2;
     for (let stop = 0; stop < MAX_STOPS_PER_MOVE && (stop < minStops || !state.isDone); stop++) {
       await t.sleep(random.between(1, MAX_ADVANCE_MS));
@@ -104,7 +109,10 @@ class MoveInterrupter {
     t.count('changes');
   }
 
-  /** Returns a configuration in which the other group owns the key's shard. */
+  /**
+   * Returns the next configuration, which moves the shard of `this.key` to the other of the two
+   * groups.
+   */
   private next(config: ShardConfig): ShardConfig {
     const { cluster } = this.run;
     const [, second] = this.gids;
@@ -141,12 +149,16 @@ class MoveInterrupter {
     this.update(false);
     await t.sleep(random.between(0, SERVE_MS));
     for (const lift of resume) lift();
-    // This request enters a log right behind the next step of the move.
+    // Send one more request just as the move resumes, so that it enters a group's log right after
+    // the next step of the move.
     this.update(false);
     t.count('stops');
   }
 
-  /** Lets an idle client read the key and write it, without waiting for the result. */
+  /**
+   * Makes an idle client read `this.key` and then write it, without waiting for the result.
+   * @param isHeld if true, the network holds the write back until it is released through `held`
+   */
   private update(isHeld: boolean): void {
     const client = this.idle.shift();
     if (client === undefined) return;
@@ -162,7 +174,10 @@ class MoveInterrupter {
     this.pending.push(readAndWrite());
   }
 
-  /** Writes to a shard that stays in the group until it takes a snapshot, and restarts it. */
+  /**
+   * Makes group `gid` take a snapshot, and then restarts the group. The snapshot is triggered by
+   * large writes to a shard that is not moving.
+   */
   private async restartFromSnapshot(gid: Gid, config: ShardConfig): Promise<void> {
     const filler = new ScriptedClient(this.run, `filler${this.restarts++}`);
     const shardOfKey = (key: string): number => shardOf(key, config.shards.length);
@@ -174,7 +189,8 @@ class MoveInterrupter {
     };
     const filling = fill();
     this.pending.push(filling);
-    // A service may serve no shard at all during a move, so a timeout is not a failure.
+    // Ignore a timeout of these writes, because a service may block all of its shards during a
+    // move.
     await this.run.t.inTime(FILL_MS, filling);
     this.group(gid).restart();
     this.run.t.count('restarts');
@@ -187,7 +203,9 @@ class MoveInterrupter {
   private async finish<T>(work: Promise<T>): Promise<T> {
     await this.run.t.expectDone('an interrupted move finishes', LIMIT_MS, work, () => ({
       kind: 'no progress after an interrupted move',
-      message: `a move or a request was still pending ${LIMIT_MS / 1000} s after the last stop`,
+      message:
+        `a shard move or a client request was still pending ${LIMIT_MS / 1000} s after the ` +
+        'move was last interrupted',
     }));
     return await work;
   }

@@ -4,7 +4,7 @@ import { comesBackTooLate } from '../ctrler-comes-back.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
 /** Polling interval for shard ownership, in ms. It is shorter than any step of a move. */
-const LOOK_MS = 0.2;
+const POLL_MS = 0.2;
 const AWAY_MS = 2000;
 
 export const lateCtrler: ScriptedTest = {
@@ -22,10 +22,12 @@ export const lateCtrler: ScriptedTest = {
       .finally(() => void (stage.isOver = true));
     const hasMoved = (): boolean =>
       Array.from({ length: cluster.shards }).some((_, i) => cluster.ownership.servedBy(i) === gid);
-    // If the groups expose no view, no move is ever observed, and the change simply completes.
-    while (!hasMoved() && !stage.isOver) await t.sleep(LOOK_MS);
+    // Wait until the first shard has moved. If the groups do not expose their shards, no move is
+    // ever observed, and this loop ends when the whole change has completed.
+    while (!hasMoved() && !stage.isOver) await t.sleep(POLL_MS);
     t.count('held up', Number(!stage.isOver));
-    // Cut off only the store, so that the controller can still finish moving the shards.
+    // Cut the controller off from the configuration store only. It can still finish moving the
+    // shards, but cannot record that the change is complete.
     old.cutOff([STORE_SERVER]);
     await t.sleep(AWAY_MS);
     await comesBackTooLate(run, client, { old, work, gid });

@@ -2,21 +2,25 @@ import type { GetReply } from '../../../kvsrv/index.ts';
 import { shardOf } from '../../../shardkv/index.ts';
 import { addGroup, begin, keys, movesTo, type ScriptedTest, type ScriptRun } from '../scripted.ts';
 
-/** Delay of the duplicated requests, in ms. By then the shards have moved back. */
+/**
+ * How long the duplicates of the controller's requests are delayed, in ms. This leaves enough time
+ * for the shards to move back to their first group.
+ */
 const LATE_MS = 2000;
 const READ_MS = 2000;
 
 export const lateRequests: ScriptedTest = {
   name: 'shardkv/late-requests',
   description: 'all controller requests to groups are redelivered after the shards have moved back',
-  // Use `lan`, because the lab's network profiles never duplicate messages.
+  // Use the `lan` network profile, because the lab's profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, true),
 };
 
 /**
- * A group joins and the moved keys are overwritten. Then duplicates of all the controller's
- * requests arrive, which must have no effect.
+ * Lets a group join, and overwrites the keys of the shards that moved. Then delayed duplicates of
+ * all the controller's requests arrive, which must have no effect.
+ * @param isMovingBack if true, the group leaves again before the keys are overwritten
  */
 export async function moveTwice(run: ScriptRun, isMovingBack: boolean): Promise<void> {
   const { t, cluster, ctrler, client } = await begin(run);

@@ -1,7 +1,10 @@
 import { joined } from '../../../shardkv/index.ts';
 import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** Delay of the duplicated requests, in ms. By then two changes have finished. */
+/**
+ * How long the duplicates of the controller's requests are delayed, in ms. This leaves enough time
+ * for two configuration changes to finish.
+ */
 const LATE_MS = 6000;
 const MOVE_MS = 20_000;
 
@@ -15,7 +18,7 @@ export const lateWhileFrozen: ScriptedTest = {
   description:
     'requests from earlier moves are redelivered while their shards are frozen for the next ' +
     'move',
-  // Use `lan`, because the lab's network profiles never duplicate messages.
+  // Use the `lan` network profile, because the lab's profiles never duplicate messages.
   profile: 'lan',
   atLeast: { changes: 2, 'keys checked': 120 },
   async script(run) {

@@ -3,7 +3,8 @@ import { begin, type ScriptedTest } from '../scripted.ts';
 
 export const longOutage: ScriptedTest = {
   name: 'shardkv/long-outage',
-  description: 'a get and a put start two minutes before their clients can reach any server',
+  description:
+    'clients start a get and a put, but cannot reach any server for the next two minutes',
   async script(run) {
     const { t, cluster } = await begin(run);
     await outlastOutage(t, (env) => cluster.clerk(env));

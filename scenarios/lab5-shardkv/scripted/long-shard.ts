@@ -1,10 +1,14 @@
 import { joined, MAX_VALUE, shardOf } from '../../../shardkv/index.ts';
 import { addGroup, begin, movesTo, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
-/** Number of maximum-length values in one shard. Together they exceed the size of a log entry. */
+/**
+ * Number of maximum-length values that the test writes to one shard. Together they are too large
+ * for a single log entry.
+ */
 const LONG_KEYS = 20;
 /**
- * Range of the delay before the controller is cut off, in ms. It spans the shard's whole transfer.
+ * The minimum and maximum time from the start of the change until the controller is cut off, in ms.
+ * The range is wide enough that the cut can fall anywhere in the shard's transfer.
  */
 const CUT_OFF_MS = [20, 80] as const;
 const MOVE_MS = 20_000;
@@ -15,7 +19,7 @@ export const longShard: ScriptedTest = {
   description:
     'a shard larger than a log entry moves, and its controller is partitioned during the ' +
     'transfer',
-  // Use a high threshold, because snapshots that contain this shard are large.
+  // Take snapshots rarely, because each one contains the test's very large shard.
   maxRaftState: 1_000_000,
   async script(run) {
     const { t, cluster, client } = await begin(run);

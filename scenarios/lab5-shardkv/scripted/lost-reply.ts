@@ -19,8 +19,8 @@ interface Put {
 export const lostReply: ScriptedTest = {
   name: 'shardkv/lost-reply',
   description: "a put's reply is lost, its shard moves, and the put is retried at the new group",
-  // Use `lan`. On the lab's network, a cut that starts before the handler runs drops the request
-  // too.
+  // Use the `lan` network profile. The test cuts the link from the servers to the client in order
+  // to drop only the reply, but on the lab's network that cut would drop the request too.
   profile: 'lan',
   async script(run) {
     const { t, cluster, ctrler, client: reader } = await begin(run);
@@ -69,8 +69,8 @@ export const lostReply: ScriptedTest = {
         'expected "put once" with version 2',
     }));
 
-    // For the move back, the next configuration is stored before the clerk starts, so the clerk may
-    // know both owners of the shard.
+    // Repeat the test while the shard moves back. This time the controller stores the next
+    // configuration before the clerk starts, so the clerk may know both the old and the new owner.
     const second = new ScriptedClient(run, 'deaf too');
     ctrler.cutOff(cluster.group(gid).ids);
     const leaving = ctrler.leave(gid);

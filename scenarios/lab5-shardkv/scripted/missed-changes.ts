@@ -9,7 +9,9 @@ const BACK_MS = 2000;
 
 export const missedChanges: ScriptedTest = {
   name: 'shardkv/missed-changes',
-  description: 'one server per group misses changes, and so does a whole group; all must catch up',
+  description:
+    'first one server per group, and then a whole group, is down during configuration changes; ' +
+    'all must catch up',
   atLeast: { changes: 20, crashes: 12, 'shards moved': 50, operations: 300, 'keys checked': 200 },
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);
@@ -18,7 +20,8 @@ export const missedChanges: ScriptedTest = {
     await ctrler.join(second, third);
     const workers = startWorkers(run, WORKERS);
     for (let server = 0; server < GROUP_SIZE; server++) {
-      // Swap which server is down, so that the restarted one is immediately needed for a majority.
+      // Shut down the next server of each group, which also restarts the previous one. The group
+      // then has a majority only if the restarted server catches up.
       for (const gid of gids) cluster.group(gid).shutDown([server]);
       for (const gid of [second, third]) {
         await ctrler.leave(gid);

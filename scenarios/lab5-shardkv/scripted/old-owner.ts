@@ -2,12 +2,16 @@ import { shardOf } from '../../../shardkv/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { addGroup, begin, keys, movesTo, ScriptedClient, type ScriptedTest } from '../scripted.ts';
 
-/** How long the reader continues after the put has returned, in ms. */
+/**
+ * How long one client keeps sending gets to the deposed leader after another client has overwritten
+ * the key, in ms.
+ */
 const READING_MS = 200;
 
 /**
- * Isolates a group's leader with a reading client, while a shard moves away and is written at its
- * new owner. The old leader does not know about the move and must not serve the stale value.
+ * Isolates a group's leader together with a client that keeps reading a key. Meanwhile the key's
+ * shard moves to another group, where the key is overwritten. The isolated leader does not know
+ * about the move, and must not return the stale value.
  */
 export const oldOwner: ScriptedTest = {
   name: 'shardkv/old-owner',

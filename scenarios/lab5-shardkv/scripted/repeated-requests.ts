@@ -3,8 +3,10 @@ import { moveTwice } from './late-requests.ts';
 
 export const repeatedRequests: ScriptedTest = {
   name: 'shardkv/repeated-requests',
-  description: 'all controller requests to groups are redelivered after further puts',
-  // Use `lan`, because the lab's network profiles never duplicate messages.
+  description:
+    "duplicates of the controller's requests arrive after clients have overwritten the moved " +
+    'keys',
+  // Use the `lan` network profile, because the lab's profiles never duplicate messages.
   profile: 'lan',
   script: (run) => moveTwice(run, false),
 };

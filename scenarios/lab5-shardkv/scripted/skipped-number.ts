@@ -24,7 +24,8 @@ export const skippedNumber: ScriptedTest = {
         `completed nor rejected within ${TRIED_MS} ms`,
     }));
     const { result } = await work;
-    // The course's controllers return no result, and may accept any higher number.
+    // Exempt controllers that return no result (`isUntold`), as those in Go do. The course allows
+    // them to accept any higher configuration number.
     const isMade = result.err === 'OK' && result.isUntold !== true;
     t.expect('a change that skips a number is refused', !isMade, () => ({
       kind: `configuration ${next.num + 1} was made right after ${now.num}`,

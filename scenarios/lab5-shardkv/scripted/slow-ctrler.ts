@@ -8,7 +8,9 @@ const END_MS = 20_000;
 
 export const slowCtrler: ScriptedTest = {
   name: 'shardkv/slow-ctrler',
-  description: 'entire changes complete between any two accesses of a slow controller to the store',
+  description:
+    'one controller is so slow that another completes whole changes between two of its ' +
+    'accesses to the configuration store',
   profile: 'lan',
   async script(run) {
     const { t, cluster, ctrler, client } = await begin(run);
