@@ -10,15 +10,17 @@ const INVARIANTS = readdirSync(packageFile('scenarios/lab3-raft/invariants')).fl
 });
 
 /**
- * For each invariant that is never the first to catch a bug, a bug and scenario that violate it.
+ * Some Raft invariants are never the first check to fail for any known bug. This table maps each of
+ * them to the ID of a bug and the name of a scenario that violate it.
  */
 const TRIPPED_BY: Readonly<Record<string, readonly [string, string]>> = {
   'State Machine Safety': ['R8', 'raft/chaos-5'],
 };
 
 /**
- * The scenario, seed count and check that catch each bug when servers expose no view. R39 cannot be
- * caught that way, as docs/known-bugs.md explains.
+ * How each known bug is caught if the servers do not expose their internal state: the scenario, the
+ * number of seeds that it needs, and the check that fails. Bug R39 cannot be caught that way, as
+ * docs/known-bugs.md explains.
  */
 const FROM_OUTSIDE: Readonly<Record<string, readonly [string, number, RegExp]>> = {
   R1: ['raft/stale-candidates', 4, /^a leader within 5 s$/],

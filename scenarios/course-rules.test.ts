@@ -22,7 +22,7 @@ test('every official test supports rules=course', () => {
   expect(without.map(({ name }) => name)).toEqual([]);
 });
 
-/** A correct Raft, except that its view reports a commit index that is too high. */
+/** A correct Raft, except that the internal state that it exposes has too high a commit index. */
 const odd: MakeRaft = Object.assign(
   (...args: Parameters<MakeRaft>) => {
     const raft = makeRaft(...args);
@@ -108,7 +108,8 @@ test('a bug that fails the course test also fails with rules=course', async () =
   expect(result.check).toBe('agreement within 10 s');
 });
 
-// The course's test reads 22 keys per round, so it passes if 88 gets take less than 4 s.
+// The course's test requires 100 gets, but reads 22 keys per round and checks its 4 s deadline only
+// between rounds. It therefore passes if the first four rounds (88 gets) take less than 4 s.
 test.each([
   [44.5, 'pass'],
   [46, 'violation'],

@@ -95,7 +95,10 @@ function invariantNames(): string[] {
   );
 }
 
-/** Returns the check names that do not appear as a string literal in an assertion call. */
+/**
+ * Returns the names of the checks that `checksIn` cannot find in the source code: the scenarios'
+ * history checks and the Raft invariants.
+ */
 function otherNames(): string[] {
   const judges = packs.flatMap(({ scenarios }) => scenarios.flatMap(({ checks }) => checks));
   return [...judges.map(({ name }) => name), ...invariantNames()];
@@ -158,7 +161,8 @@ describe('hints', () => {
         .filter((file) => file.endsWith('.ts') && !/(hints|\.test)\.ts$/.test(file))
         .map((file) => readFileSync(new URL(file, root), 'utf8'));
     });
-    // Remove the hints' own lists of check names, so that a hint cannot vouch for itself.
+    // Remove the `checks` lists of the hints from the source text. Otherwise a misspelled check
+    // name in a hint would be found in that same hint.
     const text = sources.join('\n').replaceAll(/\bchecks: \[\s*['"][^\]]*\]/g, '');
     const isNamed = (name: string): boolean =>
       text.includes(`'${name}'`) || text.includes(`"${name}"`);

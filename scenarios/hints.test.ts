@@ -103,9 +103,10 @@ const asksOne: MakeReplicatedKvClerk = (env, peers) =>
   makeReplicatedKvClerk(env, peers.slice(0, 1));
 
 /**
- * For each bug: the scenario that exposes it, the buggy layers, and a pattern the hint must match.
+ * For each bug: the scenario that exposes it, the buggy components, and a pattern that the
+ * resulting hint must match.
  */
-const MISTAKES: Readonly<Record<string, readonly [scenario: string, Layers, asks: RegExp]>> = {
+const BUGS: Readonly<Record<string, readonly [scenario: string, Layers, asks: RegExp]>> = {
   'a handler that waits while it holds a lock': [
     'mapreduce/job-count',
     { makeCoordinator: locked },
@@ -143,8 +144,8 @@ const MISTAKES: Readonly<Record<string, readonly [scenario: string, Layers, asks
   ],
 };
 
-test.each(Object.keys(MISTAKES))('%s has a hint that asks about it', async (mistake) => {
-  const [name, layers, asks] = MISTAKES[mistake]!;
+test.each(Object.keys(BUGS))('%s has a hint that asks about it', async (bug) => {
+  const [name, layers, asks] = BUGS[bug]!;
   const scenario = registry.scenario(name);
   const { result } = await runScenario(scenario, 1, { layers });
 

@@ -1,4 +1,7 @@
-/** Checks the views, lessons and challenges of every pack against the runs that they describe. */
+/**
+ * Checks that the viewer panels, lessons and challenges of every lab and system match what happens
+ * in the runs that they describe.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
@@ -22,7 +25,10 @@ interface ViewedRun extends SpecOutcome {
   readonly cluster: ClusterData;
 }
 
-/** Runs a spec as the playground does, and asserts that it causes no warning or broken label. */
+/**
+ * Executes a run as the browser playground does. Asserts that it produces no warning, and that no
+ * label in the viewer contains text such as `undefined` or `NaN`.
+ */
 async function view(spec: RunSpec): Promise<ViewedRun> {
   const run = await executeSpec(registry, parseRunSpec(spec), 'picture', platform);
   const cluster = clusterData(run.report, registry.viewsOf(spec.scenario));
@@ -37,7 +43,8 @@ async function view(spec: RunSpec): Promise<ViewedRun> {
 }
 
 /**
- * Returns true if a node had the given state by `byMs`. Fields persist until they are overwritten.
+ * Returns true if the trace shows that `node` had all the given field values at once, at some time
+ * up to `byMs`. A field keeps its value until a later trace record changes it.
  */
 function hasShown({ report }: SpecOutcome, { node, fields, byMs }: Shown): boolean {
   let state: Readonly<Record<string, unknown>> = {};

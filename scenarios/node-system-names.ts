@@ -1,7 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { packageFile } from '../harness/files/node-package-file.ts';
 
-/** Returns the names of the systems that a user can implement, which are those with a skeleton. */
+/**
+ * Returns the names of the systems that a user can implement, which are those with starter code.
+ */
 export function systemNames(): string[] {
   const skeletons = readdirSync(packageFile('examples/skeletons'));
   return readdirSync(packageFile('systems'))

@@ -1,6 +1,6 @@
 /**
- * A bug outside the catalogue of known bugs, inserted into an independent implementation. The
- * grading scenarios must catch each one within the seeds that a grade runs.
+ * Inserts bugs that are not in the catalogue of known bugs into the example solutions. The graded
+ * scenarios must catch each bug within the number of seeds that the `grade` command runs.
  */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../harness/define/plan.ts';
@@ -540,7 +540,7 @@ const planted: readonly Planted[] = [
 ];
 
 const registry = new Registry(packs);
-/** The unmodified examples, by file. */
+/** A cache of the example solutions without any inserted bug, by file name. */
 const own = new Map<string, Promise<UserCode>>();
 
 test.each(planted)('$bug', async ({ bug, file, find, replace, shows, params, schedule }) => {
@@ -566,7 +566,7 @@ test.each(planted)('$bug', async ({ bug, file, find, replace, shows, params, sch
   expect(seed).toBeLessThanOrEqual(seeds);
 });
 
-/** Returns the minimum number of seeds that a grade runs for a scenario. */
+/** Returns the minimum number of seeds that the `grade` command runs for a scenario. */
 function gradedWith(scenario: string): { seeds: number } {
   const beyond = packs.flatMap((pack) => pack.beyond ?? []);
   const weights = beyond.filter((one) => one.scenario === scenario).map((one) => one.weight ?? 1);

@@ -1,4 +1,7 @@
-/** Checks that the table of fault kinds in docs/faults.md matches what the scenarios draw. */
+/**
+ * Checks that the table of fault kinds in docs/faults.md matches the faults that scenarios
+ * generate.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
@@ -20,18 +23,19 @@ const rows = section
 const SEEDS = 60;
 
 test('the table lists exactly the faults that each scenario generates', () => {
-  // Each row lists the fault kinds that its scenarios add to those of the rows above.
-  const said: string[] = [];
+  // The table is cumulative: the scenarios of a row generate that row's fault kinds and those of
+  // all rows above it.
+  const documented: string[] = [];
   expect(rows.flatMap(([, scenarios = []]) => scenarios)).toHaveLength(6);
   for (const [, scenarios = [], kinds = []] of rows) {
-    said.push(...kinds);
+    documented.push(...kinds);
     for (const name of scenarios) {
       const drawn = new Set<string>();
       for (let seed = 1; seed <= SEEDS; seed++) {
         const { faults } = makePlan(registry.scenario(name), String(seed));
         for (const { kind } of faults) drawn.add(kind);
       }
-      expect([name, said.toSorted()]).toEqual([name, [...drawn].toSorted()]);
+      expect([name, documented.toSorted()]).toEqual([name, [...drawn].toSorted()]);
     }
   }
 });

@@ -71,7 +71,7 @@ const others = OTHERS.flatMap(({ lab, impl, seeds }) =>
 );
 
 describe.each<{ whose: string; rows: Row[] }>([
-  { whose: 'ours', rows: ours },
+  { whose: 'the reference implementation', rows: ours },
   { whose: 'an independent implementation', rows: others },
 ])('with $whose', ({ rows }) => {
   test.each(rows)('$seeds seeds of $spec.scenario', { timeout: 3_600_000 }, async (row) => {

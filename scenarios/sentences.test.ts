@@ -1,5 +1,6 @@
 /**
- * Checks the protocol READMEs' tables, which map each rule to a function, a test and a known bug.
+ * Checks the table in each protocol's README, which maps every rule of the protocol to the function
+ * that implements it, a test and a known bug.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +11,10 @@ import { Registry } from '../harness/define/registry.ts';
 const root = join(import.meta.dirname, '..');
 const registry = new Registry(packs);
 
-/** Returns the concatenated test files of a folder if `isTest`, or else its other sources. */
+/**
+ * Returns the concatenated source code of a folder: its test files if `isTest` is true, and
+ * otherwise all other TypeScript files.
+ */
 function sourcesOf(folder: string, isTest: boolean): string {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && file.endsWith('.test.ts') === isTest)

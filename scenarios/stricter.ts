@@ -39,8 +39,8 @@ export const stricter: readonly string[] = [
 ];
 
 /**
- * Returns the network settings for a test that measures speed. The course's network has no latency
- * apart from the cost of a call, so with `rules=course` a round trip takes 0.2 ms, not 1.1 ms.
+ * Returns the network settings for a test that measures speed. The course's simulated network has
+ * almost no latency, so with `rules=course` a round trip takes 0.2 ms instead of the usual 1.1 ms.
  */
 export function speedTestNetwork(params: unknown): { readonly network?: NetworkSettings } {
   return hasCourseRules(params) ? { network: { latencyUs: [50, 150] } } : {};
@@ -49,8 +49,8 @@ export function speedTestNetwork(params: unknown): { readonly network?: NetworkS
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
 /**
- * Wraps a tester for a checker that the course does not have. With `rules=course`, the wrapper
- * ignores all assertions but still records counts and probes.
+ * Wraps a tester for use by checks that the course's tests do not have. With `rules=course`, the
+ * wrapper ignores all assertions, but still records activity counts and coverage probes.
  */
 export function beyondCourse(t: Judge & Pick<Tester<unknown, unknown>, 'params'>): Judge {
   if (!hasCourseRules(t.params)) return t;

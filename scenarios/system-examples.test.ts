@@ -1,6 +1,7 @@
 /**
- * The solutions in examples/systems/ use only the contracts. They must pass the graded scenarios,
- * and those scenarios must catch bugs that are inserted into them.
+ * Tests the example solutions in examples/systems/, which use only each system's public interfaces.
+ * They must pass the graded scenarios, and those scenarios must catch bugs that are inserted into
+ * the solutions.
  */
 import { expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';

@@ -31,8 +31,8 @@ describe('the stored regressions', () => {
     const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
 
     expect(result).toSatisfy((found: RunResult) => isSameFailure(expected, found));
-    // An override that matches no message means that the plan no longer reproduces the original
-    // run.
+    // A saved plan can override what happens to individual messages. If an override matches no
+    // message, the plan no longer reproduces the original run.
     expect(unmatchedOverrides).toBe(0);
   });
 

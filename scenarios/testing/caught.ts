@@ -1,4 +1,6 @@
-/** The registry used to test that scenarios catch the labs' known bugs. */
+/**
+ * Lists which scenarios catch each known bug of the labs, and provides a helper that verifies it.
+ */
 import { expect } from 'vitest';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
@@ -17,7 +19,10 @@ export const specimens: readonly Specimen[] = registry.specimens.filter(
   ({ lab }) => lab !== undefined,
 );
 
-/** How a bug is caught: within how many seeds, by which check, and with which seed to try first. */
+/**
+ * How a scenario catches a bug: it fails for one of the seeds 1 to `within`, and the name of the
+ * failing check matches `check`. `seed` is known to fail, so it is tried first.
+ */
 type Caught = readonly [within: number, check: RegExp, seed?: number];
 
 export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> = {

@@ -6,7 +6,7 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';
 import { registry } from './caught.ts';
 
-/** Scenarios that are excluded because they measure the heap and are slow. */
+/** Scenarios that the plan replay tests skip, because they measure the heap and are slow. */
 const MEASURED = ['kv/memory-many-clerks', 'kv/memory-many-clerks-2025', 'raft/hour'];
 
 /** The scenarios that are fast enough for a test to run each plan twice. */

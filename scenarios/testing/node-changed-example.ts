@@ -7,7 +7,7 @@ import { runScenario } from '../../testing/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';
 import { type Change, withChanges } from '../source-changes.ts';
 
-/** The seeds that `grade` runs for each unit of a scenario's weight. */
+/** The `grade` command runs this many seeds of a scenario, multiplied by the scenario's weight. */
 const GRADED_SEEDS = 10;
 
 /** Loads a file of the package, such as `examples/raft-async.ts`, with changes to its source. */

@@ -54,8 +54,8 @@ async function run(name: string, { seeds, impl, params = {} }: Runs): Promise<Ru
 }
 
 /**
- * Asserts that all runs passed and reached the activity in `least`. A pass with little activity
- * would prove little.
+ * Asserts that all runs passed, and that their activity counters add up to at least the values in
+ * `least`. This ensures that a scenario does not pass merely because little happened.
  */
 export function expectPass(
   scenario: string,
