@@ -23,14 +23,15 @@ export function applier(
   take: (message: ApplyMessage) => void,
   { isSynchronous, pauseMs }: ApplierOptions,
 ): Apply {
-  // Use a linked list. A restarted server applies its whole log at once, and shifting a long array
-  // takes linear time.
+  // The queue is a linked list, not an array. A restarted server queues its whole log at once, and
+  // each `shift` of such a long array would take linear time.
   let first: Queued | undefined;
   let last: Queued | undefined;
   const takeNext = (): void => {
     const { message, taken } = first!;
     take(message);
-    // Dequeue only now, so that a message added during `take` does not start a second delivery.
+    // Remove the message only after the service has handled it. If the queue were empty during
+    // `take`, a message added by the service's call into Raft would start a second delivery loop.
     first = first!.next;
     const isLast = first === undefined;
     taken();

@@ -33,9 +33,10 @@ export type ApplyMessage =
     };
 
 /**
- * Delivers a message to the service. Messages are queued in order, and the service handles each in
- * a separate event, never inside a Raft call. The promise resolves once the service has handled the
- * message. A synchronous Raft gets no promise, but can pass `taken`, which is called at that point.
+ * Delivers a message from Raft to the service. Messages are queued in order, and the service
+ * handles each in a separate event, never inside a Raft call. The returned promise resolves once
+ * the service has handled the message. A Raft that sets `isSynchronous` gets no promise. It can
+ * instead pass the callback `taken`, which is called once the service has handled the message.
  */
 export type Apply = (message: ApplyMessage, taken?: () => void) => Promise<void> | undefined;
 
@@ -51,11 +52,14 @@ export interface Persister {
   /** Returns the saved state followed by everything appended since. Initially empty. */
   readState(): string;
   readSnapshot(): string | undefined;
-  /** Returns the length of the state in ASCII bytes, which the official tests limit. */
+  /** Returns the size of the persisted Raft state in bytes. The course's tests limit this size. */
   stateSize(): number;
 }
 
-/** A Raft server. `start`, `getState` and `snapshot` are called in events of its node. */
+/**
+ * A Raft server. `start`, `getState` and `snapshot` must be called from code that runs on the
+ * server's own simulated node.
+ */
 export interface Raft {
   /**
    * Starts agreement on a command if this server is the leader, and returns immediately. There is
@@ -88,7 +92,10 @@ export interface ServerState {
   readonly leader?: number | undefined;
 }
 
-/** A live view of a server's state, with the names from Figure 2 of the paper. Do not retain it. */
+/**
+ * Read-only access to a server's state, with the field names from Figure 2 of the paper. The values
+ * change as the server runs, so copy any value that you need later.
+ */
 export interface RaftView {
   readonly role: Role;
   readonly currentTerm: number;
@@ -104,17 +111,27 @@ export interface RaftView {
   /** When the election timer expires, in ms of `env.monotonic()`. Optional, for the viewer. */
   readonly electionDeadline?: number;
   /**
-   * For a Raft whose service takes snapshots that the tester cannot observe. Registers a function
-   * to call in the middle of an event, before entries that were added in that event are compacted.
+   * Registers a callback that runs just before the log is compacted. Without the callback, an entry
+   * that is appended and compacted within one simulator event could never be checked. Only needed
+   * if the tester cannot observe the snapshots that the service takes.
    */
   readonly beforeCuts?: (look: () => void) => void;
-  /** Set if the view is read from the memory of a Go program, and says how far it is reliable. */
+  /**
+   * Set if this view is built by reading the memory of a Raft written in Go. The fields describe
+   * how reliable the values in the view are.
+   */
   readonly inspection?: {
     /** True if the server is in the middle of an update, so that the view shows an older state. */
     readonly isStale: boolean;
-    /** True if the log and its indexes may be misread. The invariants on logs are then off. */
+    /**
+     * True if the log and its indexes may have been read incorrectly from the Go program's memory.
+     * The invariants that check the log are then skipped.
+     */
     readonly isLogUncertain: boolean;
-    /** True if the service above Raft is one of Faultlab's, which counts snapshots by itself. */
+    /**
+     * True if the service on top of Raft is Faultlab's own, so that the tester can observe the
+     * snapshots that the service takes.
+     */
     readonly isServiceObserved: boolean;
   };
 }
@@ -130,8 +147,8 @@ export interface LogView {
   /** Index of the last entry. Equals `snapshotIndex` if no entries follow the snapshot. */
   readonly lastIndex: number;
   /**
-   * Number of times that the log was truncated. While this is unchanged, an observer does not need
-   * to reread entries that it has already seen.
+   * Number of times that the log was truncated. As long as this number is unchanged, existing
+   * entries are unchanged too, so a caller only needs to read the new ones.
    */
   readonly truncations: number;
   /**
@@ -150,22 +167,23 @@ export interface LogView {
  */
 export interface MakeRaft {
   /**
-   * True if Raft may persist data of its own around the service's snapshot, as the course allowed
-   * in 2021. Default: false.
+   * True if the snapshot that Raft persists may contain Raft's own data in addition to the
+   * service's snapshot, as the 2021 version of the course allowed. Default: false.
    */
   readonly mayWrapSnapshot?: boolean;
   (env: Env, peers: readonly Peer[], me: number, persister: Persister, apply: Apply): Raft;
   /** True if the server creates no promises. The simulator can then run it many times faster. */
   readonly isSynchronous?: boolean;
   /**
-   * An optional variant that stores its state directly on `env.disk`, using fsync, and never writes
-   * through the persister that it is given. It must store the snapshot where a {@link Persister}
-   * finds it when the service starts.
+   * An optional variant of this Raft that writes its state directly to `env.disk`, using fsync, and
+   * never writes through the persister that it is given. The variant must store snapshots in the
+   * files that {@link Persister} reads, because the service loads its snapshot from the persister
+   * at startup.
    */
   readonly onDisk?: MakeRaft;
 }
 
-/** The replaceable layer of lab 3. A user's file exports it under this name. */
+/** The export that a user's file must provide to replace the reference Raft (lab 3). */
 export interface RaftLayers {
   readonly makeRaft: MakeRaft;
 }

@@ -9,10 +9,13 @@ import { diskPersister } from './storage/disk-persister.ts';
 import { diskStorage, type StateDisk } from './storage/disk-storage.ts';
 
 interface Seen {
-  /** The commands that `start` accepted, and those that were applied, keyed by `index/term`. */
+  /**
+   * `started` holds the commands that `start` accepted, and `applied` the commands that were
+   * applied. Both are keyed by `index/term`.
+   */
   readonly started: Map<string, Set<unknown>>;
   readonly applied: Map<string, Set<unknown>>;
-  /** For each term, the incarnations that were its leader. */
+  /** For each term, the incarnation numbers with which the server was leader in that term. */
   readonly led: Map<number, Set<number>>;
 }
 
@@ -35,7 +38,8 @@ function durableOf(world: World, id: string): Durable {
 async function alone(seed: number, disk: string): Promise<Seen> {
   const faults: FaultAction[] = [
     { id: 'slow', kind: 'disk-slow', atMs: 0, node: 's0', extraMs: [1, 20] },
-    // Some crashes come before the vote is durable, which takes 400-800 ms and two fsyncs.
+    // Crash six times, 400-900 ms into each second. An election takes a 400-800 ms timeout plus two
+    // fsyncs, so some crashes come before the server's vote for itself is durable.
     ...Array.from({ length: 6 }, (_, i): FaultAction => {
       const atMs = 1000 * i + 400 + ((seed * 37 + i * 101) % 500);
       return { id: `c${i}`, kind: 'crash', atMs, untilMs: atMs + 1, node: 's0' };
@@ -81,7 +85,7 @@ describe.each(['lossy', 'torn', 'reordered'])('a cluster of one (%s)', (disk) =>
     for (let seed = 1; seed <= 10; seed++) {
       const seen = await alone(seed, disk);
       for (const lives of seen.led.values()) expect(lives.size).toBe(1);
-      // Therefore `start` never returns the same index and term twice.
+      // `start` never assigns the same index and term to two different commands.
       for (const commands of seen.started.values()) expect(commands.size).toBe(1);
       for (const [place, commands] of seen.applied) {
         expect([...commands]).toEqual([...(seen.started.get(place) ?? [])]);
@@ -136,6 +140,7 @@ test('an entry committed by two of three servers is durable on both', async () =
 
   expect(world.failure).toBeUndefined();
   expect(committed).toBeGreaterThan(100);
-  // Make sure that there were entries that could have been counted too early.
+  // Check that the test is meaningful: a log often had entries that were not durable yet, which a
+  // buggy server could have counted as replicated.
   expect(behind).toBeGreaterThan(100);
 });

@@ -7,8 +7,8 @@ import { persisterStorage } from './storage/persister-storage.ts';
 import type { Storage } from './storage/storage.ts';
 
 /**
- * How a server uses its disk, the network, its clock and its service. A known bug can replace any
- * of these.
+ * The functions through which a Raft server uses its disk, the network, its clock and its service.
+ * Tests override one of them to inject a bug.
  */
 export interface Ports {
   /** Persists a step's changes. None of its effects may be visible before `done` is called. */
@@ -38,8 +38,9 @@ export interface Ports {
 }
 
 /**
- * Range of election timeouts, in ms. It spans several heartbeats, so one lost heartbeat is
- * harmless, and is wide enough that one server usually times out before the others (§5.2, §9.3).
+ * Range of election timeouts, in ms. The minimum spans several heartbeats, so one lost heartbeat is
+ * harmless. The range is wide enough that one server usually times out well before the others
+ * (§5.2, §9.3).
  */
 const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
@@ -53,7 +54,8 @@ export const ports: Ports = {
   electionTimeoutMs: ({ random }) => random.between(...ELECTION_TIMEOUT_MS),
   // Use the monotonic clock, because a clock that is set back must not delay elections.
   elapsedMs: (env) => env.monotonic(),
-  // Round up to at least 1 ms, or a tiny remainder would fire at the same instant forever.
+  // Sleep at least 1 ms. A tiny remaining time could round to zero, and the timer would then fire
+  // again and again without virtual time advancing.
   napMs: (leftMs) => Math.max(1, Math.ceil(leftMs)),
   // Ten times per second, the highest rate that the labs allow.
   heartbeatMs: 100,

@@ -21,7 +21,7 @@ class Bench {
   readonly sent: Sent[] = [];
   readonly applied: ApplyMessage[] = [];
   readonly persister = new MemoryPersister();
-  /** The range of each random draw. Draws always return the minimum. */
+  /** The range of each random number that the server requested. The fake always returns `from`. */
   readonly drawn: [from: number, to: number][] = [];
   /** Writes that are not yet durable, if the disk is slow. */
   readonly unwritten: (() => void)[] = [];
@@ -102,7 +102,8 @@ describe('timers', () => {
     const bench = new Bench().boot();
     bench.until(400 + 400);
     bench.handle('AppendEntries', { term: 3, ...heartbeat });
-    // One draw at startup, two for elections, and one for the leader's heartbeat.
+    // Four timeouts are drawn: one at startup, one for each of two elections, and one when the
+    // leader's heartbeat arrives.
     expect(bench.drawn).toEqual([1, 2, 3, 4].map(() => [400, 800]));
   });
 

@@ -14,8 +14,8 @@ import type { Storage } from './storage/storage.ts';
 const MAX_COMMAND_BYTES = 1 << 20;
 
 /**
- * A Raft server, which connects the synchronous core to a clock, a network, a disk and a service. A
- * step's effects are held back until all earlier changes are durable.
+ * A Raft server, which connects the Raft core (a pure state machine) to a clock, a network, a disk
+ * and a service. It holds back outgoing messages until all earlier state changes are durable.
  */
 class Server {
   private readonly env: Env;
@@ -81,7 +81,10 @@ class Server {
     };
   }
 
-  /** Runs one step of the core. `released` is called once its effects may become visible. */
+  /**
+   * Passes one input to the Raft core. `released` is called once the resulting state changes are
+   * durable, so that a reply can be sent.
+   */
   private take(input: Input, released?: (effects: Effects) => void): Effects {
     const { state } = this.core;
     const effects = this.core.step(input);
@@ -124,7 +127,8 @@ class Server {
   }
 
   /**
-   * Keeps a single timer that checks the deadline when it fires, which is cheaper than cancelling.
+   * Sleeps until the election deadline, starts an election unless the deadline has moved, and
+   * repeats. This is cheaper than cancelling and setting a timer for every heartbeat.
    */
   private watchElectionTimer(): void {
     const { env, ports } = this;
@@ -150,15 +154,18 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The replaceable parts of a Raft server. Tests override one rule or port to inject a bug. */
+/**
+ * The replaceable parts of a Raft server: its protocol decisions (`rules`) and its I/O (`ports`).
+ * Tests override one function to inject a bug.
+ */
 export interface Parts {
   readonly rules: Rules;
   readonly ports: Ports;
 }
 
 /**
- * Builds a Raft from the given rules and ports. It uses the labs' persister, and has an `onDisk`
- * variant.
+ * Builds a Raft from protocol decisions (`rules`) and I/O functions (`ports`). The result stores
+ * its state through a `Persister`. Its `onDisk` variant writes to the node's disk directly.
  */
 export function raftOf({ rules, ports }: Parts): MakeRaft & Pick<Parts, 'rules'> {
   const make: MakeRaft = (env, peers, me, persister, apply) =>

@@ -11,15 +11,16 @@ export interface Changes {
   /** A new snapshot. If set, the whole state must be rewritten together with it. */
   readonly snapshot: string | undefined;
   /**
-   * The last log index after the changes. Pass it to the `Persisted` input once they are durable.
+   * The last log index after these changes. Once the changes are durable, the caller passes this
+   * index back to the core in a `Persisted` input.
    */
   readonly lastIndex: number;
   readonly term: number;
 }
 
 /**
- * The actions that a step requests. `persist` must be durable before any other effect becomes
- * visible outside the server.
+ * The actions that the server must perform after one step of the Raft core. The changes in
+ * `persist` must be durable before any other action becomes visible outside the server.
  */
 export interface Effects {
   readonly persist: Changes | undefined;

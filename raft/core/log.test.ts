@@ -16,7 +16,10 @@ const change: fc.Arbitrary<Change> = fc.tuple(
   fc.nat(9),
 );
 
-/** Applies a change to both the log and the model. `at` is taken modulo the valid range. */
+/**
+ * Applies a generated change to both the log and the model. `at` is a random number that selects
+ * the log index to change.
+ */
 function applyChange(log: Log, model: Model, [kind, at]: Change): void {
   const { terms, snapshotIndex } = model;
   const index = snapshotIndex + 1 + (at % (terms.length - snapshotIndex + 1));
@@ -33,7 +36,8 @@ function applyChange(log: Log, model: Model, [kind, at]: Change): void {
     log.compact(index, terms[index - 1]!);
     model.snapshotIndex = index;
   } else if (kind === 'reset') {
-    // The snapshot has a later term, and ends past the log or at a conflicting entry.
+    // Choose the snapshot's last index: either past the end of the log, or at an existing entry.
+    // The snapshot gets a later term than any entry, so it conflicts with that entry.
     const last = at < 5 ? terms.length + 1 + at : index;
     const term = (terms.at(-1) ?? 1) + 1;
     log.reset(last, term);

@@ -74,7 +74,7 @@ export class Log implements LogView {
 
   /** Discards the entries up to `index`, which a snapshot now covers, and keeps the rest. */
   compact(index: number, term: number): void {
-    // A copy, so that the memory of the dropped entries is freed.
+    // `slice` copies the remaining entries, so that the discarded ones can be garbage collected.
     this.entries = this.entries.slice(index - this.snapshotIndex);
     this.snapshotIndex = index;
     this.snapshotTerm = term;
@@ -82,7 +82,8 @@ export class Log implements LogView {
 
   /** Discards the whole log in favour of a snapshot that ends at `index`. */
   reset(index: number, term: number): void {
-    // A log that ends before the snapshot may be a prefix of it, so that is not a truncation.
+    // Count a truncation only if the log reaches `index`. A shorter log may simply be a prefix of
+    // the history that the snapshot covers.
     if (index <= this.lastIndex) this.truncations++;
     this.entries = [];
     this.snapshotIndex = index;

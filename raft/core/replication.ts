@@ -28,9 +28,9 @@ export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
     step.reply = { term, success: false };
     return;
   }
-  // A candidate recognizes the leader of its own term (§5.2).
+  // A candidate that hears from the leader of its own term becomes a follower (§5.2).
   stepDown(step, term);
-  // "So follower can redirect clients" (Figure 2).
+  // Remember the leader's id, "so follower can redirect clients" (Figure 2).
   state.leaderId = args.leaderId;
   restartTimerOn(step, 'current leader');
   if (!rules.passesConsistencyCheck(state, args)) {
@@ -38,7 +38,8 @@ export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
     return;
   }
   merge(step, args);
-  // Clamp to the end of the log, in case a buggy rule returns an index with no entry to apply.
+  // Never commit past the end of the log, even if an injected bug makes `followerCommitIndex`
+  // return a larger index.
   state.commitIndex = Math.min(rules.followerCommitIndex(state, args), state.log.lastIndex);
   step.applyCommitted();
   step.reply = { term, success: true };
@@ -56,7 +57,7 @@ export function entriesAnswered(
   if (progress.sendingTo === args.prevLogIndex + args.entries.length) {
     progress.sendingTo = undefined;
   }
-  // The next heartbeat tries again.
+  // The RPC failed. The next heartbeat sends the entries again.
   if (reply === undefined) return;
   if (reply.success) {
     progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
@@ -68,7 +69,8 @@ export function entriesAnswered(
   if (args.prevLogIndex <= progress.matchIndex) return;
   const next = rules.nextIndexAfterConflict(state, from, args, reply);
   progress.nextIndex = Math.max(progress.matchIndex + 1, next);
-  // A follower rejects every heartbeat until its snapshot arrives, so do not resend meanwhile.
+  // Do not retry while entries or a snapshot are in flight to this follower. For example, a
+  // follower that needs a snapshot rejects every heartbeat until the snapshot arrives.
   const isWaiting = progress.sendingTo !== undefined || progress.snapshotBeats !== undefined;
   if (!isWaiting) sendEntries(step, from);
 }

@@ -1,9 +1,12 @@
-/** Edge cases of the rules that correct servers rarely or never trigger in each other. */
+/** Tests the protocol rules directly, with inputs that a correct server rarely or never sends. */
 import { expect, test } from 'vitest';
 import { rules } from './rules.ts';
 import { NOTHING, State } from './state.ts';
 
-/** Builds a follower in term 3 with a snapshot up to 2, 4 entries applied, and 6 in total. */
+/**
+ * Builds a follower in term 3 with a log up to index 6. Its snapshot covers indexes 1 and 2, and it
+ * has applied the entries up to index 4.
+ */
 function follower(): State {
   const entries = [1, 1, 3, 3].map((term) => ({ term, command: 'x' }));
   const log = { snapshotIndex: 2, snapshotTerm: 1, entries };

@@ -74,7 +74,7 @@ export const rules: Rules = {
   // A vote belongs to one term. It is cleared in a new term and kept within the same term.
   voteAfterSteppingDown: (state, term) => (term > state.currentTerm ? undefined : state.votedFor),
 
-  // The request may have been sent in an earlier term.
+  // Ignore the reply to a request that this server sent in an earlier term.
   isCurrentReply: (state, term) => term === state.currentTerm,
 
   // "Votes from a majority of the servers in the full cluster" (§5.2).
@@ -133,17 +133,18 @@ export const rules: Rules = {
   },
 
   // "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)"
-  // (Figure 2). Beyond that entry the log may differ from the leader's.
+  // (Figure 2). After the last new entry, the follower's log may differ from the leader's.
   followerCommitIndex(state, { leaderCommit, prevLogIndex, entries }) {
     return Math.max(state.commitIndex, Math.min(leaderCommit, prevLogIndex + entries.length));
   },
 
-  // Use the entries in the request, because the leader's log may have grown since it was sent.
+  // Compute matchIndex from the request, not from the leader's log, which may have grown since the
+  // request was sent.
   matchIndexAfter: (_state, { prevLogIndex, entries }) => prevLogIndex + entries.length,
 
   // "The leader can decrement nextIndex to bypass all of the conflicting entries in that term"
-  // (§5.3). If the leader has entries of that term, it resumes after its last one, where the logs
-  // may agree.
+  // (§5.3). If the leader also has entries with the conflicting term, it resumes after the last of
+  // those entries, because the two logs may agree up to there.
   nextIndexAfterConflict({ log }, _follower, args, { conflictTerm = 0, conflictIndex = 0 }) {
     const own = conflictTerm === 0 ? undefined : log.lastOfTerm(conflictTerm);
     const next = own === undefined ? conflictIndex : own + 1;
@@ -156,26 +157,28 @@ export const rules: Rules = {
   leaderCommitIndex(state) {
     const { commitIndex, currentTerm, log, progress } = state;
     let n = commitIndex;
-    // This runs for every reply. Usually no matchIndex exceeds commitIndex, so no sort is needed.
+    // Find the highest index that a majority has. This loop runs for every reply, and is faster
+    // than sorting because usually no matchIndex exceeds commitIndex.
     for (const { matchIndex } of progress) {
       if (matchIndex > n && this.isQuorum(state, holders(progress, matchIndex))) n = matchIndex;
     }
     return log.term(n) === currentTerm ? n : commitIndex;
   },
 
-  // A snapshot can only contain applied commands, and one older than the current is useless.
+  // A snapshot can only contain applied commands, and must be newer than the current snapshot.
   mayCompact: ({ log, lastApplied }, index) => index > log.snapshotIndex && index <= lastApplied,
 
-  // A snapshot that ends within the committed log is late or duplicated. Installing it would undo
-  // commands that were applied since.
+  // Reject a snapshot that only covers entries that are already committed here: the request is late
+  // or duplicated. Installing the snapshot would undo commands that were applied since.
   acceptsSnapshot: (state, { lastIncludedIndex }) => lastIncludedIndex > state.commitIndex,
 
   // "If existing log entry has same index and term as snapshot's last included entry, retain log
-  // entries following it" (Figure 13); otherwise they conflict.
+  // entries following it" (Figure 13). Otherwise the whole log is discarded.
   retainsSuffix: ({ log }, { lastIncludedIndex, lastIncludedTerm }) =>
     log.term(lastIncludedIndex) === lastIncludedTerm,
 
-  // Use the snapshot that was sent, because the leader may have taken a newer one since.
+  // Use the index of the snapshot that was sent, because the leader may have taken a newer snapshot
+  // since.
   matchIndexAfterSnapshot: (_state, { lastIncludedIndex }) => lastIncludedIndex,
 };
 

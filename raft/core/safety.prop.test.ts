@@ -8,7 +8,10 @@ const at = fc.nat(4);
 const whom = fc.nat(31);
 const times = fc.integer({ min: 1, max: 3 });
 
-/** Usually picks one of the last few messages, and occasionally a much older one. */
+/**
+ * Generates the position of a sent message, counted back from the most recent one. It usually picks
+ * one of the last few messages, and occasionally a much older one.
+ */
 const back = fc.oneof(
   { weight: 6, arbitrary: fc.nat(5) },
   { weight: 2, arbitrary: fc.nat(20) },
@@ -33,8 +36,8 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 
 /**
  * Generates cluster sizes and disk speeds. A cluster of one server never gets a slow disk, because
- * that server could become leader before its term is durable. This is harmless, since no other
- * server can observe it.
+ * that server could become leader before its term is durable. The checker could flag that, although
+ * it is harmless when there is no other server to observe it.
  */
 const options: fc.Arbitrary<RunOptions> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ size: 1, areDisksSlow: false }) },
@@ -48,7 +51,10 @@ const options: fc.Arbitrary<RunOptions> = fc.oneof(
 );
 const actions = fc.array(action, { maxLength: 200, size: 'max' });
 
-/** Builds the property that every run with these rules satisfies Figure 3. */
+/**
+ * Builds the property that a cluster never violates the safety properties in Figure 3. `changed`
+ * overrides some of the correct protocol rules.
+ */
 function safe(changed: Partial<Rules>): fc.IProperty<[RunOptions, Action[]]> {
   return fc.property(options, actions, (drawn, script) => {
     const run = runActions(script, { ...drawn, rules: { ...rules, ...changed } });
@@ -61,7 +67,10 @@ test('Figure 3 holds under message loss, delay, duplication and crashes', () => 
   fc.assert(safe({}), { numRuns: 1000 });
 });
 
-/** Each entry breaks one rule, and names the Figure 3 property that it then violates. */
+/**
+ * Bugs to inject. Each has a description, the protocol rules that it overrides, and a pattern for
+ * the Figure 3 property that the bug violates.
+ */
 const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
   [
     'a leader commits entries of older terms by counting replicas (§5.4.2)',
@@ -150,7 +159,10 @@ const wrongRules: [wrong: string, change: Partial<Rules>, broken: RegExp][] = [
   ],
 ];
 
-/** All eight seeds that were tried find every one of these bugs. */
+/**
+ * A fixed fast-check seed. The choice is not critical: each of the eight seeds that were tried
+ * finds every bug in `wrongRules`.
+ */
 const SEED = 4;
 
 describe('the property fails when', () => {

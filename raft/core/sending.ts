@@ -3,8 +3,8 @@ import type { Step } from './step.ts';
 /** How a leader sends entries and snapshots (§5.3, §7). */
 
 /**
- * Maximum number of entries per AppendEntries. The next batch follows the reply. Without a limit, a
- * slow follower would be sent the same long log repeatedly.
+ * Maximum number of entries per AppendEntries. The leader sends the next batch when the follower
+ * replies. Without a limit, a slow follower would be sent the same long log repeatedly.
  */
 const MAX_ENTRIES = 100;
 
@@ -43,9 +43,9 @@ export function sendEntries(step: Step, to: number): void {
 }
 
 /**
- * Sends the entries that a follower lacks, unless entries or a snapshot are already in flight. If
- * every reply triggered another request, each heartbeat would start a chain of requests that never
- * ends under load.
+ * Sends the entries that a follower lacks, unless entries or a snapshot are already in flight to
+ * that follower. Without this condition, every reply would trigger another request. Under load,
+ * each heartbeat would then add another endless chain of requests and replies.
  */
 export function sendMore(step: Step, to: number): void {
   const { log, progress } = step.state;

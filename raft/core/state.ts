@@ -30,8 +30,8 @@ export interface Progress {
   /** Index of the highest entry known to be replicated on the follower (Figure 2). */
   matchIndex: number;
   /**
-   * Index of the last entry in flight, or undefined if none is. Further entries wait for the reply
-   * or for the next heartbeat.
+   * Index of the last entry that was sent to the follower and still awaits a reply, or undefined if
+   * there is none. Newer entries are only sent after the reply or with the next heartbeat.
    */
   sendingTo: number | undefined;
   /**
@@ -60,7 +60,10 @@ export class State implements RaftView {
 
   /** The leader of the current term, if known. */
   leaderId: number | undefined = undefined;
-  /** When the election timer expires, in ms on the node's monotonic clock. The server sets it. */
+  /**
+   * When the election timer expires, in ms on the node's monotonic clock. Set by `Server`, because
+   * the Raft core has no clock.
+   */
   electionDeadline = 0;
 
   /** On a candidate, the servers that have granted their vote in the current term. */
@@ -75,7 +78,7 @@ export class State implements RaftView {
     this.votedFor = durable.votedFor;
     this.log = new Log(durable.snapshotIndex, durable.snapshotTerm, durable.entries);
     this.snapshot = durable.snapshot;
-    // The service restores the snapshot on its own, so Raft resumes applying after it.
+    // The service loads the persisted snapshot itself, so Raft only applies the entries after it.
     this.commitIndex = durable.snapshotIndex;
     this.lastApplied = durable.snapshotIndex;
   }
@@ -93,7 +96,7 @@ export class State implements RaftView {
   }
 }
 
-/** The read-only view of the state that rules receive. */
+/** The read-only view of a server's state that the functions in `Rules` receive. */
 export type ReadonlyState = Readonly<Omit<State, 'log' | 'votes' | 'progress' | 'durable'>> & {
   readonly log: Pick<
     Log,

@@ -7,7 +7,8 @@ import type { State } from './state.ts';
 const NONE: readonly never[] = [];
 
 /**
- * One step of the core in progress. It holds the state and rules, and collects the step's effects.
+ * The context in which the Raft core handles one input. It holds the server's state and the
+ * protocol rules, and collects the resulting effects, such as requests to send.
  */
 export class Step {
   readonly state: State;

@@ -26,7 +26,8 @@ describe('§5.5: follower and candidate crashes', () => {
 
   test('entries that are resent after a crash change nothing', () => {
     const { cores, message } = led();
-    // The first two AppendEntries are the heartbeats of the election.
+    // e3 is the first AppendEntries that carries the command. e1 and e2 are the empty heartbeats
+    // that the leader sent when it was elected.
     const entries = message('e3');
     cores.arrive(entries);
     const { persister } = cores.members[1]!;

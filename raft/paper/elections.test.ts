@@ -131,7 +131,7 @@ describe('§5.2: leader election', () => {
     expect(core.step({ type: 'Persisted', lastIndex: 0, term: 1 }).becameLeader).toBe(false);
     expect(core.state.role).toBe('candidate');
     expect(core.step({ type: 'Persisted', lastIndex: 0, term: 2 }).becameLeader).toBe(true);
-    // A later write by the leader does not elect it again.
+    // When the leader later persists a new entry, it must not report `becameLeader` again.
     expect(started(core).becameLeader).toBe(false);
   });
 

@@ -98,7 +98,7 @@ describe('§7: a leader sends its snapshot', () => {
     };
     expect(requests.filter(({ to }) => to === 2)).toMatchObject([
       { method: 'InstallSnapshot', args },
-      // The heartbeat that is sent at the same time.
+      // The leader sends an empty heartbeat together with the snapshot.
       { method: 'AppendEntries', args: { prevLogIndex: 2, prevLogTerm: 2, entries: [] } },
     ]);
   });

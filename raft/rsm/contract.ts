@@ -6,9 +6,10 @@ import type { MakeRaft, Persister, Raft, ServerState } from '../contract.ts';
 /** A deterministic service that every replica runs. Its results depend only on the requests. */
 export interface StateMachine {
   /**
-   * Executes a request and returns its result. It must be deterministic and synchronous, and must
-   * not mutate the request, which belongs to the log, or the result after returning it.
-   * @param index the request's one-based log index, if the lower layer provides it
+   * Executes a request and returns its result. Must be deterministic and synchronous. Must not
+   * mutate the request, because Raft's log holds the same object, and must not mutate the result
+   * after returning it.
+   * @param index the request's one-based log index, if the `Rsm` implementation provides it
    */
   doOp(request: unknown, index?: number): unknown;
   /**
@@ -28,7 +29,10 @@ export type SubmitResult =
   | { readonly err: 'OK'; readonly result: unknown; readonly index: number }
   | {
       readonly err: 'ErrWrongLeader';
-      /** True if the request was started here, so it may have been executed or may still be. */
+      /**
+       * True if this server passed the request to Raft, so the request may have been executed or
+       * may still be. False if the request will certainly not be executed.
+       */
       readonly isMaybe: boolean;
       /** Index of the probable leader among the peers, if known. */
       readonly leader?: number | undefined;
@@ -73,7 +77,7 @@ export interface MakeRsm {
   readonly isSynchronous?: boolean;
 }
 
-/** The replaceable layer of lab 4A. A user's file exports it under this name. */
+/** The export that a user's file must provide to replace the reference `Rsm` (lab 4A). */
 export interface RsmLayers {
   readonly makeRsm: MakeRsm;
 }

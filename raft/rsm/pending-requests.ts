@@ -11,7 +11,10 @@ interface Entry {
  * exactly once.
  */
 export class PendingRequests {
-  /** Several requests can wait for one index, if another leader overwrote the earlier ones. */
+  /**
+   * The waiting requests by log index. An index can have several: a request's entry can be
+   * overwritten by another leader, and this server can later reuse the index for a new request.
+   */
   private readonly byIndex = new Map<number, Entry[]>();
 
   get isEmpty(): boolean {

@@ -29,7 +29,8 @@ export function carryOut(
 ): unknown {
   try {
     const result = machine.doOp(request, index);
-    // An asynchronous request would take effect later, at a different point on each replica.
+    // Reject an async `doOp`. Its changes would take effect later, at a different point in the
+    // sequence of requests on each replica.
     if (isPromise(result)) {
       const error = new TypeError('doOp returned a promise, but it must be synchronous');
       throw withKind(error, 'it answers with a promise');

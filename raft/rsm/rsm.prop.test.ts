@@ -1,4 +1,7 @@
-/** Checks that every request gets exactly one truthful result under any legal Raft behaviour. */
+/**
+ * Checks that every submitted request gets exactly one result, and that the result is correct,
+ * under any legal Raft behaviour.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';

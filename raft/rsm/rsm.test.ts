@@ -9,8 +9,8 @@ import type { Rsm, SubmitResult } from './contract.ts';
 import { makeRsm } from './rsm.ts';
 
 /**
- * Runs one replica on a scripted Raft. The world is strict, so the test fails if the replica
- * creates a promise.
+ * A test fixture that runs one replica on a fake Raft that the test controls. The simulation runs
+ * in strict mode, so the test fails if the replica creates a promise.
  */
 class Bench {
   readonly raft = new ScriptedRaft();
@@ -154,7 +154,8 @@ describe('a request', () => {
       bench.at(10, () => {
         bench.raft.depose(2);
         bench.raft.elect();
-        // The entry of the old term was replaced meanwhile.
+        // Simulate that the entry from the old term was removed from the log, so its index is
+        // reused.
         bench.raft.lastIndex = 0;
         bench.propose('late');
         bench.raft.commit(1);

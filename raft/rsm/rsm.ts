@@ -17,7 +17,10 @@ interface Entry {
 
 /** The calls that the replicated state machine makes to its Raft. */
 export interface RsmPorts {
-  /** Starts a request in Raft and registers its waiter. Both must happen in the same step. */
+  /**
+   * Calls `start` to pass a request to Raft, and then `wait` to register the request as pending.
+   * Both calls must happen in the same event, or the entry could be applied in between.
+   */
   start(env: Env, start: () => Waiting | undefined, wait: (waiting: Waiting) => void): void;
   /** Gives Raft a snapshot of everything applied so far. */
   compact(raft: Raft, replica: Replica): void;
@@ -32,8 +35,8 @@ export const rsmPorts: RsmPorts = {
 };
 
 /**
- * The replaceable parts of the replicated state machine. Tests override one rule or port to inject
- * a bug.
+ * The replaceable parts of the replicated state machine: its decisions (`rules`) and its calls to
+ * Raft (`ports`). Tests override one function to inject a bug.
  */
 export interface RsmParts {
   readonly rules: RsmRules;
@@ -103,7 +106,8 @@ class ReplicatedMachine {
     const { rules } = this.parts;
     if (!rules.acceptsSnapshot(this.replica.lastApplied, index)) return;
     this.replica.restore(snapshot);
-    // It is unknown whether the snapshot includes these pending requests.
+    // Fail the pending requests whose index the snapshot covers. The snapshot does not reveal
+    // whether they were executed.
     this.pending.answerWhere((waiting) => {
       if (waiting.index > index) return undefined;
       return this.wrongLeader(rules.mayHappen(waiting, 'snapshot'));
@@ -115,7 +119,8 @@ class ReplicatedMachine {
     const { rules, ports } = this.parts;
     if (maxRaftState < 0) return;
     const size = persister.stateSize();
-    // Raft's state may have shrunk in the meantime, if it installed a snapshot from the leader.
+    // Raft's state may have shrunk since this replica's last snapshot, if Raft installed a snapshot
+    // from the leader.
     this.sizeAfterLast = Math.min(this.sizeAfterLast, size);
     if (!rules.needsSnapshot(size, maxRaftState, this.sizeAfterLast)) return;
     ports.compact(this.raft, this.replica);
@@ -123,7 +128,9 @@ class ReplicatedMachine {
   }
 
   /**
-   * Polls for lost leadership, because nothing may ever be committed at a pending request's index.
+   * Periodically checks whether this server has lost leadership, and if so fails its pending
+   * requests. Otherwise a request could wait forever, because the new leader may never commit an
+   * entry at the request's index.
    */
   private watchLeadership(): void {
     if (this.isWatching) return;
@@ -145,7 +152,7 @@ class ReplicatedMachine {
   }
 }
 
-/** Builds a replicated state machine from the given rules and ports. */
+/** Builds a replicated state machine from `parts`, in which a test may have injected a bug. */
 export function rsmOf(parts: RsmParts): MakeRsm {
   const make: MakeRsm = (env, host, machine): Rsm => {
     const rsm = new ReplicatedMachine(env, host, machine, parts);

@@ -2,11 +2,11 @@ import type { ServerState } from '../contract.ts';
 
 /** A request that was started on this server and whose outcome is not known yet. */
 export interface Waiting {
-  /** Unique across all servers and all their incarnations. */
+  /** The request's id, which is unique across all servers and across restarts. */
   readonly id: string;
   /** The log index that the request will have if it is ever committed. */
   readonly index: number;
-  /** The term in which it was started. */
+  /** The Raft term in which the request was started. */
   readonly term: number;
 }
 
@@ -16,14 +16,18 @@ export interface Waiting {
  */
 export interface RsmRules {
   /**
-   * Returns true if the request that was applied at the waiting request's index is that request.
+   * Returns true if the entry that was just applied holds the waiting request, and not another
+   * request that ended up at the same log index.
    */
   isSame(waiting: Waiting, applied: { readonly id: string; readonly index: number }): boolean;
   /**
    * Returns true if the server is no longer the leader of the term in which the request started.
    */
   hasLostLeadership(waiting: Waiting, state: ServerState): boolean;
-  /** Returns true if a request that the server abandons may have been executed, or may still be. */
+  /**
+   * Returns true if a request that is failed with ErrWrongLeader may have been executed, or may
+   * still be. `why` is the reason for failing the request.
+   */
   mayHappen(
     waiting: Waiting,
     why: 'another took its place' | 'leadership lost' | 'snapshot',
@@ -46,12 +50,13 @@ export const rsmRules: RsmRules = {
   // Compare terms too, because the server may have been deposed and re-elected in between.
   hasLostLeadership: ({ term }, state) => !state.isLeader || state.term !== term,
 
-  // An entry that was overwritten in the log is gone permanently. Any other entry may still be
-  // committed by the next leader.
+  // If another entry was committed at the request's index, the request will never be executed. In
+  // the other cases it may already be committed, or the next leader may still commit it.
   mayHappen: (_waiting, why) => why !== 'another took its place',
 
-  // Measure growth since the last snapshot. Otherwise, if unapplied entries alone exceeded the
-  // limit, every request would trigger another snapshot.
+  // Compare the limit with the growth since the last snapshot, not with the total size. A snapshot
+  // cannot remove unapplied entries. If those alone exceeded the limit, every request would trigger
+  // another snapshot.
   needsSnapshot: (stateSize, maxRaftState, sizeAfterLast) =>
     stateSize - sizeAfterLast >= maxRaftState,
 

@@ -93,7 +93,8 @@ function costs(
   if (role === 'leader') take({ type: 'ElectionTimeout' });
   const found: { bytes: number; calls: number }[] = [];
   for (let index = 1; index < 10_000; index++) {
-    // From here on, indexes have four digits and records have equal sizes.
+    // Start a new measurement every 1,000 entries. The first 999 entries are not measured, because
+    // their indexes have fewer than four digits, which makes their records shorter.
     if (index % 1000 === 0) found.push({ bytes: -disk.bytes, calls: -disk.calls });
     grow(index);
     if (index % snapshotEvery === 0) take({ type: 'Snapshot', index, snapshot: 'snapshot' });
@@ -113,7 +114,7 @@ describe.each(storages)('on %s', (_where, make) => {
 
       expect(all).toHaveLength(9);
       expect(all.filter(({ bytes, calls }) => bytes !== all[0]!.bytes || calls !== all[0]!.calls))
-        // Each entry costs one record and two checksums.
+        // Every 1,000 entries cost the same, because each entry takes one record and two checksums.
         .toEqual([]);
       expect(all[0]!.bytes).toBeLessThan(60 * 1000);
     });
@@ -123,7 +124,8 @@ describe.each(storages)('on %s', (_where, make) => {
 
       expect(new Set(all.map(({ bytes }) => bytes)).size).toBe(1);
       expect(new Set(all.map(({ calls }) => calls)).size).toBe(1);
-      // Ten snapshots with no entry after them.
+      // The 1,000 entries include ten snapshots. These add few bytes, because each snapshot covers
+      // the whole log and leaves no entries to rewrite.
       expect(all[0]!.bytes).toBeLessThan(70 * 1000);
     });
   });

@@ -22,7 +22,7 @@ function after(before: Durable, kind: 'vote' | 'entry' | 'snapshot'): [Durable, 
     ];
   }
   if (kind === 'entry') {
-    // Long enough to be torn.
+    // Make the command longer than a disk block, so that a crash can tear its write.
     const fresh = [{ term, command: `${lastIndex + 1} `.repeat(300) }];
     const log = { from: lastIndex + 1, entries: fresh };
     return [
@@ -38,7 +38,10 @@ function after(before: Durable, kind: 'vote' | 'entry' | 'snapshot'): [Durable, 
 /** Wraps a storage, and tracks the states that were written and acknowledged as durable. */
 class Writer {
   readonly storage: Storage;
-  /** Every state written so far. The disk may hold the acknowledged one or any later one. */
+  /**
+   * Every state written so far, in order. After a crash, the disk may hold the last state that was
+   * acknowledged as durable, or any later one.
+   */
   readonly states: Durable[];
   promised = 0;
 
@@ -67,7 +70,7 @@ type Step = 'vote' | 'entry' | 'snapshot' | number;
 const anyScript: fc.Arbitrary<Step[]> = fc.array(
   fc.oneof(
     { weight: 3, arbitrary: fc.constantFrom<Step>('vote', 'entry', 'entry', 'snapshot') },
-    // A pause, in tenths of a ms.
+    // A number in the script is a pause, in tenths of a ms.
     { weight: 1, arbitrary: fc.nat(40) },
   ),
   { minLength: 5, maxLength: 30, size: 'max' },
@@ -83,8 +86,9 @@ const anyCrash: fc.Arbitrary<Crash> = fc.record({
 });
 
 /**
- * Runs a script over several incarnations, each of which ends at a crash point.
- * @returns the number of crashes, and how many of them preserved more than was acknowledged
+ * Runs a script of writes on a node that crashes and restarts once per element of `crashes`.
+ * @returns the number of crashes, and the number of crashes after which the disk held a newer state
+ * than the last one that was acknowledged as durable
  */
 async function live(disk: string, seed: number, script: Step[], crashes: Crash[]) {
   const faults = crashes.map((crash, place): FaultAction => {
@@ -307,7 +311,9 @@ describe('a damaged file', () => {
 });
 
 describe('a disk that fails', () => {
-  /** Makes two changes, one of which the disk fails, and then a third. */
+  /**
+   * Persists three changes. A fault makes the given disk operations fail during the second one.
+   */
   async function fail(ops: ('write' | 'fsync')[]) {
     const faults: FaultAction[] = [
       { id: 'f', kind: 'disk-error', atMs: 10, untilMs: 20, node: 'n', ops, ppm: 1_000_000 },

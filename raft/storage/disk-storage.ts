@@ -24,7 +24,8 @@ interface Batch {
   /** The records, one per line. */
   text: string;
   /**
-   * Set if the batch starts with the whole state and replaces the base file. Otherwise undefined.
+   * The snapshot to store if this batch rewrites the whole state, and so replaces all earlier
+   * files. Undefined if the batch only adds changes.
    */
   snapshot: string | undefined;
   readonly done: (() => void)[];
@@ -36,8 +37,8 @@ interface Batch {
  * absent. Changes that arrive during a write are batched into the next file (group commit), so a
  * slow disk increases latency but does not limit throughput.
  *
- * A disk error is thrown and stops all further writes. After a failed fsync it is unknown what is
- * durable, and a retry would hide that.
+ * A disk error is thrown and stops all further writes. The write is not retried, because after a
+ * failed fsync a second fsync can succeed even though the data was lost.
  */
 export function diskStorage(disk: StateDisk): Storage {
   return new DiskStorage(disk);

@@ -68,7 +68,10 @@ export function unseal(sealed: string, place: string = ''): string | undefined {
   return sealed.startsWith(`${checksum(place, text)} `) ? text : undefined;
 }
 
-/** Tests for the common all-ASCII case, which is faster than a `replace` that finds nothing. */
+/**
+ * Matches strings that need no escaping. Testing for this common case first is faster than a
+ * `replace` that finds nothing.
+ */
 const ALL_ASCII = /^[\0-\x7f]*$/;
 const NOT_ASCII = /[^\0-\x7f]/g;
 

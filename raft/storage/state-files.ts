@@ -8,7 +8,10 @@ export const BASE: string = `${FOLDER}state`;
 /** Temporary name of a file while it is being written. */
 export const UNFINISHED: string = `${FOLDER}unfinished`;
 
-/** The content of the base file: the whole state up to the first incremental file. */
+/**
+ * The content of the base file, which holds a full copy of Raft's persistent state. Later changes
+ * are stored in numbered incremental files.
+ */
 export interface Base {
   readonly state: string;
   readonly snapshot?: string;

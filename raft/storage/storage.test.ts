@@ -8,7 +8,10 @@ import { persisterStorage } from './persister-storage.ts';
 import { type StateRecord, writeRecord } from './record.ts';
 import { replayRecords } from './storage.ts';
 
-/** A generated change. Its numbers are taken modulo the valid range of the current state. */
+/**
+ * A randomly generated change to Raft's persistent state. Its numbers are reduced to values that
+ * are valid in the state that the change is applied to.
+ */
 type Drawn =
   | { readonly vote: number | undefined }
   | { readonly from: number; readonly terms: number[] }

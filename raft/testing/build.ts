@@ -29,7 +29,7 @@ export function follower({ me = 0, size = 3, ...durable }: Given = {}): Core {
   return new Core(rules, me, size, { ...NOTHING, currentTerm, ...durable });
 }
 
-/** Builds a candidate, one term after the corresponding {@link follower}. */
+/** Builds a {@link follower} and lets it start an election, which increments its term. */
 export function candidate(given: Given = {}): Core {
   const core = follower(given);
   core.step({ type: 'ElectionTimeout' });
@@ -37,7 +37,7 @@ export function candidate(given: Given = {}): Core {
   return core;
 }
 
-/** Builds a unanimously elected leader with a durable log, one term after the {@link follower}. */
+/** Builds a leader with a durable log, by granting every vote to a {@link candidate}. */
 export function leader(given: Given = {}): Core {
   const core = candidate(given);
   const { me, size } = core.state;

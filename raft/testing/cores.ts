@@ -14,7 +14,10 @@ export type Reply = Rpcs[Method]['reply'];
 
 /** An RPC in flight. It is only delivered, answered or lost when the test says so. */
 export interface Message {
-  /** Such as `v2`, the second RequestVote; `e` for AppendEntries, `s` for InstallSnapshot. */
+  /**
+   * A letter for the RPC method and a sequence number: `v2` is the second RequestVote.
+   * AppendEntries uses `e`, and InstallSnapshot uses `s`.
+   */
   readonly name: string;
   readonly from: number;
   /** The sender's incarnation when it sent the RPC. A later incarnation ignores the reply. */

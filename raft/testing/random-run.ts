@@ -8,9 +8,15 @@ export type Action =
   | { readonly do: 'timeout' | 'heartbeat' | 'crash' | 'write'; readonly at: number }
   | { readonly do: 'start'; readonly at: number; readonly times: number }
   | { readonly do: 'snapshot'; readonly at: number; readonly index: number }
-  /** Acts on a sent message, counting `back` from the most recent. */
+  /**
+   * Delivers a request, delivers its reply, or fails the call. `back` selects the message, counting
+   * back from the one sent most recently.
+   */
   | { readonly do: 'arrive' | 'answer' | 'lose'; readonly back: number }
-  /** A full round: a timeout or heartbeat, whose requests reach some servers and are answered. */
+  /**
+   * Fires the election timer (`campaign`) or heartbeat timer (`replicate`) of server `at`, delivers
+   * its requests to the servers in `whom`, and delivers their replies.
+   */
   | { readonly do: 'campaign' | 'replicate'; readonly at: number; readonly whom: ServerMask };
 
 /** A set of servers as a bit mask, in which bit n stands for server n. */
@@ -141,7 +147,8 @@ class Run {
     const before = this.sent.length;
     this.happen(at, type);
     this.write(at);
-    // Requests triggered by replies are part of the round too, up to a limit.
+    // A reply can trigger further requests. Deliver those too, up to three requests per server in
+    // total.
     const most = before + 3 * this.size;
     for (let n = before; n < Math.min(this.sent.length, most); n++) {
       const message = this.sent[n]!;

@@ -13,7 +13,8 @@ interface Place {
 }
 
 /**
- * An entry's command and the previous entry's term. By induction, this identifies the whole prefix.
+ * A log entry's command and the term of the previous entry. If all logs agree on these two values
+ * for every index and term, then by induction they also agree on all earlier entries.
  */
 interface Entry {
   readonly command: Command;
@@ -24,7 +25,8 @@ interface Entry {
 interface Leadership {
   readonly server: number;
   /**
-   * The terms in its log when it was elected, by index. Undefined where its snapshot covers them.
+   * The term of each entry in the leader's log at its election, by log index. Undefined for entries
+   * that a snapshot had replaced.
    */
   readonly terms: readonly (number | undefined)[];
 }
@@ -37,7 +39,10 @@ export class Safety {
   private readonly leaders = new Map<number, Leadership>();
   /** Every entry ever observed, by index and term. */
   private readonly entries = new Map<string, Entry>();
-  /** Term of the committed entry at each index, and the term in which it was first committed. */
+  /**
+   * For each committed index, the entry's term (`term`) and the earliest term in which a server
+   * considered the entry committed (`in`).
+   */
   private readonly committed = new Map<number, { readonly term: number; readonly in: number }>();
   private readonly applied = new Map<number, Command>();
   private readonly lastSeen = new Map<number, ServerSnapshot>();
@@ -80,8 +85,11 @@ export class Safety {
   private checkComplete(leaderTerm: number, { index, term }: Place): void {
     const { server, terms } = this.leaders.get(leaderTerm)!;
     if (index < terms.length && (terms[index] === undefined || terms[index] === term)) return;
-    const what = `entry ${index}/${term}, committed before`;
-    fail('Leader Completeness', `n${server} leads in term ${leaderTerm} without ${what}`);
+    fail(
+      'Leader Completeness',
+      `n${server} leads in term ${leaderTerm} without entry ${index}/${term}, ` +
+        'which was committed in an earlier term',
+    );
   }
 
   private apply(server: number, message: ApplyMessage): void {
@@ -95,8 +103,11 @@ export class Safety {
       const known = this.applied.get(index) ?? command;
       this.applied.set(index, known);
       if (known === command) continue;
-      const two = `${String(command)}, and another server ${String(known)}`;
-      fail('State Machine Safety', `at index ${index} n${server} has applied ${two}`);
+      fail(
+        'State Machine Safety',
+        `n${server} applied the command ${String(command)} at index ${index}, ` +
+          `but another server applied ${String(known)} at that index`,
+      );
     }
   }
 
@@ -125,7 +136,8 @@ export class Safety {
       const kept = now.terms[index];
       return index >= now.terms.length || (kept !== undefined && kept !== term);
     });
-    if (lost >= 0) fail('Leader Append-Only', `n${at} has deleted entry ${lost} while it led`);
+    if (lost >= 0)
+      fail('Leader Append-Only', `n${at} deleted log entry ${lost} while it was the leader`);
   }
 
   /** Checks Log Matching: entries with the same index and term have the same command and prefix. */
@@ -140,8 +152,11 @@ export class Safety {
       const known = this.entries.get(key) ?? entry;
       this.entries.set(key, known);
       if (known.command !== entry.command || known.before !== entry.before) {
-        const two = `${formatEntry(entry)}, elsewhere ${formatEntry(known)}`;
-        fail('Log Matching', `entry ${key} of n${at} is ${two}`);
+        fail(
+          'Log Matching',
+          `the entry with index ${index} and term ${term} is ${formatEntry(entry)} on n${at}, ` +
+            `but was ${formatEntry(known)} in another log`,
+        );
       }
       terms.push(term);
     }
@@ -153,8 +168,11 @@ export class Safety {
     if (term === undefined) return;
     const known = this.committed.get(index);
     if (known !== undefined && known.term !== term) {
-      const two = `${index}/${term} and ${index}/${known.term}`;
-      fail('State Machine Safety', `${two} are both committed, the first one by n${at}`);
+      fail(
+        'State Machine Safety',
+        `n${at} committed an entry with term ${term} at index ${index}, ` +
+          `but an entry with term ${known.term} was already committed at that index`,
+      );
     }
     const since = Math.min(currentTerm, known?.in ?? Infinity);
     this.committed.set(index, { term, in: since });

@@ -36,8 +36,8 @@ export function formatEvent(observed: ObservedEvent): string {
 }
 
 /**
- * Returns the default command for an entry that is given only by its term: `c4` for index 3, term
- * 4.
+ * Returns the command for a log entry that a transcript specifies only by its term. The command is
+ * a letter for the index followed by the term, such as `c4` for index 3 and term 4.
  */
 export function defaultCommand(index: number, term: number): string {
   return String.fromCharCode(96 + index) + term;

@@ -177,7 +177,7 @@ function readServer(number: number, words: readonly string[]): Durable {
   const currentTerm = Number(term ?? terms.at(-1) ?? 0);
   const votedFor = vote === undefined ? undefined : Number(String(vote).trim().slice(1));
   if (terms.length === 0 && term === undefined) {
-    throw new TranscriptError(number, 'a server needs a log, a term or a vote');
+    throw new TranscriptError(number, 'expected "log", "term" or "vote" after the server name');
   }
   return { ...NOTHING, currentTerm, votedFor, entries };
 }

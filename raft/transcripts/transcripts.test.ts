@@ -18,7 +18,10 @@ describe('the transcript', () => {
   });
 });
 
-/** Each entry breaks one rule, and gives the violation that a transcript must then report. */
+/**
+ * Bugs to inject. Each has the name of a transcript, the protocol rules that it overrides, and the
+ * safety violation that running the transcript must then report.
+ */
 const wrong: [name: string, change: Partial<Rules>, violation: string][] = [
   [
     'figure-8-d.txt',
@@ -49,7 +52,7 @@ describe('an invalid transcript is rejected with its line number', () => {
   const cases: [text: string, problem: string][] = [
     ['servers 1\nnonsense\n', 'line 2: cannot parse the header line "nonsense"'],
     ['servers 1\nn1 log 1\n', 'line 2: cannot parse the header line "n1 log 1"'],
-    ['servers 1\nn0 lug 1\n', 'line 2: a server needs a log, a term or a vote'],
+    ['servers 1\nn0 lug 1\n', 'line 2: expected "log", "term" or "vote" after the server name'],
     ['servers 1\n\n> n1 crashes\n', 'line 3: there is no server n1'],
     ['servers 1\n> n0 dances\n', 'line 2: unknown server input "dances"'],
     ['servers 1\n> v1 arrives\n', 'line 2: no message named "v1"'],
