@@ -75,10 +75,11 @@ async function askedFor(nodes: number, pastFaults: number): Promise<Record<strin
 test('lookups and draws per message do not grow with nodes or past faults', async () => {
   const few = await askedFor(2, 0);
   expect(few).toEqual({
-    // Once per active fault, not once per message.
+    // Whether a fault covers the link is checked once per active fault, not once per message.
     covers: 2,
     shapes: MESSAGES,
-    // One draw for the network and two for the delay fault, whether or not it applies.
+    // Each message takes three random draws: one for the network, and two for the delay fault even
+    // if the fault does not delay that message.
     draws: 3 * MESSAGES,
     arrived: MESSAGES,
   });

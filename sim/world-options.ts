@@ -24,7 +24,10 @@ export interface WorldOptions {
    */
   readonly isStrict?: boolean | undefined;
   readonly monitor?: Monitor | undefined;
-  /** Whether to record every message's fate in `network.fates`, for shrinking. Default: false. */
+  /**
+   * Whether to record the latency, loss and duplication of every message in `network.fates`. The
+   * shrinker uses this record to simplify a failing run. Default: false.
+   */
   readonly recordFates?: boolean | undefined;
   /** Called for every env call of every non-immune node. Each call is a possible crash point. */
   readonly recordCalls?: CallRecorder | undefined;

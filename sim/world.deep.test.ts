@@ -49,6 +49,6 @@ test('the heap is flat over ten million events of timers, messages and calls', a
   expect(world.failure).toBeUndefined();
   expect(world.events).toBe(10_000_000);
   const [early, late] = [measured[1]!, measured.at(-1)!];
-  // Less than a tenth of a byte for each of eight million events.
+  // Allow less than 0.1 bytes of heap growth per event over eight million events.
   expect(late - early).toBeLessThan(800_000);
 });

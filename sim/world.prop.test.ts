@@ -14,7 +14,7 @@ import {
   type WorldPlan,
 } from './index.ts';
 
-/** The coverage thresholds below scale with the number of generated cases. */
+/** Number of cases that fast-check generates. Assertions on test coverage scale with it. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 type Step =
@@ -98,7 +98,10 @@ const anyCase: fc.Arbitrary<Experiment> = fc.record({
   }),
 });
 
-/** Executes a node's steps. All of its state goes into its messages, and so into the digest. */
+/**
+ * Executes a randomly generated node program. It includes all of its state in the messages that it
+ * sends, so that any difference in state changes the run's digest.
+ */
 class Interpreter {
   private readonly env: Env;
   private readonly channels;

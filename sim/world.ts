@@ -155,8 +155,8 @@ export class World implements FaultWorld {
   }
 
   /**
-   * Returns the non-immune nodes that a label or selector currently refers to. Names are returned
-   * unchanged.
+   * Returns the node names for a fault's target. A label or selector is resolved to the non-immune
+   * nodes that it currently matches. Explicit node names are returned unchanged.
    */
   resolve(target: NodeTarget): readonly string[] {
     if (isConcrete(target)) return nodesOf(target);
@@ -397,7 +397,7 @@ export class World implements FaultWorld {
       network: this.network,
       rpc: this.rpc,
       disk: machine.disk,
-      // Not cached, because only this incarnation uses the stream.
+      // Use an uncached random stream, because only this incarnation ever draws from it.
       random: this.streams.once(`node/${life.id}/${life.incarnation}`),
       board: this.board,
       buggify: (name) => !machine.isImmune && this.buggify.fires(name, life.id),
@@ -418,13 +418,13 @@ export class World implements FaultWorld {
     );
   }
 
-  private failWithLeak(touched: string, instead: string): Error {
+  private failWithLeak(globalName: string, alternative: string): Error {
     const { current, now } = this.kernel;
     const who =
       current === undefined ? 'the scenario' : `node ${current.id}#${current.incarnation}`;
     const error = new LeakError(
-      `${who} used ${touched} at ${formatUs(now)}, which differs from run to run; ` +
-        `use ${instead} instead`,
+      `${who} used ${globalName} at ${formatUs(now)}, which differs from run to run; ` +
+        `use ${alternative} instead`,
     );
     this.kernel.fail('crash', 'leak', error);
     return error;

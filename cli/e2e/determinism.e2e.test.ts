@@ -87,7 +87,8 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
     'run undead.scenario.ts',
     inSetup(`let first;
       t.addNode('server', (env) => void (first ??= env).log('started'));`),
-    'CRASH leak seed 1 leak server#1 called env.log at T after its crash: a dead node was entered',
+    `CRASH leak seed 1 leak server#1 called env.log at T after its crash: do not keep using the env
+     of a crashed node`,
   ],
   [
     'run changed.scenario.ts --strict',

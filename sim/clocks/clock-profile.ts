@@ -43,8 +43,8 @@ const MAX_ERROR_US = 600_000_000;
 
 function requireInteger(field: string, value: number, least: number, most: number): void {
   if (Number.isInteger(value) && value >= least && value <= most) return;
-  const wanted = `an integer from ${least} to ${most}`;
-  throw new PlanError(`clock profile: ${field}: expected ${wanted}, got ${value}`);
+  const validValues = `an integer from ${least} to ${most}`;
+  throw new PlanError(`clock profile: ${field}: expected ${validValues}, got ${value}`);
 }
 
 const PERFECT = clockProfile({

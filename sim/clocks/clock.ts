@@ -17,8 +17,8 @@ export class Clock {
   private driftPpm: number;
   private current: Rate;
   /**
-   * True time of the last rate change or synchronisation. `shownUs` is the reading at that time,
-   * excluding `offsetUs`.
+   * True time of the last rate change or synchronisation, in µs. The field `shownUs` holds what the
+   * clock read at that time, excluding the offset added by faults.
    */
   private sinceUs = 0;
   private shownUs = 0;

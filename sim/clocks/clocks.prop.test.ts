@@ -100,7 +100,7 @@ describe('the interval that a clock reports', () => {
     const broken = read.filter(isBroken);
 
     expect(broken.length).toBeGreaterThan(50);
-    // The interval is still correct right after each synchronisation.
+    // Some readings still contain the true time, because each synchronisation removes the drift.
     expect(broken.length).toBeLessThan(100);
   });
 
@@ -232,7 +232,8 @@ test('the monotonic clock drifts but never jumps', async () => {
   });
   await world.run({ untilMs: 200_000 });
 
-  // Timers use the monotonic clock, so each step takes 100 ms on it, even across synchronisations.
+  // Each 100 ms sleep advances the monotonic clock by exactly 100 ms, even if the clock is
+  // synchronised during the sleep.
   for (const [i, ms] of passed.slice(1).entries()) expect(ms - passed[i]!).toBeCloseTo(100, 2);
   expect(passed.at(-1)!).toBeGreaterThan(200_100);
 });

@@ -16,12 +16,16 @@ export interface DiskEffect {
   extraFsyncUs?(): number;
   /** Factor by which the disk hardware is slowed down. */
   readonly serviceFactor?: number;
-  /** Returns the error for this access, or undefined. `grows` is true if it needs more space. */
+  /**
+   * Returns the error with which a disk access must fail, or undefined to let it succeed. `grows`
+   * is true if the access needs more disk space.
+   */
   errorOf?(access: DiskAccess, grows: boolean): DiskErrorCode | undefined;
   /** Called just before these operations become durable together, in this order. */
   flushes?(ops: readonly Operation[]): void;
   /**
-   * Returns what a read of durable content sees. Other effects may already have damaged `content`.
+   * Returns the content that a read of a durable file gets under this fault. Other faults may
+   * already have damaged `content`.
    */
   seen?(file: string, content: Content, version: number): Content;
 }

@@ -38,7 +38,7 @@ export class DiskStore implements CrashListener {
   private readonly streams: Streams;
   private readonly durableFiles: Files;
   private readonly unsynced = new Unsynced();
-  /** Writers with a lower epoch than this are rejected. See `Disk.fence`. */
+  /** Writes and fsyncs from nodes with a lower fencing epoch than this fail. See `Disk.fence`. */
   fencedBelow = 0;
   /** Number of changes that nodes have requested so far. */
   version = 0;
@@ -81,9 +81,11 @@ export class DiskStore implements CrashListener {
   }
 
   /**
-   * Returns the error code for an access, or undefined if it succeeds. Every fault is consulted,
-   * and rejected writes still get a version, so that one fault cannot shift the random draws of
-   * another.
+   * Returns the error code for a disk access, or undefined if the access succeeds.
+   *
+   * Every active fault is asked, even after one has returned an error, and a rejected write still
+   * increments `version`. Each fault therefore makes the same random decisions whether or not other
+   * faults are present.
    */
   admit(access: DiskAccess, grows: boolean, epoch: number): DiskErrorCode | undefined {
     if (access === 'write') this.version++;
@@ -155,7 +157,8 @@ export class DiskStore implements CrashListener {
     if (own.length === 0 && !this.hasFailedFsync) return;
     const random = this.streams.once(`disk/${this.name}/crash/${id}/${incarnation}`);
     const survivors = survivorsOf(this.profile, own, random);
-    // To preserve order, earlier operations of other nodes become durable with the survivors.
+    // On a shared disk, other nodes may have unsynced operations that are older than the last
+    // surviving one. Make those durable too, so that operations reach the disk in order.
     const until = survivors.at(-1)?.version ?? 0;
     const written = all.filter((op) => op.writer !== id && op.version < until);
     for (const op of [...own, ...written]) this.unsynced.delete(op);

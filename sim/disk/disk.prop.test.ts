@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { diskProfiles, World, type Content, type Disk } from '../index.ts';
 
-/** The coverage thresholds below scale with the number of generated cases. */
+/** Number of cases that fast-check generates. Assertions on test coverage scale with it. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 type Step =
@@ -191,7 +191,8 @@ async function execute(profile: string, { seed, steps, isBytes }: Experiment): P
     if (isAfterCrash) {
       isAfterCrash = false;
       const before = model.visible;
-      // With more pending operations, so many states are legal that the check would prove little.
+      // Only check a crash with at most 10 unsynced operations. With more, so many disk states are
+      // legal that the check would prove little.
       if (model.pending.length <= 10) {
         const allowed = model.afterCrash(profile).map(printed);
         expect(allowed).toContain(printed(seen));

@@ -197,7 +197,8 @@ describe('unsynced changes that survive a crash', () => {
   test('torn: a prefix, whose last write is cut at a block boundary', async () => {
     const seen = await outcomes('torn', busy);
     const whole = ['0', '01×600', '01×6002×600', '01×6002×6003×600'];
-    // Cut after 512, 1024 and 1536 characters.
+    // The possible contents if the file is torn after 512, 1024 or 1536 characters. `1×600` stands
+    // for 600 copies of the character `1`.
     const cut = ['01×511', '01×6002×423', '01×6002×6003×335'];
     const allowed = new Set([...whole, ...cut].map((log) => `{"log":"${log}"}`));
     expect(seen).toEqual(allowed);
@@ -405,7 +406,8 @@ describe('a crash point', () => {
       disk.remove('g');
     };
     const [none, f, fb, g] = [{}, { f: 'a' }, { f: 'ab' }, { g: 'ab' }];
-    // The first call is the sleep.
+    // Each list holds the files that survive a crash before and after each disk call. The disk
+    // calls start at env call 2, because call 1 is the sleep.
     for (const [disk, expected] of [
       ['perfect', [none, f, f, fb, fb, g, g, g, g, none]],
       ['lossy', [none, f, f, f, f, f, f, f, g, g]],

@@ -115,7 +115,8 @@ export class Disk {
     const call = this.owner.enter('disk.save');
     this.put('save', 'write', file, content);
     const { store, owner } = this;
-    // The write is synchronous, so the rest of the step runs only after it completes.
+    // `save` is synchronous. With a hardware model, the node is blocked until the disk has written
+    // the data.
     if (store.service !== undefined) {
       owner.waitUntil(store.service.sync(file, owner.kernel.stepNow));
     }
@@ -244,7 +245,8 @@ export class Disk {
         store.sync(ops);
         done(undefined);
       } else {
-        // The disk ignores the fsync of a node that was fenced off.
+        // After a failed fsync, the operations are never retried and may be lost. EFENCED is the
+        // exception, because the fsync of a node that was fenced off never reaches the disk.
         if (code !== 'EFENCED') store.abandon(ops);
         done(this.failure(code, 'fsync', file));
       }
@@ -281,8 +283,8 @@ export class Disk {
   }
 
   /**
-   * Throws if a fault fails this call. Must run before any other check, so that every call consumes
-   * exactly one random draw.
+   * Throws a DiskError if a fault makes this disk call fail. Call this before other checks, such as
+   * whether the file exists, so that every disk call consumes exactly one random draw.
    */
   private admit(access: DiskAccess, call: string, file: string, grows: boolean = false): void {
     const code = this.store.admit(access, grows, this.epoch);

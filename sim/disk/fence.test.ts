@@ -73,7 +73,8 @@ describe('a fenced disk', () => {
       { disk: 'lossy', faults: [{ id: 'e', kind: 'disk-error', atMs: 15, node: 'a', ppm: 1e6 }] },
     );
     expect(logged).toEqual(['a EFENCED', 'a EFENCED']);
-    // An fsync that failed with EIO would have discarded the unsynced write.
+    // The write is still unsynced. An fsync that fails with EFENCED, unlike one that fails with
+    // EIO, does not discard it.
     expect(world.disk('a').unsyncedOf('f')).toHaveLength(1);
   });
 

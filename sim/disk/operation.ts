@@ -11,11 +11,17 @@ export type Files = Map<string, FileState>;
 
 export type OperationKind = 'write' | 'append' | 'rename' | 'remove';
 
-/** One change to a disk. All kinds share a class so that V8 sees a single object shape. */
+/**
+ * One change to a disk: a write, append, rename or removal. All four use this one class, because V8
+ * is faster when objects have the same fields.
+ */
 export class Operation {
   readonly kind: OperationKind;
   readonly file: string;
-  /** The data to write or append. For a rename, the content to use if the source's data is lost. */
+  /**
+   * The data to write or append. For a rename, the content that the new file gets if a crash has
+   * lost the source file's data.
+   */
   readonly content: Content;
   /** The new name for a rename. Equal to `file` for all other kinds. */
   readonly to: string;

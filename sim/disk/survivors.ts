@@ -33,7 +33,8 @@ function torn(ops: readonly Operation[], blockBytes: number, random: Random): Op
   if (last?.isDataWrite !== true) return survivors;
   const inBlock = last.offset % blockBytes;
   const blocks = random.below(Math.ceil((inBlock + last.content.length) / blockBytes) + 1);
-  // A write truncates the file first, so even if no block survives, the truncation may.
+  // A write first truncates its file. Even if none of the new blocks survives the crash, the
+  // truncation may survive and leave the file empty.
   if (blocks > 0 || (last.kind === 'write' && random.chance(1, 2))) {
     survivors.push(last.with({ content: cutTo(last.content, blocks * blockBytes - inBlock) }));
   }
@@ -41,9 +42,9 @@ function torn(ops: readonly Operation[], blockBytes: number, random: Random): Op
 }
 
 /**
- * Keeps each operation with probability 1/2. Directories are journalled and data is not: if a
- * rename or removal is lost, later operations on its names are lost too, but a rename can survive
- * without the data that it was meant to publish.
+ * Lets each unsynced operation survive with probability 1/2. This models a file system that
+ * journals directory changes but not data. If a rename or removal is lost, later operations on the
+ * same file names are lost too. A rename can survive even if the renamed file's data is lost.
  */
 function reordered(ops: readonly Operation[], random: Random): Operation[] {
   const lostNames = new Set<string>();

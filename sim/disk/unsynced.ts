@@ -58,7 +58,10 @@ export class Unsynced implements Iterable<Operation> {
     return chosen.reverse();
   }
 
-  /** Returns all operations connected to `file` by renames in any order, newest first. */
+  /**
+   * Returns, newest first, the operations on `file` and on every name that a chain of renames links
+   * to `file`, regardless of the order of those renames.
+   */
   private around(file: string): Operation[] {
     const found = new Set<Operation>();
     const names = new Set([file]);

@@ -187,7 +187,7 @@ test('withinBudget never leaves more nodes down than the budget allows', () => {
       expect(worst).toBeLessThanOrEqual(most);
       expect(() => checkBudget(left, { ...budget, most })).not.toThrow();
       expect(actions.filter((action) => left.includes(action))).toEqual(left);
-      // No action is dropped unnecessarily.
+      // If the budget allows all three nodes to be down, `withinBudget` keeps every action.
       if (most === 3) expect(left).toEqual(actions);
     }),
     { numRuns: 300 },

@@ -93,13 +93,18 @@ class Ledger {
       if (at < fromMs) continue;
       const others = overlapping.filter((h) => h.fromMs <= at && h.untilMs > at).map((h) => h.node);
       const down = new Set([...hit, ...others]);
-      // A placeholder counts as an extra node, but the total cannot exceed the number of nodes.
+      // `down` may contain placeholders for targets that are only chosen at run time. Each counts
+      // as one more node, up to the total number of nodes.
       if (hit.length === 0 || Math.min(down.size, nodes.length) <= most) continue;
       const named = nodes.filter((node) => down.has(node));
-      const which = [...named, ...[...down].filter((node) => !nodes.includes(node))].join(' ');
+      const impairedNodes = [...named, ...[...down].filter((node) => !nodes.includes(node))].join(
+        ' ',
+      );
       return {
         field: 'node',
-        why: `${which} would be down or damaged at ${at} ms, but the budget allows ${most}`,
+        why:
+          `${impairedNodes} would be down or damaged at ${at} ms, ` +
+          `but the budget allows ${most}`,
       };
     }
     return undefined;
@@ -119,10 +124,12 @@ class Ledger {
     const { node } = action;
     if (isConcrete(node)) {
       const hit = nodesOf(node).filter((id) => nodes.includes(id));
-      // Exactly one of these nodes will crash, but which one is not known in advance.
+      // A crash point with several nodes crashes only the first one to reach it. That node is not
+      // known yet, so return a placeholder.
       return action.kind === 'crash-point' && hit.length > 1 ? [`one more (${action.id})`] : hit;
     }
-    // A selector is resolved when the fault starts. Assume the worst case, a node not yet hit.
+    // A selector, such as `leader`, only picks its node when the fault starts. Assume the worst
+    // case, a node that no other fault affects, and return a placeholder for it.
     return 'select' in node ? [`the ${node.select} (${action.id})`] : [...nodes];
   }
 }

@@ -20,7 +20,8 @@ interface Place {
 export class Buggify {
   private readonly inForce: ActiveFault[] = [];
   /**
-   * Point state by fault id and point name. Cached to avoid rebuilding stream names on a hot path.
+   * The state of each buggify point, by fault id and then by point name. Caching the state avoids
+   * building the name of its random stream on every `env.buggify` call.
    */
   private readonly places = new Map<string, Map<string, Place>>();
   private stream: (name: string) => Random = () => {

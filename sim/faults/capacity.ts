@@ -28,10 +28,11 @@ export const capacity: FaultKind<Capacity> = {
       let underWay: UnderWay[] = [];
       let victim = 0;
       return {
-        // Draw for every message, so that one message cannot shift the draws of later ones.
+        // Pick the message to evict even if the link is not full. Every message then consumes one
+        // random draw, so later draws do not depend on how full the link was.
         shape: () => void (victim = scale(draws.uint32(), action.messages)),
         sent(flight) {
-          // Replies to a crashed node never report their arrival, so remove them here.
+          // Stop counting replies whose caller has crashed. `arrived` is never called for them.
           underWay = underWay.filter(({ receiver }) => receiver?.alive !== false);
           if (underWay.length >= action.messages) {
             for (const evicted of underWay.splice(victim, 1)) evicted.isEvicted = true;

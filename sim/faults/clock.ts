@@ -24,12 +24,12 @@ const MAX_OFFSET_MS = 1e9;
 export const clock: FaultKind<ClockFault> = {
   problem({ offsetMs = 0, driftPpm = 0, flapMs }) {
     if (typeof offsetMs !== 'number' || !(Math.abs(offsetMs) <= MAX_OFFSET_MS)) {
-      const most = `an offset from -${MAX_OFFSET_MS} to ${MAX_OFFSET_MS} ms`;
-      return { field: 'offsetMs', why: `expected ${most}, got ${formatValue(offsetMs)}` };
+      const validValues = `an offset from -${MAX_OFFSET_MS} to ${MAX_OFFSET_MS} ms`;
+      return { field: 'offsetMs', why: `expected ${validValues}, got ${formatValue(offsetMs)}` };
     }
     if (!Number.isInteger(driftPpm) || Math.abs(driftPpm) > MAX_DRIFT_PPM) {
-      const most = `an integer from -${MAX_DRIFT_PPM} to ${MAX_DRIFT_PPM} ppm`;
-      return { field: 'driftPpm', why: `expected ${most}, got ${driftPpm}` };
+      const validValues = `an integer from -${MAX_DRIFT_PPM} to ${MAX_DRIFT_PPM} ppm`;
+      return { field: 'driftPpm', why: `expected ${validValues}, got ${driftPpm}` };
     }
     return flapProblem(flapMs);
   },

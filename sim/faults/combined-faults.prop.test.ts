@@ -97,7 +97,10 @@ const anyPlan = fc.record({
 });
 type AnyPlan = typeof anyPlan extends fc.Arbitrary<infer P> ? P : never;
 
-/** Repeats every operation that takes time, and retries after disk errors. */
+/**
+ * Returns a node program that loops over every operation that takes simulated time, and continues
+ * after disk errors.
+ */
 function busy(served: Set<string>): (env: Env) => Promise<void> {
   return async (env) => {
     const others = ids.filter((id) => id !== env.id);
@@ -151,7 +154,8 @@ async function execute(
       await env.sleep(CHAOS_MS);
       world.heal();
       served.clear();
-      // The slowest networks give up on a call after 7 s.
+      // Wait until all six links have carried a call. This can take long, because a failed call
+      // takes up to 7 s on the slowest network profiles.
       while (served.size < 6 && env.now() < 60_000) await env.sleep(50);
       world.stop();
     },
@@ -179,7 +183,8 @@ function checkMetrics(metrics: RunMetrics, records: readonly TraceRecord[]): voi
   }
   expect(total('sent')).toBe(records.filter(({ kind }) => kind === 'send').length);
   expect(total('missed')).toBe(total('lost'));
-  // The duplicate of a message that is lost when sent never gets in flight.
+  // Every message is received, lost or still in flight. For duplicates there is only an upper
+  // bound, because a message that is lost as it is sent never produces its second copy.
   const ends = total('received') + total('lost') + metrics.underWay;
   expect(ends).toBeGreaterThanOrEqual(total('sent'));
   expect(ends).toBeLessThanOrEqual(total('sent') + total('duplicated'));

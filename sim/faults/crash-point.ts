@@ -11,9 +11,9 @@ import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
  */
 export interface CrashPoint extends FaultBase {
   readonly kind: 'crash-point';
-  /** If this names several nodes, the first one to reach the place crashes. */
+  /** The node to crash. If several are given, only the first to reach the crash point crashes. */
   readonly node: NodeTarget;
-  /** The incarnation to crash, starting at 1. Default: the first that reaches the place. */
+  /** The incarnation to crash, starting at 1. Default: the first one to reach the crash point. */
   readonly life?: number | undefined;
   /** Number of the env call within the incarnation, starting at 1. */
   readonly call?: number | undefined;

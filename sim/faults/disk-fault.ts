@@ -24,7 +24,10 @@ export function overDisks(
   };
 }
 
-/** Wraps an effect so that `changes` is called whenever the effect alters an outcome. */
+/**
+ * Wraps a fault's disk effect so that `changes` is called whenever the fault delays an fsync, fails
+ * an access or damages a read.
+ */
 function observed(effect: DiskEffect, changes: () => void): DiskEffect {
   const { serviceFactor } = effect;
   return {

@@ -11,7 +11,7 @@ import {
   type FaultAction,
 } from '../index.ts';
 
-/** The coverage thresholds below scale with the number of generated cases. */
+/** Number of cases that fast-check generates. Assertions on test coverage scale with it. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 const ids = ['a', 'b'];
@@ -115,7 +115,10 @@ function work(env: Env, note: Note): void {
   );
 }
 
-/** These faults block writes, so they can change what reads return even after they have ended. */
+/**
+ * Returns true for the fault kinds that make writes fail. Such a fault can change what reads return
+ * even after the fault has ended.
+ */
 const keepsFromWriting = (kind: FaultAction['kind']): boolean =>
   kind === 'disk-error' || kind === 'disk-full';
 
@@ -139,9 +142,10 @@ test('removing one fault from a plan does not change the effects of the others',
           if (!nodesOf((out as { node: string }).node).includes(node)) return true;
           if (ms >= out.atMs && ms < out.untilMs!) return false;
           if (!what.startsWith('read') || ms < out.atMs) return true;
-          // A read after the fault may differ. A slow disk changes when fsyncs finish, and so what
-          // survives a crash, unless the disk is perfect. Other faults matter only if they block
-          // writes.
+          // This read comes after the removed fault has ended, but it can still differ between the
+          // two runs in two cases. A slow disk delays fsyncs, which changes what survives a crash
+          // (except with the `perfect` profile). A fault that makes writes fail changes the file's
+          // content.
           return out.kind === 'disk-slow' ? profile === 'perfect' : !keepsFromWriting(out.kind);
         };
         const rest = less.filter(isAlike).map(line);

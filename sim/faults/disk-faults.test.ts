@@ -167,7 +167,7 @@ describe('disk-error', () => {
       },
     )) as number[];
     expect([seen[0], seen[2]]).toEqual([0, 0]);
-    // Four standard deviations.
+    // Expect 500 of the 2,000 saves to fail, within four standard deviations.
     expect(Math.abs(seen[1]! - 500)).toBeLessThan(78);
   });
 

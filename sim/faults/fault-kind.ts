@@ -7,7 +7,10 @@ import type { Buggify } from './buggify-points.ts';
 
 /** The fields shared by all fault actions in a plan. Each kind adds its own fields. */
 export interface FaultBase {
-  /** Unique name of the action. It also names its random streams, so it is never renumbered. */
+  /**
+   * Unique name of the action. The names of the action's random streams contain the id, so changing
+   * the id changes the run.
+   */
   readonly id: string;
   /** Start time, in ms of virtual time. */
   readonly atMs: number;
@@ -48,14 +51,18 @@ export type Lift = () => void;
 /** The implementation of one kind of fault. Each kind has its own file in this folder. */
 export interface FaultKind<A extends FaultBase> {
   /**
-   * True if the fault may never affect anything. It is reported as idle until it calls `matched`.
+   * True for kinds of fault that can be active without affecting anything, such as message loss on
+   * an unused link. Such a fault is reported as having no effect until it calls `site.matched`.
    */
   readonly isAwaited?: boolean;
   /** Validates the kind-specific fields. Targets and times are validated elsewhere. */
   problem?(action: A): Problem | undefined;
   /** Returns a short description for traces and tables, such as `crash s0`. */
   describe(action: A): string;
-  /** Starts the fault. Targets are already resolved to names, and can be read with `nodesOf`. */
+  /**
+   * Starts the fault, and returns a function that ends it. The action's targets are already
+   * resolved to node names, which `nodesOf` returns.
+   */
   start(site: FaultSite, action: A): Lift;
 }
 

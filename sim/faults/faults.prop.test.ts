@@ -7,7 +7,7 @@ import type { TraceRecord, WorldOptions, WorldPlan } from '../index.ts';
 import { linksOf } from './message-rule.ts';
 import { nodesOf } from './target.ts';
 
-/** The coverage thresholds below scale with the number of generated cases. */
+/** Number of cases that fast-check generates. Assertions on test coverage scale with it. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 const ids = ['n0', 'n1', 'n2', 'n3'];
@@ -96,7 +96,7 @@ const anyPlan = fc.record({
   streamSeed: fc.string(),
   profile: fc.constantFrom('lab-unreliable', 'lan', 'vopr', 'steady'),
   ties: fc.constantFrom('fifo' as const, 'random' as const),
-  // Half of the runs have none.
+  // List `ideal` twice, so that half of the runs have no hardware model.
   hardware: fc.constantFrom('ideal', 'ideal', 'server', 'cluster-2004'),
   faults: anyFaults,
 });
@@ -150,7 +150,7 @@ interface Cast {
   readonly isSending?: boolean;
 }
 
-/** The node that has started most often. */
+/** Returns the node that has restarted most often. */
 function youngest(world: World): string[] {
   const lives = (id: string): number => world.machine(id).lives;
   return ids.toSorted((a, b) => lives(b) - lives(a)).slice(0, 1);
@@ -292,7 +292,7 @@ type Touches = (from: string, to: string, type: string) => boolean;
 
 /** Returns a predicate for the messages that removing the fault may affect. */
 function touchedBy(fault: FaultAction, others: readonly FaultAction[]): Touches {
-  // These make the messages of a link depend on each other.
+  // Under a capacity or bandwidth limit, a change to one message affects all others on its link.
   const isCoupled = others.some(({ kind }) => kind === 'capacity' || kind === 'bandwidth');
   if ('node' in fault) {
     const nodes = nodesOf(fault.node);
@@ -309,7 +309,9 @@ function touchedBy(fault: FaultAction, others: readonly FaultAction[]): Touches 
   return (from, to, type) => isOn(from, to) && named?.includes(type) !== false;
 }
 
-/** Returns the fates and arrival times of the messages that `touches` does not match. */
+/**
+ * Returns the outcome (delivered or lost, and when) of each message that `touches` does not match.
+ */
 function untouched({ world }: Outcome, trace: Trace, touches: Touches): string[] {
   const fates = (world.network.fates ?? []).flatMap(({ link, type, n, fate }) => {
     const [from, to] = link.split('>') as [string, string];
@@ -336,9 +338,11 @@ async function compare(one: Cast, other: Cast, touches: Touches): Promise<number
 }
 
 describe('removing one thing from a run leaves all other messages unchanged', () => {
-  // A slow node sends when it gets to it, so its send times depend on what it receives.
+  // Exclude `slow` faults. Incoming messages keep a slow node busy, so removing one of them would
+  // change the times at which the node sends.
   const isSteady = ({ kind }: FaultAction): boolean => kind !== 'slow';
-  // With a hardware model, messages queue behind each other. See `limp.test.ts` for that case.
+  // Use ideal hardware, because on other hardware messages delay each other in the network card's
+  // queue. `limp.test.ts` covers that case.
   const apart = { ties: 'fifo', hardware: 'ideal' } as const;
   const steadyPlan = anyPlan.map((plan) => ({ ...plan, ...apart }));
 
@@ -368,7 +372,8 @@ describe('removing one thing from a run leaves all other messages unchanged', ()
     let compared = 0;
     await fc.assert(
       fc.asyncProperty(steadyPlan, anyId, async (plan, silent) => {
-        // With fewer messages, a crash point may never be reached.
+        // Also exclude crash points. Silencing a node changes the number of env calls that nodes
+        // make, so a crash point might never be reached.
         const isApart = (fault: FaultAction): boolean =>
           isSteady(fault) && fault.kind !== 'crash-point';
         const cast = { plan: { ...plan, faults: plan.faults.filter(isApart) } };

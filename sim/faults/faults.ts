@@ -46,7 +46,10 @@ export class Faults {
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
-  /** Number of calls to `heal`. Actions scheduled before the latest call never start. */
+  /**
+   * Number of calls to `heal`. A scheduled fault is skipped if this number has changed by the time
+   * that the fault is due to start.
+   */
   private healCount = 0;
 
   constructor(kernel: Kernel, world: FaultWorld) {

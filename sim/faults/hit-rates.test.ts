@@ -68,7 +68,9 @@ describe('a probabilistic fault', () => {
   });
 
   test('corrupts the given share', async () => {
-    // A corrupted number is counted as the arrival of a different message.
+    // Each message carries its own number, so a corrupted message is recorded under the wrong
+    // number. A number has no arrival if its message was corrupted (5%) and no other message was
+    // corrupted into that number (about 95%).
     const arrived = await arrivals({ ...at, kind: 'corrupt', ppm: 50_000 });
     expectShare(arrived.filter(({ length }) => length === 0).length, 0.05 * 0.95);
   });
@@ -94,9 +96,11 @@ describe('losses in bursts', () => {
     const alone = await arrivals({ ...at, kind: 'loss', ppm: 200_000 });
     const together = await arrivals({ ...at, kind: 'loss', ppm: 200_000, burstPpm: 750_000 });
     const lost = together.filter(({ length }) => length === 0).length;
-    // Consecutive losses are correlated, which multiplies the variance by seven.
+    // Expect 4,000 losses, within four standard deviations. With bursts, the variance is seven
+    // times that of independent losses (3,200).
     expect(Math.abs(lost - 4000)).toBeLessThan(4 * Math.sqrt(7 * 3200));
-    // A run of losses ends with probability 0.8, or 0.25 * 0.8 with bursts.
+    // A streak of independent losses ends with probability 0.8 per message, so its mean length is
+    // 1.25. With bursts the probability is 0.25 * 0.8, and the mean length is 5.
     expect(mean(runs(alone))).toBeCloseTo(1.25, 1);
     expect(mean(runs(together))).toBeGreaterThan(4.5);
     expect(mean(runs(together))).toBeLessThan(5.5);

@@ -17,7 +17,7 @@ async function run(faults: readonly FaultAction[]): Promise<World> {
         try {
           env.disk.write('last', String(i));
         } catch {
-          // The disk may be full.
+          // Ignore the error, which is expected under a `disk-full` fault.
         }
       },
     });

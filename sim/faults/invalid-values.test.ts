@@ -1,9 +1,12 @@
-/** Plans from plain JavaScript or a text editor can have any value in any field. */
+/**
+ * Tests that invalid values in fault actions are rejected. A plan that was written in plain
+ * JavaScript or edited as JSON can have any value in any field.
+ */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { faultKinds, PlanError, World, type FaultAction } from '../index.ts';
 
-/** One valid entry of each kind, with all optional fields set. */
+/** One valid fault action of each kind, with all optional fields set. */
 const whole: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   loss: { ppm: 5000, burstPpm: 10, from: 'a', to: 'b', types: ['m'] },
   duplicate: { ppm: 5, laterMs: [0, 10], between: ['a', 'b'] },
@@ -36,7 +39,7 @@ const whole: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
 const nobody = [[]];
 /** Values that are invalid in every field. */
 const nothing = [Number.NaN, Infinity, -Infinity, null, {}, [Number.NaN], nobody, [null], -0.5];
-/** Values that are invalid in numeric fields, and those that are invalid in list fields. */
+/** Values that are invalid in numeric fields. `noList` below is the equivalent for list fields. */
 const noNumber = ['5', '', true, [5], 1e300];
 const noList = [5, 'text', [2, 1, 3], [2, '3'], true];
 /** Unusual but valid values: fractional or negative offsets, and very large counts. */
@@ -98,6 +101,7 @@ test('a node that an entry names twice is affected only once', async () => {
     seen = [from, env.now()];
   });
   await world.run();
-  // The step takes 0.05 ms, its work 10 ms, and the following step 0.05 ms.
+  // Each fault applies once: the clock is 100 ms ahead and the CPU is ten times slower. The node's
+  // first step then takes 0.05 ms, and `compute(1)` takes 10 ms.
   expect(seen).toEqual([100.05, 110.1]);
 });

@@ -9,7 +9,7 @@ import { faultKinds, hardwareByName, World, type Env, type FaultAction } from '.
 /** Sets up nodes, and returns a function that reports what they observed. */
 type See = (world: World) => () => string;
 
-/** Logs a message by name if it arrived on time, and with its arrival time otherwise. */
+/** Returns a function that logs a message's name, plus its arrival time if the message was late. */
 const logger = (world: World, seen: string[]) => (what: string, sentMs: number) =>
   void seen.push(world.now() === sentMs + 0.5 ? what : `${what}@${world.now()}`);
 
@@ -286,7 +286,7 @@ const rows: readonly Row[] = [
     entry: { ...at, kind: 'bandwidth', bytesPerMs: 2 },
     see: pairs,
     without: PAIRS,
-    // Each message takes seven bytes: a list, a string and a number.
+    // Each message is seven bytes long, so it takes 3.5 ms at the limit of 2 bytes per ms.
     with: '2x 2y 3x@34 3y@37.5 6x@64 6y@67.5 7x 7y',
   },
   { entry: { ...at, kind: 'crash', node: 'b' }, see: numbers(), without: ON_TIME, with: LOST },

@@ -1,4 +1,6 @@
-/** Tests validation of the `limp` fault, and what the fault must not affect. */
+/**
+ * Tests the `limp` fault, which slows down hardware: its validation, and what it must not affect.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -7,7 +9,10 @@ import { PlanError, World, type FaultAction, type WorldPlan } from '../index.ts'
 const limp = { id: 'l', kind: 'limp', atMs: 3, node: 'n0', factor: 30 } as const;
 const ids = ['n0', 'n1', 'n2'];
 
-/** Nodes send at fixed times. Returns each message's fate, by link, type and sequence number. */
+/**
+ * Runs nodes that send at fixed times. Returns what happened to each message (for example, whether
+ * it was lost), by link, type and sequence number.
+ */
 async function fates(plan: Partial<WorldPlan>): Promise<[fates: unknown[], ms: number]> {
   const world = new World('limp', { host: nodeHost(), plan, recordFates: true });
   for (const id of ids) {
@@ -79,7 +84,8 @@ describe('limp', () => {
       world.addNode(id, (env) => env.disk.move(0, move), { disk: 'shared' });
     }
     await world.run();
-    // Thirty times 0.1 ms each, after a step of 0.005 ms.
+    // Each 0.1 ms disk access is slowed down 30 times, to 3 ms. The first access starts after a CPU
+    // step of 0.005 ms.
     expect(seen).toEqual([3.005, 6.005]);
   });
 });

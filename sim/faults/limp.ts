@@ -29,7 +29,8 @@ export const limp: FaultKind<Limp> = {
   start(site, action) {
     const { id, node, factor, of = parts } = action;
     const machines = nodesOf(node).map((name) => site.machine(name));
-    // Ideal hardware cannot slow down, so the action stays idle unless a node has real hardware.
+    // Ideal hardware cannot slow down. Report that the fault had an effect only if at least one
+    // target node has a hardware model.
     if (machines.some(({ hardware }) => hardware !== undefined)) site.matched(id);
     const lifts = machines.flatMap(({ cpuPace, nicPace }) => [
       ...(of.includes('cpu') ? [cpuPace.limp(factor)] : []),

@@ -90,7 +90,8 @@ describe('a clogged message', () => {
   test('is lost if the link is cut when it is released', async () => {
     const cut: FaultAction = { id: 'x', kind: 'cut', atMs: 4, untilMs: 5 };
     const arrived = await arrivals([clog('g'), cut], (world) => world.lift('g'));
-    // Number 4 would arrive at 4.5 ms.
+    // Messages 0 to 3 are released at 4.2 ms and message 4 arrives at 4.5 ms. All five are lost,
+    // because the link is cut from 4 to 5 ms.
     expect(arrived.map(([i]) => i)).toEqual([5, 6, 7, 8, 9]);
   });
 
@@ -145,13 +146,17 @@ describe('a call across a link', () => {
   interface Row {
     readonly what: string;
     readonly fault: FaultAction;
-    /** The expected outcome, its duration in ms, and how often the handler ran. */
+    /**
+     * The expected result on a `datagram` network: the call's outcome, its duration in ms, and how
+     * often the handler ran.
+     */
     readonly datagram: readonly unknown[];
     readonly labrpc: readonly unknown[];
   }
   const hit = { id: 'f', atMs: 5 };
   const all = 1_000_000;
-  // A labrpc caller learns of a loss immediately and of a cut after a delay. Others time out.
+  // On a `labrpc` network, the caller learns of a lost message immediately and of a cut link after
+  // a delay. On a `datagram` network, the call times out in both cases.
   const rows: readonly Row[] = [
     {
       what: 'a lost request',

@@ -3,7 +3,10 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { crashPointsOf, World, type CallRecorder, type CrashPointChoice } from '../index.ts';
 import type { Env, FaultAction, Program } from '../index.ts';
 
-/** How a server handles an increment. It claims to count durably, and a client counts to three. */
+/**
+ * A server's handler for an increment request. The server promises that the count is durable, and
+ * the test's client increments it three times.
+ */
 type Add = (env: Env, count: number, keep: () => void) => number;
 
 /** A buggy handler that replies before the count is on disk. */
@@ -92,7 +95,8 @@ describe('the crash points of a protocol with persistent state', () => {
         { isForgetful: false, hasEnded: true, crashes: 1, unmatched: 0 },
       ]);
     }
-    // One read, one serve, and three writes and replies. A read has no crash point after it.
+    // The server makes one read, one `serve` call, three writes and three replies. Each has a crash
+    // point before and after it, except the read, which only has one before it.
     expect(points).toHaveLength(1 + 2 * (1 + 3 * 2));
   });
 

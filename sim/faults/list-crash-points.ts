@@ -9,7 +9,10 @@ export interface CrashPointChoice {
   readonly calls?: readonly string[] | undefined;
   /** The incarnations to crash, starting at 1. Default: only the first. */
   readonly lives?: readonly number[] | undefined;
-  /** Whether to crash before or after a call. Default: both, but only before a read-only call. */
+  /**
+   * Whether to crash before or after each env call. Default: both, except that there is no crash
+   * after a call that has no side effects.
+   */
   readonly when?: readonly ('before' | 'after')[] | undefined;
   /** How long the node stays down, in ms. */
   readonly downMs: number;
@@ -34,10 +37,19 @@ export async function crashPointsOf(
   await run((node, life, name, call) => {
     if (nodes?.includes(node) === false || calls?.includes(name) === false) return;
     if (!lives.includes(life)) return;
-    for (const side of when) {
-      if (side === 'after' && READ_ONLY_CALLS.has(name)) continue;
-      const id = `${node}#${life} crashes ${side} ${name}, its call ${call}`;
-      points.push({ id, kind: 'crash-point', atMs: 0, node, life, call, when: side, downMs });
+    for (const beforeOrAfter of when) {
+      if (beforeOrAfter === 'after' && READ_ONLY_CALLS.has(name)) continue;
+      const id = `${node}#${life} crashes ${beforeOrAfter} ${name}, its call ${call}`;
+      points.push({
+        id,
+        kind: 'crash-point',
+        atMs: 0,
+        node,
+        life,
+        call,
+        when: beforeOrAfter,
+        downMs,
+      });
     }
   });
   return points;

@@ -43,9 +43,10 @@ function among(target: NodeTarget | undefined): (id: string) => boolean {
 }
 
 /**
- * Creates an effect that calls `shape` for every message, with a random stream specific to the
- * action, link and message type. `shape` must make a fixed number of draws per message, so that one
- * message cannot shift the draws of others.
+ * Creates a link effect that calls `shape` to decide what happens to each message. Each combination
+ * of fault action, link and message type has its own random stream. `shape` must draw the same
+ * number of values for every message, so that the outcome for one message does not change the
+ * values that later messages get.
  */
 export function shaping(
   { streams }: FaultSite,

@@ -25,7 +25,8 @@ describe('a server that crashes before it handles a request', () => {
       seen.push(await env.call('server', 'm', {}), env.now());
     });
     await world.run({ untilMs: 10_000 });
-    // The request arrived at 10 ms, and labrpc polls the server every 100 ms.
+    // The request arrives at 10 ms, and labrpc checks the server every 100 ms from then on. The
+    // call therefore fails at 310 ms, the first check after the crash at 250 ms.
     expect(seen).toEqual([undefined, 310]);
   });
 

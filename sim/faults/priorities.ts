@@ -9,8 +9,9 @@ import type { Messages } from './target.ts';
  * delays would interleave them.
  *
  * This implements priority scheduling (Burckhardt et al., "A Randomized Scheduler with
- * Probabilistic Guarantees of Finding Bugs", 2010). At a change point, either a link falls behind
- * all others (a `delay` of a full window) or a node stops for one window (a `pause`).
+ * Probabilistic Guarantees of Finding Bugs", 2010). The paper's priority changes are separate
+ * faults: a `delay` of `windowMs` puts one link behind all others, and a `pause` stops one node for
+ * `windowMs`.
  */
 export interface Priorities extends FaultBase, Messages {
   readonly kind: 'priorities';

@@ -64,7 +64,8 @@ describe('a target', () => {
     expect(world.idleFaults).toEqual([]);
     const recorded = world.faultsStarted[0] as { node: string | string[] };
     expect([recorded.node].flat().join('')).toBe(names);
-    // The recorded plan needs no selector and reproduces the same run.
+    // The recorded action names the selected node directly, so it reproduces the same run without
+    // the selector.
     const again = await crashed(recorded.node);
     expect(again.world.digest()).toBe(world.digest());
   });

@@ -37,7 +37,7 @@ export class GlobalProxy {
     const object = resolve(this.holder);
     const there = object?.[name];
     if (object === undefined || typeof there !== 'function') return undefined;
-    // An outer guard has already installed the proxy.
+    // The proxy is already installed, because guards can be nested. Leave it in place afterwards.
     if (there === this.found?.proxy) return () => void Reflect.set(object, name, there);
     if (there !== this.found?.real || object !== this.found.object) {
       const real = there as Callable;

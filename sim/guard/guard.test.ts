@@ -8,10 +8,10 @@ const realRandom = Math.random;
 const TIMER = 'env.sleep or env.setTimer';
 const RANDOM = 'env.random';
 const CLOCK = 'env.now()';
-const STRONG = 'a strong reference that you let go of';
-const CODE_UNITS = 'a comparison of code units';
-const PLAIN = 'String() or a format of your own';
-const UTC = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
+const INSTEAD_OF_WEAK_REF = 'a strong reference that you let go of';
+const INSTEAD_OF_LOCALE_COMPARE = 'a comparison of code units';
+const INSTEAD_OF_LOCALE_FORMAT = 'String() or a format of your own';
+const INSTEAD_OF_LOCAL_TIME = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
 
 /** Forbidden host calls: the name in the error, the suggested alternative, and the call itself. */
 const offences: [touched: string, instead: string, touch: () => unknown][] = [
@@ -30,26 +30,38 @@ const offences: [touched: string, instead: string, touch: () => unknown][] = [
   ['Date.now()', CLOCK, () => Date.now()],
   ['new Date()', CLOCK, () => new Date()],
   ['Date()', CLOCK, () => Date()],
-  ['WeakRef()', STRONG, () => new WeakRef({})],
-  ['FinalizationRegistry()', STRONG, () => new FinalizationRegistry(() => {})],
-  ['String.prototype.localeCompare()', CODE_UNITS, () => 'a'.localeCompare('b')],
-  ['Number.prototype.toLocaleString()', PLAIN, () => (1).toLocaleString()],
-  ['Date.prototype.toLocaleString()', PLAIN, () => new Date(0).toLocaleString()],
-  ['Intl.Collator()', CODE_UNITS, () => new Intl.Collator()],
-  ['Intl.DateTimeFormat()', PLAIN, () => new Intl.DateTimeFormat()],
-  ['Intl.NumberFormat()', PLAIN, () => new Intl.NumberFormat()],
-  ['Intl.PluralRules()', PLAIN, () => new Intl.PluralRules()],
-  ['Intl.ListFormat()', PLAIN, () => new Intl.ListFormat()],
-  ['Array.prototype.toLocaleString()', PLAIN, () => [1].toLocaleString()],
-  ['BigInt.prototype.toLocaleString()', PLAIN, () => 1n.toLocaleString()],
+  ['WeakRef()', INSTEAD_OF_WEAK_REF, () => new WeakRef({})],
+  ['FinalizationRegistry()', INSTEAD_OF_WEAK_REF, () => new FinalizationRegistry(() => {})],
+  ['String.prototype.localeCompare()', INSTEAD_OF_LOCALE_COMPARE, () => 'a'.localeCompare('b')],
+  ['Number.prototype.toLocaleString()', INSTEAD_OF_LOCALE_FORMAT, () => (1).toLocaleString()],
+  ['Date.prototype.toLocaleString()', INSTEAD_OF_LOCALE_FORMAT, () => new Date(0).toLocaleString()],
+  ['Intl.Collator()', INSTEAD_OF_LOCALE_COMPARE, () => new Intl.Collator()],
+  ['Intl.DateTimeFormat()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.DateTimeFormat()],
+  ['Intl.NumberFormat()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.NumberFormat()],
+  ['Intl.PluralRules()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.PluralRules()],
+  ['Intl.ListFormat()', INSTEAD_OF_LOCALE_FORMAT, () => new Intl.ListFormat()],
+  ['Array.prototype.toLocaleString()', INSTEAD_OF_LOCALE_FORMAT, () => [1].toLocaleString()],
+  ['BigInt.prototype.toLocaleString()', INSTEAD_OF_LOCALE_FORMAT, () => 1n.toLocaleString()],
   ['String.prototype.toLocaleUpperCase()', 'toUpperCase', () => 'i'.toLocaleUpperCase()],
   ['String.prototype.toLocaleLowerCase()', 'toLowerCase', () => 'I'.toLocaleLowerCase()],
-  ['Date.prototype.toLocaleDateString()', PLAIN, () => new Date(0).toLocaleDateString()],
-  ['Date.prototype.toLocaleTimeString()', PLAIN, () => new Date(0).toLocaleTimeString()],
-  ['Date.prototype.getHours()', UTC, () => new Date(0).getHours()],
-  ['Date.prototype.getTimezoneOffset()', UTC, () => new Date(0).getTimezoneOffset()],
-  ['Date.prototype.toString()', UTC, () => String(new Date(0))],
-  ['new Date(year, month)', UTC, () => new Date(2026, 1)],
+  [
+    'Date.prototype.toLocaleDateString()',
+    INSTEAD_OF_LOCALE_FORMAT,
+    () => new Date(0).toLocaleDateString(),
+  ],
+  [
+    'Date.prototype.toLocaleTimeString()',
+    INSTEAD_OF_LOCALE_FORMAT,
+    () => new Date(0).toLocaleTimeString(),
+  ],
+  ['Date.prototype.getHours()', INSTEAD_OF_LOCAL_TIME, () => new Date(0).getHours()],
+  [
+    'Date.prototype.getTimezoneOffset()',
+    INSTEAD_OF_LOCAL_TIME,
+    () => new Date(0).getTimezoneOffset(),
+  ],
+  ['Date.prototype.toString()', INSTEAD_OF_LOCAL_TIME, () => String(new Date(0))],
+  ['new Date(year, month)', INSTEAD_OF_LOCAL_TIME, () => new Date(2026, 1)],
   ['AbortSignal.timeout()', TIMER, () => AbortSignal.timeout(1)],
   ['process.uptime()', CLOCK, () => process.uptime()],
   ['process.cpuUsage()', CLOCK, () => process.cpuUsage()],

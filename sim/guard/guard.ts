@@ -20,10 +20,10 @@ interface Guarded {
 const TIMER = 'env.sleep or env.setTimer';
 const RANDOM = 'env.random';
 const CLOCK = 'env.now()';
-const STRONG = 'a strong reference that you let go of';
-const CODE_UNITS = 'a comparison of code units';
-const PLAIN = 'String() or a format of your own';
-const UTC = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
+const INSTEAD_OF_WEAK_REF = 'a strong reference that you let go of';
+const INSTEAD_OF_LOCALE_COMPARE = 'a comparison of code units';
+const INSTEAD_OF_LOCALE_FORMAT = 'String() or a format of your own';
+const INSTEAD_OF_LOCAL_TIME = 'its form in UTC (getUTCHours, toISOString, Date.UTC)';
 
 /** Date methods that depend on the host's time zone. */
 const LOCAL_TIMES = [
@@ -54,27 +54,32 @@ const GUARDED: readonly Guarded[] = [
   { holder: ['process'], name: 'getBuiltinModule', instead: 'env' },
   { holder: ['process'], name: 'binding', instead: 'env' },
   { holder: ['process'], name: 'dlopen', instead: 'env' },
-  // Must come before `process.hrtime`, which owns it and is also replaced.
+  // This entry must come before the one for `process.hrtime`, so that `bigint` is replaced on the
+  // original `hrtime` function.
   { holder: ['process', 'hrtime'], name: 'bigint', instead: CLOCK },
   { holder: ['process'], name: 'hrtime', instead: CLOCK },
   { holder: ['process'], name: 'uptime', instead: CLOCK },
   { holder: ['process'], name: 'cpuUsage', instead: CLOCK },
-  { holder: [], name: 'WeakRef', instead: STRONG },
-  { holder: [], name: 'FinalizationRegistry', instead: STRONG },
-  { holder: ['String', 'prototype'], name: 'localeCompare', instead: CODE_UNITS },
-  { holder: ['Number', 'prototype'], name: 'toLocaleString', instead: PLAIN },
-  { holder: ['BigInt', 'prototype'], name: 'toLocaleString', instead: PLAIN },
-  { holder: ['Array', 'prototype'], name: 'toLocaleString', instead: PLAIN },
+  { holder: [], name: 'WeakRef', instead: INSTEAD_OF_WEAK_REF },
+  { holder: [], name: 'FinalizationRegistry', instead: INSTEAD_OF_WEAK_REF },
+  { holder: ['String', 'prototype'], name: 'localeCompare', instead: INSTEAD_OF_LOCALE_COMPARE },
+  { holder: ['Number', 'prototype'], name: 'toLocaleString', instead: INSTEAD_OF_LOCALE_FORMAT },
+  { holder: ['BigInt', 'prototype'], name: 'toLocaleString', instead: INSTEAD_OF_LOCALE_FORMAT },
+  { holder: ['Array', 'prototype'], name: 'toLocaleString', instead: INSTEAD_OF_LOCALE_FORMAT },
   { holder: ['String', 'prototype'], name: 'toLocaleLowerCase', instead: 'toLowerCase' },
   { holder: ['String', 'prototype'], name: 'toLocaleUpperCase', instead: 'toUpperCase' },
-  { holder: ['Date', 'prototype'], name: 'toLocaleString', instead: PLAIN },
-  { holder: ['Date', 'prototype'], name: 'toLocaleDateString', instead: PLAIN },
-  { holder: ['Date', 'prototype'], name: 'toLocaleTimeString', instead: PLAIN },
-  ...LOCAL_TIMES.map((name) => ({ holder: ['Date', 'prototype'], name, instead: UTC })),
-  { holder: ['Intl'], name: 'Collator', instead: CODE_UNITS },
-  { holder: ['Intl'], name: 'DateTimeFormat', instead: PLAIN },
-  { holder: ['Intl'], name: 'NumberFormat', instead: PLAIN },
-  ...LOCALES.map((name) => ({ holder: ['Intl'], name, instead: PLAIN })),
+  { holder: ['Date', 'prototype'], name: 'toLocaleString', instead: INSTEAD_OF_LOCALE_FORMAT },
+  { holder: ['Date', 'prototype'], name: 'toLocaleDateString', instead: INSTEAD_OF_LOCALE_FORMAT },
+  { holder: ['Date', 'prototype'], name: 'toLocaleTimeString', instead: INSTEAD_OF_LOCALE_FORMAT },
+  ...LOCAL_TIMES.map((name) => ({
+    holder: ['Date', 'prototype'],
+    name,
+    instead: INSTEAD_OF_LOCAL_TIME,
+  })),
+  { holder: ['Intl'], name: 'Collator', instead: INSTEAD_OF_LOCALE_COMPARE },
+  { holder: ['Intl'], name: 'DateTimeFormat', instead: INSTEAD_OF_LOCALE_FORMAT },
+  { holder: ['Intl'], name: 'NumberFormat', instead: INSTEAD_OF_LOCALE_FORMAT },
+  ...LOCALES.map((name) => ({ holder: ['Intl'], name, instead: INSTEAD_OF_LOCALE_FORMAT })),
 ];
 
 /** Console methods that node code may call. They may use host clocks and timers internally. */
@@ -87,7 +92,8 @@ type LeakErrorFactory = (touched: string, instead: string) => Error;
 const entered: Guard[] = [];
 
 function throwLeakError(touched: string, instead: string): never {
-  // If no guard is active, the code saved a reference to a proxy and called it later.
+  // Report the error through the innermost active guard. There may be none, if the code saved a
+  // reference to a replaced global and called it after the guard was removed.
   throw (entered.at(-1)?.blame ?? leakErrorFactory('code under test'))(touched, instead);
 }
 
@@ -96,7 +102,7 @@ const date: ProxyHandler<Callable> = {
   construct(target, args, newTarget) {
     if (args.length === 0) throwLeakError('new Date()', CLOCK);
     // With several arguments, the result depends on the host's time zone.
-    if (args.length > 1) throwLeakError('new Date(year, month)', UTC);
+    if (args.length > 1) throwLeakError('new Date(year, month)', INSTEAD_OF_LOCAL_TIME);
     return Reflect.construct(target, args, newTarget) as object;
   },
   apply: () => throwLeakError('Date()', CLOCK),
@@ -130,8 +136,8 @@ const PROXIES: readonly GlobalProxy[] = [
 ];
 
 /**
- * Replaces the guarded globals on `enter` and restores them on `leave`. When code uses one, `blame`
- * creates the error to throw.
+ * Detects uses of nondeterministic globals, such as `Math.random`. `enter` replaces them with
+ * functions that throw, and `leave` restores them. `blame` creates the error to throw.
  */
 export class Guard {
   readonly blame: LeakErrorFactory;
@@ -147,7 +153,8 @@ export class Guard {
   }
 
   leave(): void {
-    // Avoid `at`: code under test may have replaced it, which would leave the guard on.
+    // Do not use `entered.at(-1)`. Code under test may have replaced `Array.prototype.at`, and the
+    // globals would then never be restored.
     if (entered[entered.length - 1] !== this) return;
     entered.pop();
     for (const undo of this.undo.reverse()) undo?.();
@@ -155,8 +162,8 @@ export class Guard {
 }
 
 function leakErrorFactory(who: string): LeakErrorFactory {
-  return (touched, instead) =>
-    new LeakError(`${who} used ${touched}, which differs from run to run; use ${instead}`);
+  return (globalName, alternative) =>
+    new LeakError(`${who} used ${globalName}, which differs from run to run; use ${alternative}`);
 }
 
 /**

@@ -34,7 +34,7 @@ describe('a node that is declared synchronous', () => {
       expect(await failureOf(true, programs, true)).toMatch(
         /^(n|caller)#1 is declared synchronous, but left a promise or a microtask behind at 0\.00/,
       );
-      // Without strict mode, only code that later calls its env is detected.
+      // Without strict mode, a leftover promise is only detected if its callback later calls `env`.
       expect((await failureOf(false, programs, true)) ?? 'outside of any event').toContain(
         'outside of any event',
       );

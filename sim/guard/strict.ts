@@ -44,7 +44,7 @@ export class Strict implements Watch {
     this.guards.leave();
   }
 
-  /** Takes a baseline, so that promises created outside this step are not counted. */
+  /** Records the current number of promises, so that only those created by the next step count. */
   beforeStep(): void {
     this.before = this.made();
   }

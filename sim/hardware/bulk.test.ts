@@ -1,4 +1,4 @@
-/** Tests simulated bytes without content, which are counted and transferred in one piece. */
+/** Tests bulk transfers: messages that declare an extra size in bytes without carrying the data. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { bulk, LaterReply, pack, Trace, World, type Env, type WorldPlan } from '../index.ts';
@@ -47,7 +47,8 @@ describe('fetches in a MapReduce shuffle', () => {
   test('need the same events and memory for a gigabyte as for zero bytes', async () => {
     const small = await shuffle(15, 40, 0);
     const large = await shuffle(15, 40, GIGABYTE);
-    // Each fetch needs a request, a reply, an extra event per queued message, and waiting steps.
+    // The simulation's cost per fetch must not depend on the size. A fetch takes at most six
+    // events: the request, the reply, and waits for the network cards and CPUs.
     for (const { events, records, queued } of [small, large]) {
       expect(events / (15 * 40)).toBeLessThanOrEqual(6);
       expect(records / (15 * 40)).toBeLessThanOrEqual(10);
@@ -65,8 +66,9 @@ describe('fetches in a MapReduce shuffle', () => {
 
   test('take as long in total as their bytes need at the shared network cards', async () => {
     const { ms } = await shuffle(3, 12, GIGABYTE);
-    // Each of three cards sends twelve 8-second pieces in the same order. The last three pieces
-    // queue at the last reducer's card.
+    // Each of the three mappers sends twelve 8-second pieces, to the reducers in the same order.
+    // The last reducer gets its three pieces at once and needs two more piece times to receive
+    // them.
     const pieceMs = GIGABYTE / 125_000;
     expect(ms).toBeGreaterThan((12 + 3 - 1) * pieceMs);
     expect(ms).toBeLessThan((12 + 3 - 1) * pieceMs + 10);
@@ -136,7 +138,8 @@ describe('bytes without content', () => {
     const all = { atMs: 0, ppm: 1_000_000 };
     await run(998, { ...all, id: 'd', kind: 'duplicate', laterMs: [3, 3] });
     await run(998, { ...all, id: 'k', kind: 'corrupt' });
-    // 1,000 bytes at ten per ms. The duplicate must also pass through the network card.
+    // The 1,000 bytes take 100 ms at 10 bytes per ms. The duplicate arrives another 100 ms later,
+    // because it also passes through the network card.
     expect(seen).toEqual([
       [5, 100.5],
       [5, 200.5],

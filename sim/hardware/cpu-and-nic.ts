@@ -3,7 +3,10 @@ import type { HardwareProfile } from './hardware-profile.ts';
 import type { Pace } from './pace.ts';
 import { ServiceQueue, transferUs } from './service-queue.ts';
 
-/** A piece of CPU work. It queues for a core together with the steps of its node. */
+/**
+ * CPU work that a node requested with `env.compute` or `env.work`. It competes for a core with the
+ * node's steps (the runs of its handlers and timers).
+ */
 export class CpuWork {
   readonly us: number;
   /** Earliest start time in µs. The step that requested the work must finish first. */
@@ -80,8 +83,9 @@ export class NodeHardware {
   }
 
   /**
-   * Assigns a core to a piece of work. The core stays reserved for the step that handles its
-   * completion, which would otherwise wait behind all work requested in the meantime.
+   * Assigns a core to a piece of CPU work. The core stays reserved for the callback that runs when
+   * the work completes. Otherwise the callback would wait behind all work requested in the
+   * meantime.
    * @returns the completion time, in µs
    */
   begin(work: CpuWork, nowUs: number): number {

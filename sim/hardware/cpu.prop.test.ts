@@ -109,7 +109,7 @@ function model({ cores, stepUs, factor, tasks }: Setting): Times {
     }
     times[job.name] = from;
     if (job.work === undefined) continue;
-    // The step that follows keeps the core.
+    // The core stays reserved for the work's completion callback, so add the time of that step.
     const us = (job.work + stepUs) * factor;
     line.push({ name: `${job.name} work`, askedAt: from, from: to, us, work: undefined });
   }

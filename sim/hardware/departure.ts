@@ -1,6 +1,6 @@
 /** The incarnation that sends a message. */
 interface Sender {
-  /** Time of its crash in µs, or Infinity while it is alive. */
+  /** Time at which the sender crashed, in µs, or Infinity while the sender is alive. */
   readonly diedUs: number;
 }
 

@@ -6,7 +6,7 @@ import type { HardwareProfile, NodeOptions, WorldOptions } from '../index.ts';
 
 const server = hardwareByName('server');
 
-/** Nodes that use everything that takes time on hardware. */
+/** Runs nodes that use the CPU, the disk and the network card. */
 async function run(
   hardware: string | undefined,
   own: NodeOptions = {},

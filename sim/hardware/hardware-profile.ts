@@ -101,7 +101,10 @@ const MIN_VALUES = {
   nicInBytesPerMs: 1,
 } as const;
 
-/** Upper limits. Sums of times and rates must stay exact, and cores are scanned linearly. */
+/**
+ * Upper limits for the fields of a profile. `MAX_VALUE` keeps sums of times and rates exact.
+ * `MAX_CORES` is small because finding a free core takes linear time.
+ */
 const MAX_VALUE = 1_000_000_000;
 const MAX_CORES = 1024;
 

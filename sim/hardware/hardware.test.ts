@@ -12,7 +12,8 @@ import {
 import { transferUs } from './service-queue.ts';
 
 /**
- * Steps take no time. The disk and network card move 10 bytes per ms, and a disk access takes 1 ms.
+ * A hardware profile with round numbers. Running node code takes no CPU time, the disk and network
+ * card move 10 bytes per ms, and a disk access takes 1 ms.
  */
 const tiny: HardwareProfile = {
   name: 'tiny',
@@ -87,7 +88,8 @@ describe('the CPU', () => {
       },
     };
     const setting = { hardware: { ...tiny, stepUs: 1000 }, only: ['n'] };
-    // A 1 ms step, 10 ms of work, then the following step on the same core.
+    // The only core is busy for 11 ms (a 1 ms step and 10 ms of work), and then runs the work's
+    // callback for 1 ms. Node n can only handle the message after that, at 12 ms.
     const logged = ['done 11', 'taken 12', 'answered 13.7'];
     expect(await runAndLog(programs, setting)).toEqual(logged);
     const two = { ...setting, hardware: { ...setting.hardware, cores: 2 } };
@@ -111,9 +113,11 @@ describe('the CPU', () => {
       env.work(30, () => env.work(20, () => log('b')));
       env.setTimer(1, () => env.work(5, () => log('c')));
     };
-    // The step due at 1 ms runs at 40 ms, followed by b and then c.
+    // The timer that is due at 1 ms cannot run until the core is free at 40 ms. Work b is requested
+    // first and ends at 60 ms, and work c ends 5 ms later.
     expect(await runAndLog({ n: program })).toEqual(['a 10', 'b 60', 'c 65']);
-    // All requested work is done at 40 ms. The node requests c and b at 50 ms.
+    // With a pause until 50 ms, the CPU still finishes its queued work at 40 ms. The callbacks only
+    // run when the pause ends, and request work c before work b.
     expect(await runAndLog({ n: program }, { faults: [pause] })).toEqual(['a 50', 'c 55', 'b 75']);
   });
 
@@ -123,7 +127,8 @@ describe('the CPU', () => {
       env.setTimer(2, () => env.work(3, () => log('work')));
       env.setTimer(3, () => log('step'));
     };
-    // The 5 ms steps run at 6 and 11 ms. The last would run at 16 ms, followed by the work.
+    // Each step takes 5 ms, so the three timers run at 6, 11 and 16 ms. The work that the second
+    // timer requests waits until the third timer has finished.
     const setting = { hardware: { ...tiny, stepUs: 5000 } };
     expect(await runAndLog({ n: program }, setting)).toEqual(['step 16', 'work 24']);
     const faults: FaultAction[] = [{ ...pause, atMs: 12 }];
@@ -189,7 +194,8 @@ describe('a save', () => {
       env.work(4, () => log('b'));
       env.disk.save('f', times('x', 90));
     };
-    // The work finishes at 3 and 7 ms, and is reported when the node is unblocked.
+    // The two pieces of work finish at 3 and 7 ms, but their callbacks wait until the save ends at
+    // 10 ms.
     expect(await runAndLog({ n: program })).toEqual(['a 10', 'b 10']);
   });
 
@@ -200,7 +206,8 @@ describe('a save', () => {
       env.setTimer(2, () => env.disk.save('f', times('x', 90)));
       env.setTimer(3, () => log('step'));
     };
-    // The step was queued first but cannot run before 15 ms, so the work does not wait for it.
+    // The last timer was queued before the 2 ms of work, but the save blocks the timer until 15 ms.
+    // The work runs during the save instead of waiting behind the timer.
     expect(await runAndLog({ n: program })).toEqual(['first 5', 'step 15', 'work 15']);
   });
 });
@@ -208,7 +215,7 @@ describe('a save', () => {
 describe('faults during a save', () => {
   const saves = (env: Env, log: Log): void => {
     env.receive({ m: () => log('taken') });
-    // 19 ms for the bytes, one for the access.
+    // This save takes 20 ms: 19 ms to transfer the bytes, and 1 ms for the disk access.
     env.disk.save('f', times('x', 190));
     log('saved');
   };
@@ -234,8 +241,8 @@ describe('faults during a save', () => {
       },
       o: (env) => [1, 2].forEach((i) => env.send('n', 'm', i)),
     };
-    // Two jobs start before the save ends at 30 ms, and c waits behind the earlier steps. Job a
-    // finishes at 25 ms, but is only reported after all of them.
+    // Work a and b start before the save ends at 30 ms. Work c waits behind the handler for the
+    // second message. Work a finishes at 25 ms, but its callback is queued behind all of these.
     const logged = await runAndLog(programs, { only: ['n'], faults });
     expect(logged).toEqual(['b 40', 'second 40', 'c 55', 'a 55']);
   });
@@ -282,8 +289,8 @@ describe('the disk', () => {
     world.addNode('o', other, { ...shared, diskProfile: diskProfiles.get('lossy')! });
     await world.run();
     expect(world.failure).toBeUndefined();
-    // In addition to the profile's fsync time of up to 2 ms, one fsync writes the bytes and the
-    // other only pays for an access.
+    // The fsync of o's file takes 20 ms to write the bytes. The crash discarded n's bytes, so the
+    // second fsync only takes a 1 ms access. The disk profile adds up to 2 ms to each.
     expect(took[0]).toBeGreaterThanOrEqual(20);
     expect(took[1]).toBeLessThan(4);
   });
@@ -303,7 +310,8 @@ describe('the disk', () => {
       sync('a');
       env.disk.move(70, () => log('moved'));
     };
-    // 1 + 3, 1 + 5, 1 + 3, 1 + 0 and 1 + 7 ms; an fsync of a perfect disk takes a µs more.
+    // Each request takes a 1 ms access plus 1 ms per 10 new bytes, so the five requests take 4, 6,
+    // 4, 1 and 8 ms. The `perfect` disk profile adds 1 µs to each fsync.
     const logged = ['a 4.001', 'b 10.001', 'd 14.001', 'a 15.001', 'moved 23'];
     expect(await runAndLog({ n: program })).toEqual(logged);
     expect(await runAndLog({ n: program }, { only: [] })).toEqual([
@@ -328,7 +336,8 @@ describe('the disk', () => {
     const ideal = await runAndLog({ n: program }, { disk: 'lossy', only: [] });
     const real = await runAndLog({ n: program }, { disk: 'lossy' });
     const sum = (all: readonly string[]): number => all.reduce((s, at) => s + Number(at), 0);
-    // Both runs draw the same fsync times.
+    // Both runs draw the same random fsync times, so they differ only by the disk accesses: the
+    // first fsync ends 1 ms later, and the second 2 ms later.
     expect(sum(real) - sum(ideal)).toBeCloseTo(1 + 2, 6);
   });
 });
@@ -409,7 +418,8 @@ describe('the network card', () => {
         }
       },
     };
-    // 3 ms of saving, then 1 + 0.5 + 2 + 0.5 ms. The second call would take 6 ms.
+    // The first call returns at 7 ms: 3 ms for the save, 1 ms to send the request, 2 ms to send the
+    // reply, and 0.5 ms of latency each way. The second call needs 6 ms, so it times out.
     for (const profile of ['steady', 'lab-steady']) {
       expect(await runAndLog(programs, { profile })).toEqual(['2 7', 'undefined 13']);
     }
@@ -428,7 +438,7 @@ describe('a machine with a limp fault', () => {
     o: (env, log) => env.receive({ m: () => log('came') }),
   };
   const limp: FaultAction = { id: 'l', kind: 'limp', node: 'n', factor: 30, atMs: 0 };
-  /** Use four cores so that no step waits for one. */
+  /** A profile with four cores, so that node code never waits for a free core. */
   const four = { ...tiny, cores: 4 };
   const sooner = (logged: readonly string[]): string[] => logged.toSorted();
 

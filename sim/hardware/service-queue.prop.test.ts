@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ServiceQueue } from './service-queue.ts';
 
-/** The coverage thresholds below scale with the number of generated cases. */
+/** Number of cases that fast-check generates. Assertions on test coverage scale with it. */
 const cases = fc.readConfigureGlobal().numRuns ?? 100;
 
 interface Piece {
@@ -87,7 +87,8 @@ describe('a queue of one server or several', () => {
   test('leaves other servers free for jobs that arrive before one queued in advance', () => {
     const queue = new ServiceQueue(2);
     expect(queue.serve(0, 10)).toBe(10);
-    // Queued at 0 and ready at 10, so it follows the job that requested it.
+    // This job is queued in advance and only becomes ready at time 10. It must go to the server of
+    // the first job, which leaves the other server free for the job that arrives at time 1.
     expect(queue.serve(10, 100)).toBe(110);
     expect(queue.serve(1, 5)).toBe(6);
     expect(queue.serve(6, 5)).toBe(11);

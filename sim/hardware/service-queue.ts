@@ -38,9 +38,9 @@ export class ServiceQueue {
   }
 
   /**
-   * Picks the server that became idle last before `fromUs`, or the first to become free if all are
-   * busy. A job that is queued ahead of time thus leaves longer-idle servers to jobs that arrive
-   * sooner.
+   * Picks the server for a job that is ready at `fromUs`. Among the servers that are free by then,
+   * it picks the one that becomes free last. This leaves the other servers available for jobs that
+   * are queued later but ready sooner. If all servers are busy, it picks the first to become free.
    */
   private pick(fromUs: number): number {
     const { freeUs } = this;

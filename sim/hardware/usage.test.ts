@@ -67,7 +67,8 @@ const works =
 describe('metrics of the CPU', () => {
   test('report the number of cores, the busy time and the waits', async () => {
     const one = await measured({ n: works(10, 10, 10, 10) });
-    // The requesting step counts too, with no duration and no wait.
+    // `waits` is [count, maximum µs, total µs]. The count is 5 because it includes the step that
+    // requests the four pieces of work, which does not wait.
     const waits = [5, 30_000, 60_000];
     expect(usageOf(one, 'n', 'cpu')).toEqual({ busy: 40_000, course: [40_000], waits, servers: 1 });
     const two = await measured({ n: works(10, 10, 10, 10) }, { hardware: { cores: 2 } });
@@ -106,9 +107,10 @@ describe('metrics of the CPU', () => {
         for (const at of [2, 50]) env.setTimer(at, () => env.send('n', 'm', 1));
       },
     });
-    // The message arrives at 2.7 ms: its two bytes take 0.2 ms to send and 0.5 ms in transit.
+    // The first message arrives at 2.7 ms (sent at 2 ms, 0.2 ms in the network card, 0.5 ms in
+    // transit). It then waits 7.3 ms for the CPU, which is busy until 10 ms.
     const { waits } = usageOf(data, 'n', 'cpu') as { waits: number[] };
-    // The second message arrives when the CPU is idle.
+    // The total wait equals the maximum, because the second message arrives when the CPU is idle.
     expect(waits).toEqual([4, 7300, 7300]);
   });
 
@@ -123,9 +125,10 @@ describe('metrics of the CPU', () => {
       },
       { faults, hardware: { stepUs: 1000 } },
     );
-    // Timers count from the end of the first step. They are due at 8 and 9 ms, and start at 20 and
-    // 21 ms. The work is requested at 21 ms and starts at 22 ms. The run ends as its last step
-    // starts.
+    // `waits` is [count, maximum µs, total µs]. The timers are due at 8 and 9 ms, because they
+    // count from the end of the first 1 ms step. The pause delays each by 12 ms, to 20 and 21 ms.
+    // The work is requested at 21 ms and waits 1 ms. The run ends when its last step starts, so
+    // that step adds no busy time.
     const waits = [4, 12_000, 12_000 + 12_000 + 1000];
     expect(usageOf(data, 'n', 'cpu')).toMatchObject({ busy: 3000 + 3000, waits });
   });
@@ -148,7 +151,8 @@ describe('metrics of disks and network cards', () => {
       },
       o: (env) => env.receive({ m: () => {} }),
     });
-    // An empty string takes two bytes.
+    // Each message is 100 bytes (98 extra bytes, and 2 for the empty string) and takes 10 ms to
+    // send.
     const sent = { busy: 20_000, course: [20_000], waits: [2, 10_000, 10_000], servers: 1 };
     expect(usageOf(data, 'n', 'nic out')).toEqual(sent);
     // The receiver takes in bytes as they are sent, so nothing waits.

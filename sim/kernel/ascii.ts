@@ -1,4 +1,6 @@
-/** Shorter strings are not worth the fixed cost of a call to the host's encoder. */
+/**
+ * Shorter strings are not copied, because the fixed cost of calling TextEncoder outweighs the gain.
+ */
 const MIN_LENGTH = 48;
 /** Longer strings are not converted, so that the shared buffer stays small. */
 const MAX_LENGTH = 1 << 18;
@@ -9,7 +11,7 @@ declare const TextEncoder: new () => {
 };
 
 const encoder = new TextEncoder();
-// Bound now, in case code under test replaces the method.
+// Bind the method at load time, in case code under test later replaces it on the prototype.
 const encodeInto = encoder.encodeInto.bind(encoder);
 const bytes = new Uint8Array(MAX_LENGTH);
 const view = new DataView(bytes.buffer);

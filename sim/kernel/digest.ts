@@ -19,7 +19,10 @@ export class Digest {
     this.b = (b << 13) | (b >>> 19);
   }
 
-  /** Adds an event. The kind shares a word with the high bits of the time, which are below 2^21. */
+  /**
+   * Adds an event to the digest. `at` is its time in µs, and `owner`, `label` and `payload` are
+   * hashes. To save a mixing round, `kind` is packed into one word with the upper 21 bits of `at`.
+   */
   event(at: number, kind: number, owner: number, label: number, payload: number): void {
     this.mix(at | 0);
     this.mix((at < 0x100000000 ? 0 : ((at / 0x100000000) | 0) << 4) | kind);

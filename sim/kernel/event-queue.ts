@@ -1,8 +1,9 @@
 import { TieHeap } from './tie-heap.ts';
 
 /**
- * Bucket 0 holds values due at `last`. Bucket b holds those whose time first differs from `last` in
- * bit b - 1.
+ * Number of buckets in the radix heap. Bucket 0 holds the values that are due at the queue's
+ * current time. Bucket b holds the values for which b - 1 is the highest bit in which their time
+ * differs from the current time.
  */
 const BUCKETS = 54;
 const WORD = 0x100000000;
@@ -31,7 +32,10 @@ export class EventQueue<T> {
   private highMask = 0;
   /** The queue's current time. No queued value is earlier. */
   private last = 0;
-  /** The first time whose high 32-bit word differs from that of `last`. */
+  /**
+   * The next multiple of 2^32 after `last`. Earlier times differ from `last` only in the low 32
+   * bits.
+   */
   private wordEnd = WORD;
   private count = 0;
   /** The values due at `last`, ordered by tie-break. Undefined until a tie-break is first used. */
@@ -104,7 +108,8 @@ export class EventQueue<T> {
   private addToBucket(slot: number, time: number): void {
     let bucket: number;
     if (time < this.wordEnd) {
-      // XOR only uses the low 32 bits, which is enough because the high words are equal.
+      // JavaScript's XOR only uses the low 32 bits. That is enough here, because the higher bits of
+      // `time` and `last` are equal.
       const difference = time ^ this.last;
       if (difference === 0) {
         if (this.ties !== undefined) return this.ties.push(slot);

@@ -28,7 +28,7 @@ export function kindNumber(kind: EventKindName): number {
 export interface EventLabel {
   readonly label: string;
   readonly labelHash: number;
-  /** For a message event, which has no owner, the name of its link. */
+  /** For a message event, the name of the link that carries the message, such as `s0>s1`. */
   readonly place?: string;
 }
 
@@ -56,21 +56,26 @@ export interface Owner {
   readonly incarnation: number;
   /** Hash of id and incarnation, for the digest. */
   readonly hash: number;
-  /** True if its code never queues microtasks, so the step loop can skip draining them. */
+  /** True if the node's code never queues microtasks, so the step loop can skip draining them. */
   readonly synchronous: boolean;
   alive: boolean;
-  /** Number of its pending events. Used to count the garbage that a crash leaves in the queue. */
+  /**
+   * Number of this incarnation's pending events. When it crashes, the kernel adds this number to
+   * its count of dead entries in the event queue.
+   */
   queued: number;
-  /** Number of the event in which it died; -1 while alive. */
+  /** Number of the event in which this incarnation crashed, or -1 while it is alive. */
   diedIn: number;
   /**
-   * Time in µs before which its events must wait because it is busy. Infinity while it is paused.
+   * Time in µs until which the node is busy, so that its events must wait. Infinity while the node
+   * is paused.
    */
   readyAt: number;
-  /** Returns how long the next step keeps it busy, in µs. Undefined if steps take no time. */
+  /** Returns how long the next step keeps the node busy, in µs. Undefined if steps take no time. */
   stepUs: ((subject: unknown) => number) | undefined;
   /**
-   * Events that are due but wait for the owner to be ready, in the order in which they will run.
+   * Events that are due but must wait because the node is busy or paused, in the order in which
+   * they will run.
    */
   readonly parked: SimEvent[];
   /** Appends a due event to `parked`. */
@@ -79,17 +84,17 @@ export interface Owner {
   passes(event: SimEvent): boolean;
   /** Removes and returns the first parked event that can run now, if any. */
   nextInLine(): SimEvent | undefined;
-  /** Cancels one of this owner's events on behalf of its own code. */
+  /** Cancels one of this incarnation's events, when the node's own code cancels a timer. */
   cancel(event: SimEvent): void;
-  /** Optional observer, called after each of its events once the microtasks have run. */
+  /** Optional callback that runs after each of this incarnation's events and its microtasks. */
   afterwards: (() => void) | undefined;
-  /** True if the event queue has an entry that will run its next parked event. */
+  /** True if the event queue already has an entry that will run the next event in `parked`. */
   hasTurnQueued: boolean;
-  /** If `result` is a promise, report its rejection. */
+  /** If `result` is a promise, reports its rejection as an error of this incarnation. */
   watch(result: unknown): void;
   /**
-   * Called with an uncaught error from its code. Returns true if the error only ended the node's
-   * process and the run continues. Otherwise, or if this is undefined, the run fails.
+   * Called with an uncaught error from the node's code. Returns true if the error only ended the
+   * node's process and the run continues. If it returns false or is undefined, the run fails.
    */
   endsBy?: ((error: unknown) => boolean) | undefined;
 }

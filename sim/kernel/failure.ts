@@ -14,10 +14,10 @@ export interface Failure {
    * was broken.
    */
   readonly kind: 'crash' | 'violation';
-  /** Name of the broken rule, used to group failures. For example `uncaught error` or `leak`. */
+  /** Name of the failed check, used to group failures. For example `uncaught error` or `leak`. */
   readonly rule: string;
   readonly message: string;
-  /** Groups failures whose messages differ. See {@link Problem}. */
+  /** A fixed string that is used instead of the message to group failures. See {@link Problem}. */
   readonly problemKind?: string | undefined;
   /** Node and incarnation whose code was running, if any. */
   readonly node?: string | undefined;
@@ -35,7 +35,7 @@ export interface Failure {
  */
 export class InvariantViolation extends Error {
   readonly rule: string;
-  /** Groups failures whose messages differ. See {@link Problem}. */
+  /** A fixed string that is used instead of the message to group failures. See {@link Problem}. */
   readonly kind: string | undefined;
   constructor(rule: string, problem: Problem) {
     super(typeof problem === 'string' ? problem : problem.message);

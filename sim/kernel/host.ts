@@ -34,5 +34,8 @@ export interface PromiseCount {
   stop(): void;
 }
 
-/** Number of events between macrotask yields. A time-based interval would not be deterministic. */
+/**
+ * Number of events after which the simulator yields to the host's event loop. The interval is
+ * counted in events, because an interval in wall-clock time would not be deterministic.
+ */
 export const YIELD_EVERY = 8192;

@@ -183,7 +183,8 @@ describe('events of dead nodes', () => {
       );
       for (const timer of timers.slice(5)) kernel.cancel(timer);
       kernel.bury(node);
-      // Cancelling a dead owner's timer or replying to a dead caller must not add garbage.
+      // Neither cancelling a crashed node's timer nor replying to a crashed caller may increase the
+      // count of dead events in the queue.
       for (const timer of timers) kernel.cancel(timer);
       kernel.schedule('answer', node, 1e9, () => {});
     }

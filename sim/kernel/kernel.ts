@@ -14,9 +14,9 @@ import { InvariantViolation, kindOfError, LeakError, type Failure, withKind } fr
 import { describeThrown, isA } from './thrown.ts';
 
 /**
- * Orders simultaneous events by returning a 32-bit number for an event of the given node, link or
- * fault. It must use a separate stream per `place`, so that events in one place cannot change the
- * order in another.
+ * Returns a random 32-bit number that orders an event among simultaneous events. `place` is the
+ * name of the event's node, link or fault. Each place must have its own random stream, so that
+ * adding an event on one node does not reorder the events of other nodes.
  */
 export type TieBreak = (place: string) => number;
 
@@ -38,10 +38,16 @@ export interface KernelOptions {
 const NO_LABEL: EventLabel = { label: '', labelHash: 0 };
 const NO_DETAIL: EventDetail = {};
 
-/** Marks a queue entry that is not a real event, but lets an owner run its next parked event. */
+/**
+ * Marks a queue entry that is not a real event. When the entry is due, a node that was busy or
+ * paused runs the first of its waiting events.
+ */
 const TURN = (): void => {};
 
-/** Dead and cancelled events are purged once there are this many and they fill half the queue. */
+/**
+ * Cancelled events and events of crashed nodes are purged from the queue once there are at least
+ * this many and they make up half of the queue.
+ */
 const SWEEP_MINIMUM = 1024;
 
 /**
@@ -55,11 +61,14 @@ export class Kernel {
   spentUs = 0;
   /** Number of the current event, starting at 1. It is 0 during setup. */
   event = 0;
-  /** The owner whose code the current event is running. */
+  /** The node incarnation whose code the current event is running. */
   current: Owner | undefined = undefined;
-  /** The owner whose `afterwards` must be called once the current event's microtasks have run. */
+  /**
+   * The node incarnation whose `afterwards` callback must be called once the current event's
+   * microtasks have run.
+   */
   private observed: Owner | undefined = undefined;
-  /** The owner whose code ran most recently. */
+  /** The node incarnation whose code ran most recently. */
   lastEntered: Owner | undefined = undefined;
   /** True from the start of an event until its microtasks have run. */
   inStep = false;
@@ -138,14 +147,17 @@ export class Kernel {
     const { owner } = event;
     if (event.run === undefined) return;
     event.run = undefined;
-    // `bury` has already counted a dead owner's events as garbage.
+    // If the event's node has crashed, `bury` has already counted the event as a dead queue entry.
     if (owner?.alive === false) return;
     if (owner !== undefined) owner.queued--;
     if (owner?.parked.includes(event) === true) owner.parked.splice(owner.parked.indexOf(event), 1);
     else this.discarded(1);
   }
 
-  /** Marks an owner as dead. Its events will never run, and are purged from the queue lazily. */
+  /**
+   * Marks a node incarnation as crashed. Its events will never run, and are purged from the queue
+   * lazily.
+   */
   bury(owner: Owner): void {
     owner.alive = false;
     owner.diedIn = this.event;
@@ -184,9 +196,9 @@ export class Kernel {
   }
 
   /**
-   * Runs node code from within a world event. Messages need this, because the receiving incarnation
-   * is only known on arrival. If the node is busy or paused, the code runs later in a separate
-   * event.
+   * Runs node code from within an event that belongs to no node, such as the arrival of a message.
+   * (The receiving incarnation is only known on arrival.) If the node is busy or paused, the code
+   * runs later in a separate event.
    */
   enter<S>(owner: Owner, name: EventLabel, run: Work<S>, subject: S): void {
     if (owner.readyAt > this.now || owner.hasTurnQueued) {
@@ -203,7 +215,7 @@ export class Kernel {
     this.lastEntered = owner;
     this.monitor?.(owner, this.now, this.event);
     if (owner.stepUs !== undefined) {
-      // `stepUs` may change `readyAt` itself, so it is called before that is read.
+      // Call `stepUs` before reading `readyAt`, because `stepUs` may change `readyAt`.
       const busyUntil = this.now + owner.stepUs(subject);
       owner.readyAt = Math.max(owner.readyAt, busyUntil);
     }
@@ -222,7 +234,9 @@ export class Kernel {
     this.current = undefined;
   }
 
-  /** Calls the last event's `afterwards` observer, now that the event's microtasks have run. */
+  /**
+   * Calls the `afterwards` callback of the node that ran last, now that its microtasks have run.
+   */
   drained(): void {
     const owner = this.observed;
     this.observed = undefined;
@@ -234,15 +248,18 @@ export class Kernel {
     }
   }
 
-  /** Calls a synchronous owner's observer now. For other owners, defers it to `drained`. */
+  /**
+   * Calls a synchronous node's `afterwards` callback now. For an asynchronous node, `drained` calls
+   * it later, once the node's microtasks have run.
+   */
   private notifyObserver(owner: Owner): void {
     if (!owner.synchronous) this.observed = owner;
     else if (owner.alive) owner.afterwards?.();
   }
 
   /**
-   * Parks an event whose owner is busy, paused or has other events waiting. Returns the owner's
-   * next event to run, or undefined if the owner is not ready.
+   * Adds an event to the waiting list of a node that is busy, paused or has other events waiting.
+   * Returns the node's next event to run, or undefined if the node is not ready.
    */
   takeTurn(event: SimEvent, at: number): SimEvent | undefined {
     this.now = at;
@@ -260,7 +277,7 @@ export class Kernel {
     return next;
   }
 
-  /** Queues an entry that runs the owner's next parked event as soon as the owner is ready. */
+  /** Queues an entry that runs the node's next waiting event as soon as the node is ready. */
   queueTurn(owner: Owner): void {
     if (owner.parked.length === 0 || owner.hasTurnQueued || owner.readyAt === Infinity) return;
     owner.hasTurnQueued = true;
@@ -270,7 +287,10 @@ export class Kernel {
     this.queue.push(at, undefined, call);
   }
 
-  /** Reschedules an owner's timers after a clock rate change. `convert` maps the remaining µs. */
+  /**
+   * Reschedules a node's timers after its clock rate has changed. `convert` maps a timer's
+   * remaining µs at the old rate to the remaining µs at the new rate.
+   */
   retime(owner: Owner, convert: (leftUs: number) => number): void {
     const { now } = this;
     this.queue.retime((event, at) =>
@@ -282,7 +302,7 @@ export class Kernel {
     return this.tieBreak?.(owner?.id ?? name.place ?? name.label);
   }
 
-  /** Returns true if the event has not run, was not cancelled, and has no dead owner. */
+  /** Returns true if the event has not run, was not cancelled, and its node has not crashed. */
   isLive(event: SimEvent): boolean {
     return event.run !== undefined && (event.owner === undefined || event.owner.alive);
   }
@@ -335,8 +355,9 @@ export class Kernel {
   }
 
   /**
-   * Handles an error or rejection from node code. Errors from a crashed node are ignored. Invariant
-   * violations and leaks always fail the run. Other errors fail it unless `endsBy` handles them.
+   * Handles an error or rejection from node code. Errors from a crashed node are ignored. An
+   * InvariantViolation or LeakError always fails the run. Any other error fails the run unless the
+   * node's `endsBy` hook turns the error into a process exit.
    */
   thrown(owner: Owner | undefined, error: unknown): void {
     if (owner !== undefined && !owner.alive) return;

@@ -20,8 +20,8 @@ function leisurelyHost(): Host {
 
 /** Enough events for several yields, in a mix of synchronous and asynchronous nodes. */
 async function longRun(host: Host): Promise<World> {
-  // Turn guards off. This host lets other code run in the middle of a turn, and that code's use of
-  // timers is not a leak.
+  // Turn off the detection of host timers and clocks. This test host lets unrelated code run in the
+  // middle of the simulation, and that code may legitimately use real timers.
   const plan = { ties: 'random', profile: 'lab-unreliable' } as const;
   const world = new World('long', { host, plan, guards: false });
   world.addNode(

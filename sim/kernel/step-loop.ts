@@ -74,7 +74,8 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
             if (at < Infinity) kernel.now = Math.max(kernel.now, limits.untilUs);
             return end();
           }
-          // Check before popping, because re-queueing the event would change its position.
+          // Check the limit before popping the next event. Putting the event back would change its
+          // order among simultaneous events.
           if (kernel.event >= limits.maxEvents) return end();
           let event = kernel.queue.pop();
           if (event === undefined) return end();
@@ -108,7 +109,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
   });
 }
 
-/** Returns true if the owner is busy or paused, or has earlier events waiting. */
+/** Returns true if the event's node is busy or paused, or has earlier events waiting. */
 function hasToWait(owner: Owner | undefined, at: number): boolean {
   return owner !== undefined && (owner.readyAt > at || owner.hasTurnQueued);
 }

@@ -1,10 +1,13 @@
-/** 2^21. A smaller sequence number and a 32-bit tie-break fit together in a 53-bit integer. */
+/**
+ * The number of distinct sequence numbers, 2^21. A 21-bit sequence number and a 32-bit tie-break
+ * fit together in one safe integer (53 bits).
+ */
 const SEQUENCES = 0x200000;
 
 /**
- * A binary heap of the slots that are due at one instant, ordered by random tie-breaks. Equal
- * tie-breaks (one in four billion) fall back to a sequence number that wraps every two million
- * values, so the order is always deterministic.
+ * A binary heap of the event queue's entries (slots) that are due at the same instant, ordered by a
+ * random 32-bit tie-break. Entries with equal tie-breaks are ordered by a sequence number, so the
+ * order is always deterministic. The sequence number wraps after about two million entries.
  */
 export class TieHeap {
   private readonly slots: number[] = [];

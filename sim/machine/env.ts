@@ -195,13 +195,14 @@ export interface Env {
    */
   show(fields: object): void;
   /**
-   * Marks a named place where a plan can crash this node. Every env call is also a numbered one.
+   * Marks a named place at which a `crash-point` fault can crash this node. Such a fault can also
+   * crash the node at any env call, which it identifies by number.
    */
   point(name: string): void;
   /**
-   * Returns true if the code should do something unusual but legal here. Always false unless a
-   * `buggify` fault is active. Each name is then enabled in one run in four, and fires on one call
-   * in four.
+   * Returns true if the code should take an unusual but legal path here, as with FoundationDB's
+   * BUGGIFY. Always false unless a `buggify` fault is active. With such a fault, each `name` is
+   * enabled in a quarter of the runs, and an enabled name returns true on a quarter of the calls.
    */
   buggify(name: string): boolean;
 }

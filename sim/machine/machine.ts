@@ -62,7 +62,9 @@ export interface NodeOptions {
 export interface Parts {
   readonly disk: DiskStore;
   readonly clock: Clock;
-  /** Undefined for ideal hardware. */
+  /**
+   * The machine's hardware profile, or undefined for ideal hardware, on which nothing takes time.
+   */
   readonly hardware: HardwareProfile | undefined;
 }
 
@@ -79,7 +81,9 @@ export class Machine {
   /** The current slowdown of the CPU. `nicPace` is the slowdown of the network card. */
   readonly cpuPace: Pace = new Pace();
   readonly nicPace: Pace = new Pace();
-  /** Undefined for ideal hardware. */
+  /**
+   * The machine's hardware profile, or undefined for ideal hardware, on which nothing takes time.
+   */
   readonly hardware: HardwareProfile | undefined;
   /** Receives every env call, if crash points are being listed. */
   recorder: CallRecorder | undefined = undefined;
@@ -203,7 +207,10 @@ export class Machine {
     else this.onExit.push(fn);
   }
 
-  /** Adds a fault to a list that applies to this and later incarnations. Returns its remover. */
+  /**
+   * Adds a fault to one of the machine's lists of active faults, which apply to the current and
+   * later incarnations. Returns a function that removes the fault.
+   */
   private addFault<T>(inForce: T[], fault: T): () => void {
     inForce.push(fault);
     if (this.life !== undefined) this.applyFaults(this.life);
@@ -250,7 +257,7 @@ export class Machine {
   }
 }
 
-/** {@link Incarnation.watch} has reported the rejection already. */
+/** A no-op rejection handler, for promises whose rejection {@link Incarnation.watch} reports. */
 function ignore(): void {}
 
 function sumOf(draws: readonly (() => number)[]): number {

@@ -76,7 +76,7 @@ export class StateBoard {
     for (const invariant of called) {
       const problem = invariant.check(this.shown, change);
       if (problem === undefined) continue;
-      // Fail the run directly, because node code could catch a thrown error.
+      // Fail the run directly instead of throwing, because node code could catch the error.
       const { name } = invariant;
       this.kernel.fail('violation', name, new InvariantViolation(name, problem));
     }

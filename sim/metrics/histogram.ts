@@ -1,6 +1,6 @@
 /**
- * Values below this have a bucket each. Larger values share a bucket with neighbours that differ by
- * less than one part in {@link PER_OCTAVE}.
+ * Each value below this limit has its own bucket. Larger values share a bucket with values that
+ * differ from them by less than one part in {@link PER_OCTAVE}.
  */
 const EXACT = 256;
 
@@ -44,7 +44,7 @@ export class Histogram {
   static from({ min, max, sum, buckets }: HistogramData): Histogram {
     const histogram = new Histogram();
     for (const [value, count] of buckets) histogram.record(value, count);
-    // Restore the exact values, because those derived from the buckets are approximate.
+    // Restore the exact minimum, maximum and sum. The buckets only give approximations of them.
     histogram.min = min;
     histogram.max = max;
     histogram.sum = sum;

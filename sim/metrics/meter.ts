@@ -34,7 +34,9 @@ export interface Meter {
   dropped(device: Device): void;
   /** Records that virtual time has reached `nowUs`, even if no event happened then. */
   reached(nowUs: number): void;
-  /** Records that the current event's message has to wait, and a later event will deliver it. */
+  /**
+   * Records that the message arriving in the current event must wait. A later event delivers it.
+   */
   postponed(): void;
   /** Records the size of the most recently sent message. */
   weighed(bytes: number): void;

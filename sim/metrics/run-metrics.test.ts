@@ -123,7 +123,8 @@ describe('the metrics of a run', () => {
     const rows = metrics.toData().counters;
     const total = (name: string): number | undefined =>
       rows.find((row) => row.name === name)?.total;
-    // Lost: the second copies of the first two, both of the next two, and the first of the last.
+    // Seven copies arrive while the server is down: the second copies of the messages sent at 0 and
+    // 1 ms, both copies of those sent at 21 and 22 ms, and the first copy of the one sent at 45 ms.
     expect([total('sent'), total('received'), total('lost')]).toEqual([5, 3, 7]);
     expect(metrics.underWay).toBe(0);
   });

@@ -13,7 +13,10 @@ interface Sending {
   copies: number;
 }
 
-/** The message that the current event delivers. Later records of the event may still cancel it. */
+/**
+ * The message that arrives in the current event. It is not counted as received yet, because a later
+ * trace record of the same event may mark it as lost or held.
+ */
 interface Arrival {
   readonly key: string;
   readonly label: string;
@@ -94,7 +97,8 @@ export class RunMetrics implements TraceSink, Meter {
         this.count('world', kind, node, kind === 'crash' ? '' : label, 1);
         break;
       case 'fault':
-        // A network profile change is also a `fault` record, but has no text and never ends.
+        // Skip `fault` records without text. They mark a change of network profile, which has no
+        // end.
         if (record.text !== undefined) this.faultBegins(label);
         break;
       case 'heal':
@@ -180,7 +184,8 @@ export class RunMetrics implements TraceSink, Meter {
   private lost(record: TraceRecord): void {
     const { from = '', to = '', label } = record;
     const key = keyOf(record);
-    // If a message is lost on arrival, one copy is gone. If it is lost when sent, all copies are.
+    // A duplicated message has two copies in flight. A loss on arrival removes only the arriving
+    // copy, whereas a loss at send time removes both.
     if (this.arrival?.key === key) this.landed(key);
     else this.flying.delete(key);
     this.count('world', 'lost', from, label, 1);

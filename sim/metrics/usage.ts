@@ -26,7 +26,8 @@ export class Usage {
       this.ahead.set(device, (periods = []));
       this.recordServers(device);
     }
-    // Jobs finish roughly in order, so counting finished ones from the front keeps the list short.
+    // Add finished jobs to the busy time and remove them, to keep the list short. Checking only the
+    // front of the list is enough, because jobs finish roughly in order.
     while ((periods[0]?.untilUs ?? Infinity) <= nowUs) {
       this.count(device, periods.shift() as BusyPeriod);
     }
@@ -62,7 +63,10 @@ export class Usage {
     this.metrics.span(fromUs, untilUs, 'world', 'busy', node, part);
   }
 
-  /** Records a device's number of servers once per machine, not once per incarnation. */
+  /**
+   * Records how many jobs a device can run in parallel (for a CPU, its cores). The number is
+   * recorded once per machine, not again after each restart.
+   */
   private recordServers({ part, node, servers }: Device): void {
     const name = `${part} ${node}`;
     if (this.known.has(name)) return;

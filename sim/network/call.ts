@@ -17,13 +17,19 @@ export class Call {
   /** Delivers the outcome. Cleared once it was called or the caller died, to free memory. */
   resolve: ((reply: unknown) => void) | undefined = undefined;
   timeOut: SimEvent | undefined = undefined;
-  /** True once the caller was told that the call failed. Handling it afterwards counts as late. */
+  /**
+   * True once the caller was told that the call failed. If the server handles the request after
+   * that, the request is counted in `Counters.late`.
+   */
   hasFailed = false;
   /** True if the call hit the network profile's default timeout, as opposed to the caller's own. */
   hasTimedOut = false;
   /** The server incarnation that was running when the request was sent. */
   readonly target: Incarnation | undefined;
-  /** The incarnation that is running the handler, since `servedFromUs`. Stays set if it crashes. */
+  /**
+   * The server incarnation that has been handling the call since `servedFromUs`. The field stays
+   * set if that incarnation crashes.
+   */
   server: Incarnation | undefined = undefined;
   servedFromUs = 0;
   /** Index in the list of calls being served, or -1 if the call is not in the list. */
@@ -59,7 +65,10 @@ export interface Landing {
   refused(call: Call): void;
 }
 
-/** A request in flight. Its arrival event has no owner, because the server may restart first. */
+/**
+ * A request in flight. Its arrival event is not tied to an incarnation of the server, because the
+ * server may restart before the request arrives.
+ */
 export class Request extends Flight {
   readonly receiver: undefined = undefined;
   readonly call: Call;
@@ -87,7 +96,7 @@ export class Request extends Flight {
   }
 }
 
-/** A message from a server back to the caller. Its arrival event is owned by the caller. */
+/** A message from a server back to the caller. It is dropped if the caller crashes first. */
 abstract class Answer extends Flight {
   readonly receiver: Incarnation;
   protected readonly call: Call;

@@ -19,8 +19,8 @@ export interface Fate {
 }
 
 /**
- * Draws the fates of one message type on one link. Each source has its own stream, so adding or
- * removing a message does not affect other types or links.
+ * Decides the latency, loss and duplication of the messages of one type on one link. Each source
+ * has its own random stream, so adding or removing a message does not affect other types or links.
  *
  * Each message consumes exactly one draw, regardless of the profile and faults. Individual
  * decisions use independent hashes of that draw, and are only computed when needed.
@@ -38,12 +38,17 @@ export class FateSource {
     this.random = streams.stream(`net/${link}/${type}`);
   }
 
-  /** Makes the draw for the next message. The other methods interpret this draw. */
+  /**
+   * Draws the random number for the next message. The other methods derive their decisions from it.
+   */
   next(): void {
     this.drawn = this.random.uint32();
   }
 
-  /** Fills in the fate of a request or a one-way message. */
+  /**
+   * Decides the latency, loss and duplication of a request or one-way message, and stores them in
+   * `fate`.
+   */
   request(profile: NetworkProfile, fate: Fate): void {
     const wait = this.range(2, profile.requestDelayMs) * 1000;
     fate.isLost = this.isLost(profile, profile.requestLossPpm);
@@ -56,7 +61,7 @@ export class FateSource {
     fate.isLost = this.isLost(profile, profile.replyLossPpm);
     this.repeat(profile, fate);
     if (fate.isLost || !this.happens(2, profile.longReplyPpm)) return;
-    // labrpc: 200 + rand(1 + rand(2000)) ms.
+    // Use labrpc's formula for a long reply delay: 200 + rand(1 + rand(2000)) ms.
     const holdMs = 200 + scale(this.draw(4), 1 + scale(this.draw(3), 2000));
     fate.delayUs += holdMs * 1000;
   }

@@ -72,7 +72,8 @@ describe('the reliable network', () => {
     expect(least(times)).toBeLessThan(0.25);
     expect(most(times)).toBeLessThanOrEqual(2);
     expect(most(times)).toBeGreaterThan(1.95);
-    // Two uniform draws of 100-1000 µs; four standard errors.
+    // A round trip is two uniform latencies of 0.1-1 ms, so its mean is 1.1 ms. Allow four standard
+    // errors.
     expect(Math.abs(mean(times) - 1.1)).toBeLessThan(4 * Math.sqrt(0.135 / 4000));
     expect([...ran.values()].every((count) => count === 1)).toBe(true);
     expect(world.network.counters).toMatchObject({ calls: 4000, messages: 4000, lost: 0 });
@@ -110,7 +111,7 @@ describe('the unreliable network', () => {
     expect(most(failed.map(({ ms }) => ms))).toBeLessThanOrEqual(27.001);
     expect(least(failed.map(({ ms }) => ms))).toBeGreaterThanOrEqual(0.1);
     const served = outcomes.filter(({ isOk }) => isOk).map(({ ms }) => ms);
-    // 0-26 ms before the request, and 0.1-1 ms each way.
+    // A successful call takes up to 28 ms: a request delay of 0-26 ms, plus 0.1-1 ms each way.
     expect(most(served)).toBeGreaterThan(27);
     expect(most(served)).toBeLessThanOrEqual(28);
     expect(Math.abs(mean(served) - 14.1)).toBeLessThan(4 * (7.8 / Math.sqrt(served.length)));
@@ -127,7 +128,8 @@ describe('long reordering', () => {
     expect(least(late)).toBeGreaterThanOrEqual(200.2);
     expect(most(late)).toBeLessThanOrEqual(2199 + 28);
     expect(most(late)).toBeGreaterThan(1900);
-    // 200 ms, two nested uniforms (mean 500), and the usual 14.1 ms.
+    // The expected mean is 714 ms: a fixed 200 ms, a random delay with a mean of 500 ms, and the
+    // normal round trip of 14.1 ms.
     expect(Math.abs(mean(late) - 714)).toBeLessThan(4 * (440 / Math.sqrt(late.length)));
     // Only replies are delayed. Failures are still reported quickly.
     expect(most(outcomes.filter(({ isOk }) => !isOk).map(({ ms }) => ms))).toBeLessThan(28);
@@ -203,7 +205,8 @@ describe.each(Object.entries(SLOW))('what happens while a handler runs: %s', (_w
   }
 
   /**
-   * Makes one call to a handler that takes `handlerMs`. `at` maps ms since its start to actions.
+   * Makes one call to a handler that takes `handlerMs`. Each key of `at` is a time in ms after the
+   * handler starts, and its value is the action to perform at that time.
    */
   async function during(
     handlerMs: number,
@@ -320,7 +323,7 @@ describe('a restarted server', () => {
     await world.run();
     expect(world.failure).toBeUndefined();
     expect(served).toEqual(['second by life 2']);
-    // The call fails at the first poll.
+    // The call fails after 100 ms, when labrpc first checks whether the server is still alive.
     expect(firstMs).toBeGreaterThan(100);
     expect(firstMs).toBeLessThan(101.1);
   });

@@ -24,7 +24,7 @@ export interface LinkEffect {
   readonly isCut?: boolean;
   /** If set, arriving messages are held until the fault calls `release`. */
   readonly holds?: (release: () => void) => void;
-  /** Changes the fate of a message when it is sent. */
+  /** Called when a message is sent. May modify `fate` to delay, lose, duplicate or corrupt it. */
   readonly shape?: (fate: Fate, lane: MessageType, bytes: number) => void;
   /** Called for each message that is sent and not lost immediately. */
   readonly sent?: (message: UnderWay) => void;
@@ -40,8 +40,8 @@ export interface LinkRule {
 }
 
 /**
- * The active link rules. A link only recomputes which rules cover it when the set changes, so the
- * cost of a message does not depend on the number of nodes or on past faults.
+ * The active network faults. A link only recomputes which faults cover it when one is added or
+ * removed, so the cost of a message does not depend on the number of nodes or on past faults.
  */
 export class LinkRules {
   readonly inForce: LinkRule[] = [];

@@ -23,9 +23,12 @@ export class Lane {
   readonly overrides: ReadonlyMap<number, OverrideFate> | undefined;
   /** Sequence number of the next message. */
   n = 0;
-  /** Cached route for replies to this lane's requests. Set by the first reply. */
+  /** Cached route for the replies to requests of this type on this link. Set by the first reply. */
   wayBack: WayBack | undefined = undefined;
-  /** The counter for this type. Set by the first message, and never for a lane of replies. */
+  /**
+   * The traffic counter for this message type, cached when the first message is sent. Stays
+   * undefined for reply types, because replies are not counted separately.
+   */
   counter: TypeCounter | undefined = undefined;
 
   constructor(
@@ -73,7 +76,7 @@ export class Link {
     return false;
   }
 
-  /** Lets the active faults change the fate of a message. */
+  /** Lets the active faults delay, lose, duplicate or corrupt a message by modifying `fate`. */
   shape(fate: Fate, lane: Lane, bytes: number): void {
     if (this.isQuiet()) return;
     for (const effect of this.effects.values()) {
@@ -105,7 +108,10 @@ export class Link {
     return !this.hasEffects;
   }
 
-  /** Recomputes which rules cover this link. Effects of rules that are still active are reused. */
+  /**
+   * Recomputes which faults cover this link. Faults that are still active keep their effect
+   * objects.
+   */
   private refresh(): void {
     this.version = this.rules.version;
     const before = this.effects;

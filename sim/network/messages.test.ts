@@ -122,7 +122,8 @@ describe('an override', () => {
       [3, false],
       [4, true],
     ]);
-    // Request 1 was lost, so reply 1 belongs to request 2. Request 4 was duplicated.
+    // Replies are numbered as they are sent, so reply 1 belongs to request 2 after request 1 is
+    // lost. Request 4 is duplicated and handled twice.
     expect(handled).toEqual([0, 2, 3, 4, 4]);
     expect(world.network.overrides.unmatched).toBe(0);
   });

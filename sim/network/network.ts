@@ -23,16 +23,24 @@ export class Network {
   readonly overrides: Overrides;
   /** If true, detects senders that mutate a message after sending it. */
   isStrict = false;
-  /** Called when a link rule becomes active, because the rule may cut links. */
+  /**
+   * Called when a network fault starts, so that the RPC layer can fail calls on links that it cuts.
+   */
   whenRuled: (rule: LinkRule) => void = () => {};
   profile: NetworkProfile;
-  /** If set, collects the fate of every message, as overrides that would reproduce it. */
+  /**
+   * If set, collects the latency, loss and duplication of every message, in the form of plan
+   * overrides that would reproduce them.
+   */
   fates: MessageOverride[] | undefined = undefined;
   private readonly streams: Streams;
   private readonly rules = new LinkRules();
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly links = new Map<string, Map<string, Link>>();
-  /** The fate of the message being sent. The object is reused, because sends never nest. */
+  /**
+   * The latency, loss and duplication of the message being sent. One object is reused for all
+   * messages, which is safe because one send never starts inside another.
+   */
   private readonly fate: Fate = {
     isLost: false,
     delayUs: 0,
@@ -55,9 +63,9 @@ export class Network {
   }
 
   /**
-   * Switches the network profile. Messages in flight keep their fate.
-   * @throws PlanError if the new profile has a different style, because calls in flight would never
-   * complete
+   * Switches the network profile. Messages that are already in flight are not affected.
+   * @throws PlanError if the new profile has a different style (`labrpc` or `datagram`), because
+   * calls in flight would never complete
    */
   setProfile(name: string): void {
     const next = profileByName(name);
@@ -124,7 +132,7 @@ export class Network {
     return lane;
   }
 
-  /** Activates a link rule. Returns a function that removes it. */
+  /** Activates a network fault. Returns a function that removes it. */
   addRule(rule: LinkRule): () => void {
     const remove = this.rules.add(rule);
     this.whenRuled(rule);
@@ -150,9 +158,11 @@ export class Network {
   }
 
   /**
-   * Decides the fate of a message and records that it was sent. The lane draws a fate, which faults
-   * and overrides may then change. The returned object is only valid until the next message.
-   * @param sender the incarnation whose network card sends it, or undefined if no process does
+   * Decides whether a message is delayed, lost or duplicated, and records that it was sent. The
+   * outcome is first drawn from the network profile, and faults and plan overrides may then change
+   * it. The returned object is only valid until the next message.
+   * @param sender the incarnation whose network card sends the message, or undefined if no process
+   * does
    */
   decideFate(
     link: Link,
@@ -191,13 +201,14 @@ export class Network {
     return fate;
   }
 
-  /** Puts a message in flight, twice if its fate is to be duplicated. */
+  /** Puts a message in flight, plus a second copy if `fate` says that the message is duplicated. */
   post(flight: Flight, fate: Fate, sender?: Incarnation, value?: unknown): void {
     if (this.isStrict && sender !== undefined && !fate.isDamaged) flight.origin = { sender, value };
     const delayUs = waitUs(fate, this.kernel.now) + fate.delayUs;
     this.launch(flight, delayUs);
     if (fate.copies === 1) return;
-    // The payload is damaged already, and the copy must not be damaged again.
+    // If the message was corrupted, the duplicate copies the corrupted payload. Do not corrupt it
+    // again.
     fate.isDamaged = false;
     this.launch(flight.copy(fate), delayUs + fate.copyLaterUs);
   }
@@ -230,7 +241,8 @@ export class Network {
     const { from, to } = link;
     const detail =
       kernel.trace === undefined ? undefined : { from, to, n, payload: recorded(payload) };
-    // If the receiving incarnation is not known yet, the arrival is a world event.
+    // A `message` event belongs to no node, because its receiver is only determined on arrival. An
+    // `answer` event belongs to the waiting caller.
     const kind = receiver === undefined ? 'message' : 'answer';
     kernel.schedule(kind, receiver, at, arrive, lane.label, payload.hash, detail, flight);
   }
@@ -291,9 +303,9 @@ export class Network {
   private checkOrigin({ link, lane, n, payload }: Flight, origin: Flight['origin'] & {}): void {
     if (isUnchanged(origin.value, payload)) return;
     const { id, incarnation } = origin.sender;
-    const what = `${lane.type} #${n} to ${link.to}`;
+    const sentMessage = `${lane.type} #${n} to ${link.to}`;
     const message =
-      `${id}#${incarnation} changed what it had sent before it arrived (${what}): ` +
+      `${id}#${incarnation} changed what it had sent before it arrived (${sentMessage}): ` +
       'send a copy, or do not touch it again';
     this.kernel.fail('crash', 'leak', message, origin.sender);
   }

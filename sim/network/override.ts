@@ -1,6 +1,6 @@
 import type { Fate } from './fate.ts';
 
-/** Fixes the fate of one message in a plan, replacing the random draw. */
+/** A plan entry that fixes the latency, loss or duplication of one specific message. */
 export interface MessageOverride {
   /** The link's name, in the form `from>to`. */
   readonly link: string;
@@ -42,7 +42,9 @@ export class Overrides {
     return this.lanes.get(`${link} ${type}`);
   }
 
-  /** Applies an override to a message's fate, and marks the override as used. */
+  /**
+   * Applies an override's latency, loss or duplication to `fate`, and marks the override as used.
+   */
   apply(override: OverrideFate, fate: Fate, link: string, type: string, n: number): void {
     this.used.add(`${link} ${type} ${n}`);
     const word = typeof override === 'string' ? override : override.and;
@@ -61,7 +63,7 @@ export class Overrides {
   }
 }
 
-/** Returns the override that reproduces a fate. */
+/** Returns the override that reproduces a message's latency, loss and duplication. */
 export function toOverride({ delayUs, isLost, copies }: Fate): OverrideFate {
   if (isLost) return { delayUs, and: 'drop' };
   return copies === 2 ? { delayUs, and: 'duplicate' } : { delayUs };

@@ -58,7 +58,7 @@ test('the caller uses the first of several replies', async () => {
 test.each([
   { profile: 'steady', down: 'head', replies: [2, 4] },
   { profile: 'steady', down: 'tail', replies: [undefined, undefined] },
-  // The caller polls the node that it called every 100 ms.
+  // The call fails if the head crashes, because labrpc checks the called node every 100 ms.
   { profile: 'lab-steady', down: 'head', afterMs: 150, replies: [undefined, undefined] },
 ])('$profile: $down crashes meanwhile', async ({ profile, down, afterMs, replies }) => {
   const faults: FaultAction[] = [{ id: 'f', kind: 'crash', atMs: 5, node: down }];
@@ -97,7 +97,8 @@ test("replies that arrive after the profile's default timeout are counted", asyn
   };
 
   expect(await late(undefined)).toBe(3);
-  // An explicit timeout is the caller's choice, so late replies are not counted.
+  // `answeredLate` only counts replies that miss the network profile's default timeout. Here the
+  // caller sets its own timeout of 50 ms.
   expect(await late(50)).toBe(0);
   expect(await late(500)).toBe(0);
 });

@@ -24,7 +24,10 @@ const anyMessage: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   ),
 })).message;
 
-/** Returns a string that is equal for equal messages: leaves by `Object.is`, keys in order. */
+/**
+ * Returns a string that is the same for two messages exactly if they have the same keys in the same
+ * order and their primitive values are equal by `Object.is`.
+ */
 function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join()}]`;
   if (value instanceof Uint8Array) return `bytes(${value.join()})`;
@@ -74,7 +77,7 @@ describe('packing', () => {
       messages.push({ term: i }, { term: String(i) }, [i], [[i]], { term: i, x: 0 }, { t: [i] });
     }
     for (const message of messages) hashes.add(pack(message).hash);
-    // By the birthday bound, 18,000 hashes of 32 bits share 0.04 values on average.
+    // Allow two collisions. Among 18,000 random 32-bit hashes, 0.04 collisions are expected.
     expect(hashes.size).toBeGreaterThanOrEqual(messages.length - 2);
   });
 
@@ -130,7 +133,8 @@ describe('packing', () => {
     [[1, 2], 5],
     // One byte each for the start and end of a record.
     [{}, 2],
-    // The key adds a length byte and one letter, followed by the number.
+    // Six bytes: two for the object, two for the key (its length and one letter), and two for the
+    // number.
     [{ a: 1 }, 6],
   ])('counts the bytes of %j as %d', (value, bytes) => {
     expect(pack(value).bytes).toBe(bytes);

@@ -91,7 +91,8 @@ function fold(word: number): void {
 }
 
 /**
- * Hashes a small integer, the most common value, in one step. Its unique multiplier acts as a tag.
+ * Adds a small integer, the most common kind of value, to the hash in a single round. No type tag
+ * is hashed, because no other type uses this multiplier.
  */
 function foldSmall(word: number): void {
   hash = Math.imul(hash ^ word, 0x85ebca6b);
@@ -118,9 +119,15 @@ function copyNumber(value: number): void {
   bytes += 8;
 }
 
-/** Strings of at least this length are cached, because they are often sent again right away. */
+/**
+ * The size and hash of the most recent string of at least this length are cached, because a long
+ * string is often sent several times in a row.
+ */
 const LONG = 256;
-/** The most recent long string, with its extra UTF-8 bytes and its hash. */
+/**
+ * The cached long string. `longWide` is its UTF-8 size minus its length, and `longMixed` is its
+ * hash.
+ */
 let longText = '';
 let longWide = 0;
 let longMixed = 0;

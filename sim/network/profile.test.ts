@@ -59,7 +59,9 @@ async function seen(profile: string, regions: readonly (string | undefined)[] = 
 
 const mean = (times: readonly number[]): number => times.reduce((a, b) => a + b, 0) / times.length;
 
-/** Within four standard deviations. */
+/**
+ * Asserts that `count` is within four standard deviations of the expected share of the messages.
+ */
 function expectShare(count: number, share: number): void {
   const deviation = Math.sqrt(SENT * share * (1 - share));
   expect(Math.abs(count - SENT * share)).toBeLessThanOrEqual(4 * deviation);
@@ -111,7 +113,7 @@ describe('one way', () => {
   test('vopr takes 10 ms plus an exponential delay, and loses and duplicates 10%', async () => {
     const { times, lost, twice } = await seen('vopr');
     expectShare(lost, 0.1);
-    // A lost message is not duplicated.
+    // Expect 9% duplicates: 10% of the 90% of messages that are not lost.
     expectShare(twice, 0.09);
     expect(times[0]).toBeGreaterThanOrEqual(10);
     expect(Math.abs(mean(times) - 50)).toBeLessThan(1.3);
@@ -125,7 +127,9 @@ describe('one way', () => {
     // Bursts increase the variance, so allow a few percent around the mean.
     expect(Math.abs(lost / SENT - 0.2)).toBeLessThan(0.02);
     expect(Math.abs(twice / SENT - 0.16)).toBeLessThan(0.02);
-    // One outcome in four is drawn afresh, and then differs with probability 2 x 0.2 x 0.8.
+    // Expect 8% of messages to differ from the previous one in whether they are lost. Three in four
+    // repeat the previous outcome. The rest are independent, and differ with probability 2 x 0.2 x
+    // 0.8.
     expect(Math.abs(turns / SENT - 0.08)).toBeLessThan(0.01);
     expect(Math.abs(alike / SENT - 0.25 * (0.8 - 0.04))).toBeLessThan(0.02);
   });

@@ -51,7 +51,10 @@ export interface NetworkProfile {
   readonly isRefusing: boolean;
   /** datagram only: the default timeout of a call, in ms. */
   readonly callTimeoutMs: number;
-  /** Name of the profile with the same style and a constant latency. */
+  /**
+   * Name of a profile that reports failures in the same way as this one, but has a constant
+   * latency.
+   */
   readonly steady: string;
 }
 
@@ -62,8 +65,8 @@ const LAB_RELIABLE: NetworkProfile = {
   name: 'lab-reliable',
   description: "the labs' network: nothing is lost, requests may overtake each other",
   style: 'labrpc',
-  // The course's network has no latency. Here virtual time only advances when something takes time,
-  // so a client that calls in a tight loop would otherwise stop the clock.
+  // The course's network has no latency, but a simulated one needs some. Otherwise a client that
+  // calls in a tight loop would keep virtual time from ever advancing.
   latencyUs: [100, 1000],
   requestDelayMs: [0, 0],
   requestLossPpm: 0,
@@ -261,8 +264,8 @@ export function profileWith(name: string, settings: NetworkSettings = {}): Netwo
   for (const [field, value] of Object.entries(settings)) {
     const [text, fits] = forms.get(field) ?? [undefined, () => false];
     if (fits(value)) continue;
-    const there = text ?? `one of ${[...forms.keys()].join(', ')}`;
-    throw new PlanError(`network: ${field}: expected ${there}, got ${JSON.stringify(value)}`);
+    const validValues = text ?? `one of ${[...forms.keys()].join(', ')}`;
+    throw new PlanError(`network: ${field}: expected ${validValues}, got ${JSON.stringify(value)}`);
   }
   return { ...profile, ...settings };
 }

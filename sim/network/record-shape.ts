@@ -15,7 +15,8 @@ export interface RecordShape {
 }
 
 /**
- * Limits on the shape cache. Objects with many or ever-changing keys are maps, not worth caching.
+ * Limits on the cache of object shapes (key lists). An object with many or ever-changing keys is
+ * probably used as a map, so its shape is unlikely to recur.
  */
 const MAX_KEYS = 32;
 const MAX_SHAPES = 1024;

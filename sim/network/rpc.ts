@@ -102,7 +102,8 @@ export class Rpc implements Landing {
     this.handled = undefined;
     call.token = this.tokens++;
     this.passedOn.set(call.token, call);
-    // In labrpc, the call still fails if the original server crashes, so keep tracking it.
+    // On a labrpc network, the call must still fail if the server that passed it on crashes, so
+    // keep the call in the list of calls being served.
     this.startServing(call, server);
     return { caller: call.link.from, request: call.token };
   }
@@ -156,7 +157,8 @@ export class Rpc implements Landing {
       network.counters.late++;
       network.kernel.tell({ kind: 'late', node: link.to, label: call.method, from: link.from, n });
     }
-    // A busy or paused server may crash before it gets to the request, so start tracking it now.
+    // A busy or paused server may crash before it runs the handler. Register the call as being
+    // served now, so that such a crash fails the call.
     const isBusy = server.readyAt > network.kernel.now || server.hasTurnQueued;
     if (isBusy) this.startServing(call, server);
     request.server = server;
@@ -244,7 +246,7 @@ export class Rpc implements Landing {
       );
     } catch (error) {
       this.handled = undefined;
-      // If the server crashed in the handler or exits because of this error, the call must fail.
+      // If the server crashed in the handler, or exits because of this error, the call must fail.
       const isWaiting = server.alive && call.server !== undefined;
       if (!call.isAnswered && !isWaiting) this.startServing(call, server);
       throw error;
@@ -307,7 +309,8 @@ export class Rpc implements Landing {
     const payload = weighted(pack(value), isBulk ? answer.bytes : 0);
     const n = lane.n++;
     const fate = network.decideFate(back, lane, n, payload, 'reply', server);
-    // In labrpc, the caller's link controls both directions. Otherwise the reverse link decides.
+    // On a labrpc network, a reply is blocked if the request's link (caller to server) is cut. On a
+    // datagram network, it is blocked if the link from the server to the caller is cut.
     const isCut = this.isLabrpc ? there.isCut(call.method) : back.isCut(lane.type);
     if (fate.isLost || isCut) {
       network.lose(back, lane, n);
@@ -367,7 +370,8 @@ export class Rpc implements Landing {
   private startServing(call: Call, server: Incarnation): void {
     call.server = server;
     call.servedFromUs = this.network.kernel.now;
-    // Also detect a crash or a cut that happened before the handler started to wait.
+    // The server may have crashed, or the link may have been cut, before this call was registered.
+    // Schedule the check that fails the call in those cases too.
     if (!server.alive) return this.pollLater(call);
     if (call.link.isCut(call.method)) this.pollLater(call);
     if (call.servingAt < 0) call.servingAt = this.serving.push(call) - 1;

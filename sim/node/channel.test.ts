@@ -199,7 +199,8 @@ describe('receiving with a timeout', () => {
   test('delivers exactly once a value that is sent at the moment of the timeout', async () => {
     const logged = await runAndLog(async (env, log) => {
       const channel = env.channel<number>();
-      // This timer is older than the receiver's, so the value is sent first.
+      // This timer and the receiver's timeout are both due at 5 ms. The timer was set first, so the
+      // value is sent before the timeout fires.
       env.setTimer(5, () => log(channel.trySend(1)));
       log((await channel.receive(5)).status);
       log(channel.tryReceive());

@@ -9,7 +9,10 @@ export type Reached =
 export interface Trap {
   /** The incarnation number that the trap applies to, or undefined for any incarnation. */
   readonly life: number | undefined;
-  /** Called at every place. If it crashes the node, it throws the crash signal. */
+  /**
+   * Called before and after every env call, and at every named point. Throws a CrashSignal if it
+   * crashes the node.
+   */
   reached(place: Reached): void;
 }
 

@@ -280,7 +280,10 @@ describe('a dead incarnation', () => {
     });
     await world.run();
     expect(world.failure).toMatchObject({ kind: 'crash', rule: 'leak', node: 'n', timeUs: 2000 });
-    expect(world.failure?.message).toMatch(/^n#1 called env\.disk\.save at 0\.002000 s.*dead node/);
+    expect(world.failure?.message).toMatch(
+      /^n#1 called env\.disk\.save at 0\.002000 s after its crash/,
+    );
+    expect(world.failure?.problemKind).toMatch(/s after its crash: a dead node was entered$/);
     expect(world.machine('n').disk.files.size).toBe(0);
   });
 });

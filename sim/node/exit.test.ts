@@ -14,7 +14,7 @@ class Fatal extends Error {
   override readonly name: string = 'Fatal';
 }
 
-/** A subclass, so that two fatal errors can differ in name. */
+/** A second type of fatal error, to test that the error's name affects the run's digest. */
 class Deadly extends Fatal {
   override readonly name = 'Deadly';
 }

@@ -4,7 +4,7 @@ import { Departure } from '../hardware/departure.ts';
 import { CpuWork, type NodeHardware } from '../hardware/cpu-and-nic.ts';
 import { eventLabel, SimEvent, type EventLabel, type Owner } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { LeakError } from '../kernel/failure.ts';
+import { LeakError, withKind } from '../kernel/failure.ts';
 import { formatUs, msToUs } from '../kernel/time.ts';
 import type { BlockedMutex } from './blocked-mutex.ts';
 import type { CallRecorder, Reached, Trap } from './code-point.ts';
@@ -146,7 +146,8 @@ export class Incarnation implements Owner {
     const piece = new CpuWork(us, at);
     const event = new SimEvent('wake', this, kernel.event, COMPUTE, 0, undefined, fn, piece);
     this.queued++;
-    // Queue behind steps that wait for the CPU, but not behind those that only wait for the disk.
+    // The work normally queues behind the node's waiting events. If those events are blocked by a
+    // disk write while a core is free, the work starts right away.
     const isHeldUp = this.heldUs > kernel.now && hardware.readyUs < this.heldUs;
     if (parked.length === 0 || isHeldUp) return this.begin(event, piece);
     parked.push(event);
@@ -171,7 +172,10 @@ export class Incarnation implements Owner {
     this.readyAt = Math.max(this.readyAt, untilUs);
   }
 
-  /** Starts CPU work that is parked behind steps, given that no step can run before `untilUs`. */
+  /**
+   * Starts queued CPU work ahead of the node's waiting events, which are blocked until `untilUs`.
+   * Only work that can get a core before then is started.
+   */
   letWorkPass(untilUs: number): void {
     const { parked, hardware } = this;
     if (hardware === undefined) return;
@@ -184,8 +188,8 @@ export class Incarnation implements Owner {
   }
 
   /**
-   * Returns true for a step that follows CPU work and still has its core, unless the node is
-   * blocked or paused.
+   * Returns true if the event may run ahead of the node's waiting events. This applies to the
+   * callback of finished CPU work that still holds its core, unless the node is blocked or paused.
    */
   passes({ subject }: SimEvent): boolean {
     if (!(subject instanceof CpuWork) || !subject.hasCore) return false;
@@ -213,7 +217,8 @@ export class Incarnation implements Owner {
   }
 
   /**
-   * Returns and resets how long the starting step has waited, in µs. Always 0 if metrics are off.
+   * Returns how long the event that is about to run has waited for the node, in µs, and resets that
+   * time. Always 0 if metrics are off.
    */
   takeWaited(): number {
     const { waitedUs } = this;
@@ -270,7 +275,11 @@ export class Incarnation implements Owner {
   private rejectCall(call: string): never {
     const { kernel } = this;
     if (!this.alive) {
-      if (kernel.event !== this.diedIn) this.leak(call, 'after its crash: a dead node was entered');
+      if (kernel.event !== this.diedIn) {
+        this.leak(call, 'after its crash: do not keep using the env of a crashed node', {
+          oldWording: 'after its crash: a dead node was entered',
+        });
+      }
       throw CrashSignal.instance;
     }
     if (!kernel.inStep) {
@@ -284,11 +293,15 @@ export class Incarnation implements Owner {
     throw this.leak(call, `in an event of ${other}: nodes must share nothing but messages`);
   }
 
-  private leak(call: string, what: string): LeakError {
+  /**
+   * Fails the run because of an illegal env call. If the explanation was reworded, `oldWording`
+   * keeps the failure signature that saved regressions contain.
+   */
+  private leak(call: string, explanation: string, options?: { oldWording: string }): LeakError {
     const { kernel } = this;
-    const error = new LeakError(
-      `${this.id}#${this.incarnation} called env.${call} at ${formatUs(kernel.now)} ${what}`,
-    );
+    const prefix = `${this.id}#${this.incarnation} called env.${call} at ${formatUs(kernel.now)}`;
+    const error = new LeakError(`${prefix} ${explanation}`);
+    if (options !== undefined) withKind(error, `${prefix} ${options.oldWording}`);
     kernel.fail('crash', 'leak', error, this);
     return error;
   }

@@ -13,7 +13,7 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Waits in every possible way while holding a large buffer. */
+/** A node program that holds a large buffer and blocks in every way that `Env` offers. */
 function waitsForEver(env: Env): void {
   const held = new Uint8Array(1000).map((_, i) => i);
   const ways: (() => Promise<unknown>)[] = [
@@ -65,7 +65,8 @@ test.each(['lab-unreliable', 'lan'])(
     expect(world.failure).toBeUndefined();
     expect([world.crashes, measured.length]).toEqual([10_000, 5]);
     const [early, , , , late] = measured as [number, number, number, number, number];
-    // 250 bytes for each of 8,000 incarnations, which leaves room for compiled code.
+    // Allow 250 bytes of heap growth for each of 8,000 restarts, because newly compiled code also
+    // takes memory.
     expect(late - early).toBeLessThan(2_000_000);
   },
 );

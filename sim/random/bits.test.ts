@@ -10,7 +10,8 @@ describe('the exponential draw', () => {
   test('is within 1e-5 of the logarithm, for every size of draw', () => {
     const MEAN = 1e9;
     let worst = 0;
-    // Include every power of two, where the two parts of the formula meet.
+    // Test on both sides of every power of two, where `exponential` switches to a different
+    // exponent.
     const powers = Array.from({ length: 32 }, (_, k) => [2 ** k - 1, 2 ** k]).flat();
     for (const draw of [...draws, ...powers]) {
       const exact = -Math.log((draw + 1) / 2 ** 32) * MEAN;
@@ -31,7 +32,7 @@ describe('the exponential draw', () => {
     const share = (above: number): number =>
       values.filter((value) => value > above * 1_000_000).length / values.length;
     const mean = values.reduce((a, b) => a + b, 0) / values.length;
-    // Four standard deviations of the mean of 20,000.
+    // The mean of the 20,000 samples must be within four standard errors (7,072 each) of 1,000,000.
     expect(Math.abs(mean - 1_000_000)).toBeLessThan(4 * 7072);
     for (const [above, expected] of [
       [Math.LN2, 0.5],

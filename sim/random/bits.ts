@@ -21,7 +21,8 @@ export function avalanche(word: number): number {
  * series that only uses +, -, * and /, which all engines round identically.
  */
 export function exponential(draw: number, mean: number): number {
-  // u = (draw + 1) / 2^32 = m / 2^k with m in [1, 2]: -ln(u) = k ln 2 - ln(m).
+  // Compute -ln(u) for the uniform value u = (draw + 1) / 2^32. Write u as m / 2^k with m in [1,
+  // 2]. Then -ln(u) = k ln 2 - ln(m).
   const k = Math.min(Math.clz32(draw), 31) + 1;
   const m = (draw + 1) / (0x80000000 >>> (k - 1));
   const t = (m - 1) / (m + 1);

@@ -1,4 +1,4 @@
-/** Checks that removing one thing from a run does not change the draws of anything else. */
+/** Checks that removing a node or a fault from a run does not change any other random draws. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
@@ -16,7 +16,10 @@ interface Message {
   readonly tookUs: number;
 }
 
-/** Clients send at fixed times. Returns each message's fate, by link, type and sequence number. */
+/**
+ * Runs clients that send at fixed times. Returns what happened to each message, by link, type and
+ * sequence number.
+ */
 async function messagesOf({ nodes, faults }: Cast, profile: string): Promise<Map<string, Message>> {
   const trace = new Trace();
   const world = new World('streams', { host: nodeHost(), plan: { profile, faults }, trace });
@@ -84,7 +87,8 @@ describe('the fate of a message', () => {
         let compared = 0;
         for (const [name, message] of before) {
           const same = after.get(name);
-          // Replies are numbered as they are sent, so that a lost request shifts them.
+          // Skip replies. They are numbered in the order they are sent, so one lost request changes
+          // the numbers of all later replies.
           if (same === undefined || name.startsWith('server>')) continue;
           const isDelayed = (at: Message): boolean => at.sentUs > 55_000 && at.sentUs < 145_000;
           if (isDelayed(message)) continue;
@@ -147,7 +151,7 @@ describe('a stream', () => {
       if (draw > last) rises++;
       last = draw;
     }
-    // 2,000 each; four standard deviations.
+    // Each of the ten buckets should get 2,000 draws, within four standard deviations.
     for (const count of buckets) expect(Math.abs(count - 2000)).toBeLessThan(170);
     expect(Math.abs(rises - 10_000)).toBeLessThan(250);
   });

@@ -30,7 +30,8 @@ const TOPICS: Readonly<Record<TraceRecord['kind'], Topic>> = {
   restart: 'node',
   pause: 'node',
   resume: 'node',
-  // A `start` event starts a program or, more often, a spawned task.
+  // A `start` event usually starts a spawned task and only rarely a node's program, so it is
+  // grouped with timers.
   start: 'timer',
   timer: 'timer',
   wake: 'timer',

@@ -30,7 +30,8 @@ export interface AimedFaults {
   /** The target of every fault, or a list from which each fault picks one. */
   readonly node: NodeTarget | { readonly oneOf: readonly NodeTarget[] };
   /**
-   * The other end of affected links: fixed, or a random subset for each fault. Default: all nodes.
+   * For network faults, the nodes at the other end of the affected links. With `someOf`, each fault
+   * picks a random subset of the listed nodes. Default: all nodes.
    */
   readonly peers?: NodeTarget | { readonly someOf: readonly string[] } | undefined;
   /** Range from which the maximum delay of a `delay` fault is drawn, in ms. */
@@ -40,7 +41,11 @@ export interface AimedFaults {
    * stream, so that the faults are independent.
    */
   readonly stream?: string | undefined;
-  /** Position of the kind in the order of draws. Default: after the times and before the node. */
+  /**
+   * Whether a fault's kind is drawn from the random stream before or after its other properties.
+   * This only affects which faults a given seed produces. By default the kind is drawn after the
+   * start and end times and before the node.
+   */
   readonly kindDrawn?: 'first' | 'last' | undefined;
 }
 
@@ -67,7 +72,8 @@ export function drawAimed(
     const atMs = random.between(fromMs, Math.max(fromMs, untilMs - 1));
     const times = { atMs, untilMs: atMs + random.between(...lastingMs) };
     const second = kindDrawn === 'second' ? drawKind() : first;
-    // Drawn for every kind, so that the choice of kind does not shift later draws.
+    // Draw a crash point even if this fault is of another kind, so that the random numbers for the
+    // node and peers do not depend on the kind.
     const point = kinds.includes('crash-point') ? drawCrashPoint(random) : undefined;
     const node = drawNode(random, faults.node);
     const peers = drawPeers(random, faults.peers);

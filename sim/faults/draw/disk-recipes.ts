@@ -2,7 +2,7 @@ import type { Random } from '../../random/random.ts';
 import type { FaultAction } from '../kinds.ts';
 import type { Window } from './patterns.ts';
 
-/** The name of a disk fault recipe, which equals the kind of fault that it generates. */
+/** The kinds of disk fault that can be generated at random. */
 export type DiskRecipe =
   'disk-slow' | 'disk-error' | 'disk-full' | 'bit-rot' | 'misdirected-write' | 'stale-read';
 

@@ -177,7 +177,7 @@ describe('drawSwarm', () => {
     const having = (name: RecipeName): number =>
       runs.filter((faults) => faults.some(({ id }) => id.startsWith(`${name}0`))).length;
 
-    // An enabled kind occurs 0, 1 or 2 times, so it is present in two runs out of three.
+    // A run gets 0, 1 or 2 faults of each enabled kind, so about two runs in three have a `loss`.
     expect(having('loss')).toBeGreaterThan(230);
     expect(having('delay')).toBeLessThan(170);
     expect(having('delay')).toBeGreaterThan(90);

@@ -35,8 +35,9 @@ test('a priority schedule finds an order that random delays rarely produce', asy
     hits.priorities += wanted(await arrivals(String(seed), drawn(String(seed))));
   }
 
-  // By chance this is one order in 924. With priorities it is one in two, unless the window is too
-  // short.
+  // The test looks for all of b's messages arriving before all of a's. That is one of 924 possible
+  // orders. With link priorities it happens in up to half of the runs, and less often if the delays
+  // that implement the priorities are too short.
   expect(hits.chance).toBeLessThan(3);
   expect(hits.priorities).toBeGreaterThan(60);
 });

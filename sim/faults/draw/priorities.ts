@@ -5,10 +5,13 @@ import type { Priorities } from '../priorities.ts';
 import { drawIntensity } from './intensity.ts';
 import type { Window } from './patterns.ts';
 
-/** Maximum number of priority change points. Bugs that need more are rare (PCT paper, §2). */
+/**
+ * Maximum number of times that link priorities change during a run. Bugs that need more changes are
+ * rare (PCT, Burckhardt et al. 2010, §2).
+ */
 const MAX_CHANGE_POINTS = 5;
 
-/** When the length of a run is unknown, change points are placed before this time, in ms. */
+/** If the length of a run is unknown, all priority changes happen before this time, in ms. */
 const EARLY_MS = 10_000;
 
 /**

@@ -125,7 +125,7 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
       atMs: fromMs,
       node: random.pick(servers),
       life: 1,
-      // Favour early calls, but allow any of the first 2,000.
+      // Crash at one of the node's first 2,000 env calls, with earlier calls more likely.
       call: drawIntensity(random, 1, 2000),
       when: random.pick(['before', 'after']),
       downMs: random.between(1, 300),
@@ -217,7 +217,8 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
   ],
   delay: (id, random, cast, window) => {
     const lasting = times(random, window, [50, 1000]);
-    // Often longer than the RPC timeout, so that requests arrive after their sender has given up.
+    // The extra delay is often longer than the RPC timeout, so that requests arrive after their
+    // sender has given up.
     const least = random.between(10, 200);
     const extraMs: [number, number] = [least, least + random.between(0, 400)];
     const { from, to } = drawLink(random, cast);

@@ -5,21 +5,24 @@ import { drawAimed, type AimedFaults } from './aimed.ts';
 import type { Window } from './patterns.ts';
 import { drawRecipe, type Cast, type RecipeName } from './recipes.ts';
 
-/** Maps each recipe name to the maximum number of such faults in a run. */
+/** Maps each type of random fault to the maximum number of such faults in a run. */
 export type Kinds = Readonly<Partial<Record<RecipeName, number>>>;
 
 /** Options for {@link drawSwarm}. */
 export interface SwarmOptions extends Cast, Window {
-  /** The recipes to use, with the maximum count of each. */
+  /** The types of fault to generate, with the maximum number of each per run. */
   readonly kinds: Kinds;
   /**
-   * If set, these recipes are enabled in every run, and each other recipe in half of the runs. By
-   * default all recipes are enabled in every run.
+   * If set, these types of fault are enabled in every run, and each other type in half of the runs.
+   * By default all types are enabled in every run.
    */
   readonly always?: readonly RecipeName[] | undefined;
   /** Additional faults that target a role, such as the leader. */
   readonly aimed?: readonly AimedFaults[] | undefined;
-  /** Limits on the generated faults. Without a budget, a run can only check safety. */
+  /**
+   * Limits on the generated faults, such as how many nodes may be down at once. Without limits, the
+   * system may be unable to make progress, so a run can only check safety.
+   */
   readonly budget?: FaultBudget | undefined;
 }
 
@@ -48,7 +51,8 @@ export function drawSwarm(stream: (name: string) => Random, options: SwarmOption
 
 function drawKinds(random: Random, kinds: Kinds, always: readonly RecipeName[]): Kinds {
   const chosen = Object.entries(kinds).filter(([name]) => {
-    // Draw for every kind, so that `always` does not shift the draws of other kinds.
+    // Flip the coin even for a kind that is always enabled, so that the `always` option does not
+    // change the random draws for the other kinds.
     const isIn = random.chance(1, 2);
     return isIn || always.includes(name as RecipeName);
   });
