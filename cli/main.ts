@@ -81,7 +81,10 @@ export async function main(): Promise<void> {
   }
 }
 
-/** For `help NAME` with an unknown name, commander would print the general help and succeed. */
+/**
+ * Throws for `faultlab help NAME` if NAME is not a command. Commander would otherwise print the
+ * general help and exit with 0.
+ */
 function rejectUnknownHelpTopic(root: Command, [first, name = 'help']: readonly string[]): void {
   const names = root.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   if (first !== 'help' || name.startsWith('-') || [...names, 'help'].includes(name)) return;

@@ -95,8 +95,9 @@ export class Runs {
   }
 
   /**
-   * True if the reference implementation runs with the default settings. Only then do the
-   * scenario's minimum activity levels apply, because a user's slower implementation is not wrong.
+   * True if the reference implementation runs with the default settings. A scenario's minimum
+   * activity, such as a number of completed operations, is required only in that case. A user's
+   * implementation may be slower without being wrong.
    */
   get hasOwnSettings(): boolean {
     const { options } = this;
@@ -131,7 +132,7 @@ export class Runs {
     if ((await packWith(this.info.name))?.specimens.some(isOfIt) === true) return;
     // Import the full catalogue lazily, because the main thread rarely needs it.
     const { packs } = await import('./packs.ts');
-    // The bug may be missing here if its pack is named only by a saved plan.
+    // The bug is not found if it belongs to a user's pack that only a saved plan refers to.
     const known = packs.flatMap(({ specimens }) => specimens).find((one) => one.id === id);
     const { scenarios } = known ?? { scenarios: [this.info.name] };
     if (scenarios.includes(this.info.name)) return;

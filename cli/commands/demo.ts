@@ -30,10 +30,16 @@ const LAB_SEEDS = 10;
 /** Number of seeds per system. The demo runs one chaos scenario of each system. */
 const SYSTEM_SEEDS = 3;
 
-/** Workers per pack. These short sweeps would end before a second worker had warmed up. */
+/**
+ * The number of workers for each lab or system. The demo's sweeps are so short that they would end
+ * before a second worker had warmed up.
+ */
 const JOBS = 1;
 
-/** Number of packs that run in parallel. More would not help, because one lab takes the longest. */
+/**
+ * The number of labs or systems that run in parallel. A larger number would not shorten the demo,
+ * because the slowest lab determines its duration.
+ */
 const PACKS_AT_ONCE = 2;
 
 /** The known bug that the demo finds, the scenario that triggers it, and the seeds to try. */

@@ -96,8 +96,8 @@ async function explore(
   if (failed !== undefined) {
     return await printFailure(first, { plan, changed: failed.plan ?? plan, ways, json });
   }
-  // Warn that the bug may not affect this scenario only after a pass, because exploring can catch a
-  // bug in scenarios where a sweep does not.
+  // Print the warning "this bug is not known to affect the scenario" only if every variant passed.
+  // Exploring can catch a bug even in a scenario in which a sweep misses it.
   await first.warnOfIdleSpecimen();
   return printPass(unchanged!, scope, ways, json);
 }

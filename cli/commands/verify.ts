@@ -34,7 +34,8 @@ export async function verifyCommand(scenario: string, options: VerifyOptions): P
 }
 
 /**
- * Runs a seed in a fresh worker, again, after another seed, without a trace, and in a main thread.
+ * Runs one seed in five ways: in a fresh worker, again in that worker, after another seed, without
+ * a trace, and on a process's main thread.
  */
 async function verifySeed(
   scenario: string,
@@ -63,7 +64,7 @@ async function verifySeed(
       const report = await run();
       if (report === undefined) return ExitCode.interrupted;
       trials.push({ way, report });
-      // Stop if the run killed its worker, because it would also kill a child process.
+      // Stop if the run killed its worker, because the same run would kill the child process too.
       if (report.result.digest === '') break;
     }
   } finally {
@@ -137,8 +138,8 @@ function printTrials(
 }
 
 /**
- * Returns the first differing record of each trace. It prefers a difference that is visible when
- * printed, because a message's payload is printed only on arrival.
+ * Returns the first pair of records in which two traces differ. Prefers a pair whose printed lines
+ * differ. For example, a message's payload is printed where it arrives, but not where it is sent.
  */
 function firstDifference(first: Trial, mismatch: Trial): TraceRecord[] {
   const wanted = Trace.from(first.report.trace).records;

@@ -16,7 +16,7 @@ function check(file: string, content: string | Buffer, options = ''): Promise<Ou
 const jsonl = (...lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('');
 
-/** Builds a sequential history. */
+/** Builds one operation of a history. Operations with different IDs do not overlap in time. */
 const done = (id: number, input: object, output: object, status = 'ok'): object => ({
   id,
   client: `c${id}`,

@@ -48,7 +48,8 @@ test('check loads the checker and its output code, but not the simulator', () =>
   expect(loaded).toContain('porcupine-ts/check.ts');
   const packages = loaded.flatMap((url) => /^node_modules\/([^/]+)/.exec(url)?.[1] ?? []);
   expect([...new Set(packages)].toSorted()).toEqual(['commander', 'picocolors']);
-  // The help needs a few small modules, such as the world choices and the names of the systems.
+  // The help text may load a few small modules, such as the lists of option values and system
+  // names.
   const heavy = loaded.filter((url) => /^(sim|kvsrv|raft|harness|report|scenarios)\//.test(url));
   expect(heavy.toSorted()).toEqual([
     'harness/define/version.ts',

@@ -502,7 +502,8 @@ describe('sweep', () => {
   });
 
   test('a scenario that measures memory runs only once', async () => {
-    // The heap varies by tens of kB on its own, which is too much noise for only 50 clerks.
+    // Use 500 clerks. The heap size varies randomly by tens of kB, which would hide the memory that
+    // 50 clerks use.
     const { out } = await faultlab('sweep kv/memory-many-clerks --set clerks=500 --count 9');
 
     expect(out).toMatch(/1 seed;/);

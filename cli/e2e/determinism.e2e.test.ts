@@ -1,4 +1,7 @@
-/** Tests that each leak in docs/determinism.md is reported with its location and a remedy. */
+/**
+ * Tests that each source of nondeterminism ("leak") in docs/determinism.md is reported with its
+ * location and a remedy.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -26,7 +29,10 @@ import { defineScenario } from 'faultlab/scenarios';
 let served = 0;
 export default defineScenario({ name: '${name}', description: 'leaks', ${parts} });`;
 
-/** Returns a scenario with leaking nodes. Its server crashes after 10 ms and restarts. */
+/**
+ * Returns the source of a scenario whose setup runs `lines`. The scenario crashes and restarts the
+ * node `server` after 10 ms.
+ */
 const inSetup = (lines: string): string =>
   scenario(
     'leak',
@@ -49,7 +55,10 @@ const plain = (words: string): string =>
     .replaceAll(/\s+/g, ' ')
     .trim();
 
-/** In the expected text, `...` matches any lines in between. */
+/**
+ * One case per source of nondeterminism: the command, the code under test, and the expected output.
+ * In the expected output, `...` matches any number of lines.
+ */
 const LEAKS: readonly (readonly [command: string, source: string, said: string])[] = [
   [
     'run kv/chaos --impl date.ts',

@@ -61,7 +61,7 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
   'date.ts': [raftThat('Date.now();'), /used Date\.now\(\).* \(date\.ts:3:\d+\)/],
   'random.ts': [raftThat('Math.random();'), /used Math\.random\(\).* \(random\.ts:3:\d+\)/],
   'hangs.ts': [
-    // Misbehave in only one test, because each such run lasts until the time limit.
+    // Hang in only one test, because every run that hangs lasts until the time limit.
     ours(`if (args[1].length > 5) args[0].spawn('x', async () => { for (;;) await null; });`),
     /without returning.* an infinite loop \(hangs\.ts:4:\d+\)/,
   ],
@@ -91,7 +91,7 @@ test('every file gets its output and its CSV row, even if other files are broken
     expect(blocks.get(name)).toMatch(says);
     expect(row(csv, name)).toBeDefined();
   }
-  // State that outlives a node is suspicious, but causes no failure here.
+  // module.ts keeps state in a module variable. It gets a warning, but still scores 100.
   expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,8,8,8 of 8,,"keeps state/);
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
   expect(readFileSync(report, 'utf8')).toContain('10 clean runs: too few');
@@ -124,7 +124,7 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   expect(second.code).toBe(1);
   expect(table()).toMatch(/^class\/=anna\.zip,\w+,42,/m);
   expect(table()).toMatch(/^class\/ben,\w+,0,/m);
-  expect(table()).toMatch(/^class\/eve\.zip,,.*leads out of it/m);
+  expect(table()).toMatch(/^class\/eve\.zip,,.*points outside the archive/m);
 });
 
 test('grading one file prints a table, a score, the violation and a shrunk plan', async () => {

@@ -44,7 +44,7 @@ const ASCII_WORDS = `
     reduce: (key: string, values: readonly string[]) => String(values.length),
   };`;
 
-/** An application that throws a non-Error value on one map task's values for a key. */
+/** A MapReduce application whose combiner throws a string instead of an Error. */
 const COMBINER = `
   export const application = {
     map: () => [{ key: 'a', value: '1' }, { key: 'a', value: '1' }],
@@ -128,7 +128,7 @@ describe('a job over files', () => {
     const { code, out, err } = await faultlab(run);
 
     expect({ code, out }).toEqual({ code: 64, out: '' });
-    // Each preceding line has 11 bytes.
+    // The 300 lines before line 301 have 11 bytes each, so that line starts at byte 3300.
     expect(err).toContain('in/lines.txt, line 301, byte 3300: map throws: no 300');
     expect(err).toContain('--set skipBadRecords=true');
     expect(err).toMatch(/at .*thrower\.ts:5/);

@@ -189,7 +189,8 @@ describe('user code', () => {
 
 describe('code that hangs', () => {
   test('an infinite loop is a crash with a location, and the next seed runs', async () => {
-    // The first put arrives within this time window with seed 1, but before it with seed 2.
+    // The server hangs if a put arrives between 0.3 and 0.7 ms. That happens with seed 1. With seed
+    // 2, the first put arrives earlier.
     const impl = fileOf(
       'loops.ts',
       serverThat(`if (env.now() > 0.3 && env.now() < 0.7) for (;;) {} return { err: 'OK' };`),
@@ -289,7 +290,7 @@ describe('Ctrl-C', () => {
       env: { NODE_OPTIONS: `--import=${TELLS_OF_LISTENING}`, FAULTLAB_HANG_MS: '3600000' },
     });
     await once(child.stderr!, 'data');
-    // By then the worker is stuck, or about to be.
+    // Wait half a second, so that the worker is in its infinite loop or about to enter it.
     await new Promise((resolve) => setTimeout(resolve, 500));
     child.kill('SIGINT');
     const { code } = await done;

@@ -12,29 +12,39 @@ type ErrorHandler = (error: unknown) => never;
 /** The path of a field in a plan, such as `['faults', 2, 'node']`. */
 type Field = readonly (string | number)[];
 
-/** Returns a handler that locates the usage errors of a run in its plan file, if it has one. */
+/** Returns an error handler that adds the plan file's name and line number to a usage error. */
 export function blaming(planFile: string | undefined): ErrorHandler {
   return handlerFor(planFile, fieldOf);
 }
 
-/** Returns a handler that locates an unknown scenario or bug in the plan file that names it. */
+/**
+ * Returns an error handler that adds the plan file's name and line number to an "unknown scenario"
+ * or "unknown bug" error.
+ */
 export function blamingNames(planFile: string | undefined): ErrorHandler {
   return handlerFor(planFile, ({ message }, text) => {
     const [, kind, name] = /^unknown (scenario|bug) ("[^"]*")/.exec(message) ?? [];
-    // A bug that the file does not mention came from --bug.
+    // If the plan file does not contain the unknown name, the name came from --bug instead.
     if (name === undefined || !text.includes(name)) return undefined;
     return kind === 'bug' ? ['code', 'specimen'] : ['scenario'];
   });
 }
 
-/** Returns a handler that locates an invalid fault in the file that `--faults` names. */
+/**
+ * Returns an error handler that adds the name of the `--faults` file, and a line number, to an
+ * error about an invalid fault.
+ */
 export function blamingFaults(file: string | undefined): ErrorHandler {
   return handlerFor(file === 'none' ? undefined : file, (error) =>
     error.message.startsWith('faults[') ? fieldOf(error) : undefined,
   );
 }
 
-/** @param find returns the field that an error is about, or undefined if `file` is not at fault */
+/**
+ * Returns an error handler that adds the file's name and a line number to an error.
+ * @param find returns the field of the file that caused an error, or undefined if the file did not
+ *   cause it
+ */
 function handlerFor(
   file: string | undefined,
   find: (error: Error, text: string) => Field | undefined,

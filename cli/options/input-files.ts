@@ -41,7 +41,10 @@ export function filesLike(
   return [...new Set(patterns.flatMap((pattern) => matches(pattern, option, isWhole)))].toSorted();
 }
 
-/** Returns true to treat a folder as one match. `isLast` is true at the pattern's last segment. */
+/**
+ * Returns true if a folder is itself a match, so that the files in it are not searched. `isLast` is
+ * true if the folder corresponds to the last segment of the glob pattern.
+ */
 type IsWhole = (folder: string, isLast: boolean) => boolean;
 
 function matches(pattern: string, option: string, isWhole: IsWhole): string[] {

@@ -22,7 +22,10 @@ export interface SubjectOptions extends TargetOptions, EachSeedOptions {}
 /** The run that a command's argument refers to, with anything that was saved about it. */
 export interface Subject {
   readonly scenario: string;
-  /** The options to open the scenario with. They include the plan's code, unless overridden. */
+  /**
+   * The options for opening the scenario. For a saved plan, they select the code that the plan
+   * names, unless the command line selects other code.
+   */
   readonly choices: TargetOptions;
   readonly isOtherCode: boolean;
   readonly job: Job;

@@ -3,7 +3,10 @@ import { sweepBlock } from '../../report/text/run.ts';
 import { print, StatusLine, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
-/** A range with this many seeds comes from `--duration`, so no remaining time is estimated. */
+/**
+ * A sweep with at least this many seeds is assumed to be limited by `--duration` instead, so its
+ * remaining time is not estimated from its seeds.
+ */
 const ENDLESS = 10_000_000;
 
 /** Shows a progress line on a terminal, and prints a summary when each sweep ends. */

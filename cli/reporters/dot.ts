@@ -6,7 +6,7 @@ import { print, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
 const LETTERS: Readonly<Record<Verdict, string>> = {
-  // A pass gets a letter instead of a dot only if the scenario expected a failure.
+  // A pass is normally printed as a dot. `P` marks a pass where the scenario expected a failure.
   pass: 'P',
   violation: 'V',
   crash: 'C',

@@ -29,21 +29,22 @@ type History = readonly Operation<unknown, unknown>[];
 
 export interface CheckCommandOptions {
   /**
-   * A model's name, or a file that exports one. Default: the recorded run's or the format's model.
+   * The name of a built-in model, or a file that exports a model. By default, a history from a
+   * Faultlab run uses that run's model, and any other history uses the default model of its format.
    */
   readonly model?: string;
   /** The file format. Default: detected from the content. */
   readonly format?: string;
   /** The consistency or isolation level to check. Default: the model's strongest. */
   readonly consistency?: string;
-  /** The initial state of each object. Default: the model's own. */
+  /** The initial state of each object in the history. Default: the model's initial state. */
   readonly initial?: string;
   readonly maxSteps?: string;
   /** The time limit, such as `30s`. Default: none. */
   readonly timeout?: string;
   /** Assumes that a put cannot take effect after it returned ErrMaybe. */
   readonly closedMaybe?: boolean;
-  /** Uses the general search even if the model has an exact algorithm. */
+  /** True to use the general linearizability search even if the model has a faster algorithm. */
   readonly search?: boolean;
   readonly json?: boolean;
   /** Path of an HTML page to write for the history. */
@@ -59,7 +60,8 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const format = (options.format as HistoryFormat | undefined) ?? formatOf(start);
   const asked = named ?? (await modelOfFile(start, format));
   const level = parseLevel(options.consistency, asked);
-  // By default, assume that a request may be delivered after its client got ErrMaybe.
+  // In the key/value models, a put that returned ErrMaybe is "open": the request may still arrive
+  // and take effect later. `--closed-maybe` turns this assumption off.
   const isOpen = asked.name.startsWith('versioned-kv') && options.closedMaybe !== true;
   const opened = (history: History): History =>
     isOpen ? openMaybe(history as readonly VersionedKvOperation[]) : history;

@@ -8,7 +8,7 @@ import { faultsBeside } from './history-faults.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-faults-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Builds operations from their timestamps and the matching virtual times in µs. */
+/** Two operations. Each row is: call timestamp, call time in µs, return timestamp, return time. */
 const history = [
   [0, 100, 3, 300],
   [1, 200, 2, 250],

@@ -46,7 +46,10 @@ function headOf(file: string): { readonly scenario?: unknown; readonly seed?: un
   }
 }
 
-/** Returns a function that interpolates a virtual time in µs into the history's timestamps. */
+/**
+ * Returns a function that converts a virtual time in µs to the history's own timestamps, by
+ * interpolating between calls and returns. Returns undefined if the history has no virtual times.
+ */
 function clockOf(
   history: readonly Operation<unknown, unknown>[],
 ): ((us: number) => number) | undefined {

@@ -7,7 +7,10 @@ export function nameOfInput(file: string): string {
   return file === '-' ? 'standard input' : file;
 }
 
-/** An open history file. `start` is its first chunk, and `lines` yields all chunks once. */
+/**
+ * An open history file. `start` is the beginning of its text, which is used to detect the format.
+ * `lines` yields the whole text in chunks, and can be iterated only once.
+ */
 export interface HistoryInput {
   readonly start: string;
   readonly lines: Iterable<string>;

@@ -117,7 +117,7 @@ function registerValues(model: AnyModel, state: unknown): HistoryRequest['initia
     );
   }
   return (key) => {
-    // Accept "x" for the keyword :x, because JSON has no keywords.
+    // Jepsen histories write a key as a keyword such as :x. Let the JSON key "x" match that too.
     const own = values.get(String(key)) ?? values.get(String(key).replace(/^:/, ''));
     return (byKey ? (own ?? null) : state) as string | number | null;
   };

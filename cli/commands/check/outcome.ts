@@ -23,10 +23,14 @@ import { visible } from '../../../report/text/fold.ts';
 import { counted, verdictText, wrap } from '../../../report/text/run.ts';
 import { textWidth } from '../../terminal/output.ts';
 
-/** The text shows this many warnings about the input, and this many about duplicate values. */
+/** The maximum number of warnings about the input file that the text output shows. */
 const MAX_WARNINGS = 10;
+/** The maximum number of warnings about duplicate values that the text output shows. */
 const MAX_DUPLICATES = 3;
-/** For a larger contradiction, only the operations that the reason mentions are listed. */
+/**
+ * The maximum number of contradicting operations to list in full. If there are more, only those
+ * that the violation's explanation mentions are listed.
+ */
 const MAX_CORE = 100;
 
 /** @param warnings - the parser's warnings */
@@ -167,5 +171,3 @@ export function outcomeJson(
     warnings: warnings.length === 0 ? undefined : warnings,
   };
 }
-
-/** Formats a count with a singular or plural noun. */

@@ -72,7 +72,8 @@ async function compareSweeps(
 }
 
 /**
- * Runs one side of the comparison. `traceLevel` must match the other side's, so that records align.
+ * Executes one of the two runs to compare. Both runs must use the same `traceLevel`, so that their
+ * traces contain the same kinds of record.
  */
 async function runOnce(
   runs: Runs,

@@ -62,8 +62,8 @@ function twoSubjects(args: readonly [string, string], options: DiffOptions): [Di
     seed === undefined ? { ...rest, ...code } : { ...rest, ...code, seed };
   const isMixed = isStored(args[0]) !== isStored(args[1]);
   return args.map((what) =>
-    // A saved plan already contains its settings. When it is compared with a scenario, it gets only
-    // the options that select the code.
+    // A saved plan already contains its settings. When a plan is compared with a scenario, apply
+    // only the options that select the code, such as --impl, to the plan.
     side(what, isMixed && isStored(what) ? code : chosen, what),
   ) as [DiffSide, DiffSide];
 }

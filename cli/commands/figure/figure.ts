@@ -81,7 +81,7 @@ interface Batch extends FigureRuns {
   readonly seeds: readonly string[];
 }
 
-/** Seeds per batch. Small batches let all workers finish at about the same time. */
+/** The number of seeds per batch. Small batches let all workers finish at about the same time. */
 const BATCH = 20;
 
 function batchesOf(figure: Figure, wanted: number | undefined): Batch[] {

@@ -22,32 +22,36 @@ const NOT_FOR_GO = [
   'shardkv/dead-destination',
 ];
 
-/** Lab 2 keeps its data in memory, so its chaos scenarios are replaced by ones without crashes. */
+/**
+ * Maps each chaos scenario of lab 2 to a variant without crashes. The course's lab 2 server keeps
+ * its data only in memory, so it cannot survive a crash.
+ */
 const IN_MEMORY: Readonly<Record<string, string>> = {
   'kv/chaos': 'kv/in-memory',
   'lock/chaos': 'lock/in-memory',
 };
 
-/** The first course year in which a test or scenario applies. All others apply since 2020. */
+/** The first edition (course year) to which a test or scenario applies. Default: 2020. */
 const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   TestJobCount: 2021,
   TestEarlyExit: 2021,
   // Editions before 2025 have no versioned put. Faultlab emulates it with appends, which makes
   // snapshots grow, so the size limit does not apply to those editions.
   'kvraft/snapshot-size': 2025,
-  // Before 2025, these two tests were optional challenges.
+  // Before 2025, the course treated this test and the next one as optional challenges.
   'shardkv/delete-basic': 2025,
   'shardkv/progress-join': 2025,
-  // Before 2025, groups fetched their own shards, so no controller could fail during a move.
+  // In this test, the controller fails while it moves a shard. Before 2025, the controller did not
+  // move shards, because the groups fetched them from each other.
   'shardkv/recover-ctrler': 2025,
   'shardkv/missed-changes': 2025,
   TestReliableNested: 2026,
 };
 
-/** The last course year in which a scenario applies. All others still apply today. */
+/** The last edition (course year) to which a scenario applies. Default: no limit. */
 const LAST_EDITION: Readonly<Record<string, Edition>> = {
-  // Since 2025, a gid cannot be reused with other servers: the tester derives server names from the
-  // gid, and the skeleton's clerk caches its group clerks by gid.
+  // This scenario reuses a group ID (gid) with different servers. That is impossible since 2025:
+  // the tester derives server names from the gid, and the skeleton caches one clerk per gid.
   'shardkv/gid-again': 2024,
 };
 

@@ -42,7 +42,7 @@ export interface GradePlan {
   readonly code: CodeInfo;
   /** The official tests of all labs come first, and then the additional scenarios. */
   readonly stages: readonly (CourseStage | ScenarioStage)[];
-  /** Sentences that say which tests give the verdict, and what is left out. */
+  /** Notes for the user that say which tests decide the verdict, and which are not run. */
   readonly notes: readonly string[];
 }
 
@@ -158,7 +158,7 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
  */
 function selectedParts(job: GradeJob, { module, labs }: LabCopy): string[] {
   if (job.labs.length === 0) return labs.map(String);
-  // Before 2024, "lab 2" can only mean Raft.
+  // The course called Raft "lab 2" until 2023, so `--lab 2` selects Raft in those editions.
   return job.labs
     .map((name) => (name === '2' && module.edition < 2024 ? '3' : name))
     .filter((name) => labs.includes(Number.parseInt(name)));

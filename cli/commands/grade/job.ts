@@ -19,13 +19,13 @@ export interface GradeJob {
   readonly labs: readonly string[];
   /** A clean copy of the course whose test files replace those of a Go solution. */
   readonly tests?: string | undefined;
-  /** The seeds for each official test. Some additional scenarios run several times as many. */
+  /** The seeds for each official test. Some of Faultlab's own scenarios run a multiple of them. */
   readonly range: SeedRange;
   /** The number of runs at a time. Default: up to one per core. */
   readonly jobs: number | undefined;
   /** The number of different failures that are shrunk. */
   readonly maxShrunk: number;
-  /** Set for a quick grade, which has no score and limits the time for additional scenarios. */
+  /** Set for a quick grade, which has no score and limits the time for Faultlab's own scenarios. */
   readonly quick?: QuickOptions | undefined;
 }
 

@@ -1,8 +1,8 @@
 /** Rules that stop a grade from spending time on code that has clearly failed. */
 
 /**
- * After this many failures, a test runs no more seeds, and a quick grade skips the rest of the
- * part.
+ * After this many failed seeds, a test runs no more seeds. After this many failed tests in one part
+ * of a lab, such as 3A, a quick grade skips the remaining tests of that part.
  */
 export const MAX_FAILURES = 3;
 

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import { QuickBudget } from './quick-budget.ts';
 
 /**
- * Starts one scenario per row at the row's time, or skips it beforehand if the row has no time.
- * Returns the second at which each started scenario runs out of time.
+ * Simulates a quick grade. Each row is a scenario: its lab, and the second at which it starts. A
+ * row without a start time is a skipped scenario. Returns the second at which each started scenario
+ * runs out of time.
  */
 function deadlines(workers: number, rows: readonly [lab: number, startS?: number][]): number[] {
   let nowS = 0;

@@ -7,14 +7,15 @@ const TOTAL_MS = 60_000;
 /** The time that a lab gets even if its share of the remaining time is smaller, in ms. */
 const MIN_LAB_MS = 5000;
 
-/** The part of a scenario that the budget reads. */
+/** The fields of a scenario that {@link QuickBudget} needs. */
 interface BudgetedTest {
   readonly lab?: number | undefined;
 }
 
 /**
- * Returns a clock that counts the process's CPU time per busy core, in ms. It follows real time on
- * an idle machine. On a busy machine it is slower, so that a grade runs no fewer scenarios there.
+ * Returns a clock that reads the process's CPU time in ms, divided by the number of cores in use.
+ * On an idle machine, this clock follows real time. On a busy machine it runs slower, so the grade
+ * takes longer but still runs the same number of scenarios.
  */
 function cpuClock(workers: number): () => number {
   const cores = Math.min(workers, availableCores());
@@ -51,12 +52,12 @@ export class QuickBudget {
     this.clock = clock;
   }
 
-  /** Gives the time of a scenario that will not run to the remaining ones. */
+  /** Marks a scenario as skipped, so that the remaining scenarios share its time. */
   skip(test: BudgetedTest): void {
     this.unstarted.delete(test);
   }
 
-  /** Starts a scenario. Returns a function that returns true until its share of time is used up. */
+  /** Starts a scenario. The returned function says whether the scenario still has time left. */
   start(test: BudgetedTest): () => boolean {
     const nowMs = this.clock();
     const inLab = [...this.unstarted].filter(({ lab }) => lab === test.lab).length;

@@ -86,7 +86,9 @@ export class ClassReporter implements GradeReporter {
   private readonly nameWidth: number;
   private readonly startedMs = performance.now();
   private remaining: number;
-  /** The number of solutions that this command has started, without those that it resumed. */
+  /**
+   * The number of solutions whose grading has started. Grades reused by `--resume` do not count.
+   */
   private graded = 0;
   private hasHeading = false;
 
@@ -107,7 +109,8 @@ export class ClassReporter implements GradeReporter {
     this.hasHeading = true;
     print(classLines(grade, this.nameWidth, pageWidth()));
     this.remaining--;
-    // Print the estimate once, because there is no status line if stderr is not a terminal.
+    // Print the estimated remaining time once. The status line also shows the estimate, but that
+    // line is hidden if stderr is not a terminal.
     if (this.graded === 1 && this.remaining > 0 && grade.runs > 0) {
       process.stderr.write(`${this.timeLeft()}\n`);
     }

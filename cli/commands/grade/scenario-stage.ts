@@ -23,7 +23,7 @@ import { TestRunner, type SeedResults, type TestResults, type TestSpec } from '.
 /** A failed run with more events than this counts as costly, like a run that hangs. */
 const COSTLY_EVENTS = 5_000_000;
 
-/** After this many runs that hang or exceed {@link COSTLY_EVENTS}, a grade starts no more runs. */
+/** A grade starts no more runs once this many runs have hung or exceeded {@link COSTLY_EVENTS}. */
 const MAX_COSTLY_RUNS = 2;
 
 /**
@@ -37,10 +37,10 @@ const MAX_QUICK_SEEDS = 20;
 /** The default limit on the workers of a quick grade. Each has to compile the solution again. */
 const MAX_QUICK_WORKERS = 8;
 
-/** The seeds of one test, and its time limit if it has one. */
+/** The seeds that one test may run, and the test's time limit if it has one. */
 type Allowance = Pick<TestSpec, 'range' | 'hasTime'>;
 
-/** The results of a test, or the fields of its row that say why it has none. */
+/** The results of a test. If the test did not run, the reason why it did not. */
 type Attempt =
   | { readonly outcome: TestResults; readonly isTimed: boolean }
   | Pick<Partial<GradeRow>, 'notRun' | 'unsupported' | 'compileErrors' | 'verdict'>;
@@ -106,7 +106,8 @@ export class ScenarioRunner {
       return { test, attempt };
     });
     for await (const { test, attempt } of attempts) {
-      // Decide again with all earlier rows, so that the timing of parallel tests changes no row.
+      // Check again whether to skip this test, now that all earlier tests have finished. The report
+      // then does not depend on the order in which parallel tests finished.
       const notRun = this.whyNotRun(test, earlier);
       const row = await this.toRow(file, test, notRun === undefined ? attempt : { notRun });
       // A test that was interrupted has no result, unless it has already failed.
@@ -154,7 +155,8 @@ export class ScenarioRunner {
     }
     const hasTime = this.budget!.start(test);
     const repeated = quick.repeated.find(({ name }) => name === test.name);
-    // An earlier failure always runs again, because the user is waiting for its result.
+    // With --only-failed, rerun a stored failure even if the time is up, because that is the result
+    // that the user asked for.
     if (!hasTime() && repeated === undefined) return undefined;
     const unused = quick.repeated.length > 0 ? MAX_QUICK_SEEDS + 1 : 1;
     const first = repeated === undefined ? unused : Number(repeated.seed);
@@ -183,7 +185,8 @@ export class ScenarioRunner {
       return { outcome, isTimed: allowance.hasTime !== undefined };
     } catch (error) {
       if (!isGoCode(file) || !isAboutSolution(error)) throw error;
-      // An additional scenario runs after the official tests have shown that the lab compiles.
+      // Only an official test can blame a compile error on the solution. Faultlab's own scenarios
+      // run after the official tests have compiled, so their errors mean "unsupported".
       return test.isOfficial && error.message.includes('does not compile')
         ? { verdict: 'crash', compileErrors: error.message }
         : { unsupported: error.message };
@@ -215,7 +218,8 @@ export class ScenarioRunner {
     const { quick, range, jobs, pack } = this.job;
     const { scenario, set, schedule, isOfficial } = test;
     const seeds = quick === undefined ? seedCount(range) : 1;
-    // A test that starts always gets its first seed, also when it runs again by the course's rules.
+    // If the grade reaches its limit of runs that hang while this test is in progress, the test
+    // still runs one seed. That includes its repetition with only the course's checks.
     const minRuns = this.hasTooManyCostlyRuns() ? 0 : 1;
     return {
       scenario,
@@ -236,7 +240,11 @@ export class ScenarioRunner {
     };
   }
 
-  /** @param isTimed true if the test had a time limit, so that any number of seeds completes it */
+  /**
+   * Builds the report row of a test from its results.
+   * @param isTimed true if the test had a time limit. Such a test counts as complete however few
+   *   seeds it ran
+   */
   private async rowOf(test: GradedTest, outcome: SeedResults, isTimed: boolean): Promise<GradeRow> {
     const { options, range, results } = outcome;
     const seeds = isTimed && results.length > 0 ? results.length : seedCount(range);
@@ -260,8 +268,8 @@ export class ScenarioRunner {
     const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
-    // A scored grade prints the hint and saves a shrunk run at its end. A quick grade does not, so
-    // it gets the hint and the saved trace here.
+    // A quick grade needs the hint and the saved trace now. A scored grade does not, because it
+    // prints hints and saves shrunk runs after its last test.
     if (this.job.quick === undefined) return diagnose(report);
     const hint = hintFor(failure);
     const folder = runFolder(runs.info.name, seed);

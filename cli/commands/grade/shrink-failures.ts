@@ -10,7 +10,7 @@ import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { Runs } from '../../runs.ts';
 import { shrinkRuns } from '../shrink/shrink-runs.ts';
 
-/** The total number of events that shrinking one failure may simulate. They take a few seconds. */
+/** The maximum number of simulated events for shrinking one failure. This takes a few seconds. */
 const MAX_EVENTS = 4_000_000;
 
 /** The minimum and maximum number of runs for shrinking one failure. */

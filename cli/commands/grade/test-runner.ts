@@ -17,14 +17,17 @@ export interface TestSpec {
   readonly options: TargetOptions;
   readonly range: SeedRange;
   /**
-   * The number of workers that share the seeds. Only the value of a runner's first test is used.
+   * The number of workers that share the seeds. A {@link TestRunner} starts its workers for its
+   * first test and then reuses them, so it ignores this field in later tests.
    */
   readonly workers: number;
-  /** True for a test of the course, which counts as failed only by the course's own rules. */
+  /**
+   * True for an official test of the course, which fails only if one of the course's checks does.
+   */
   readonly isOfficial: boolean;
   /** True to save the runs and their failures as `sweep` does. All seeds then run. */
   readonly isSaved?: boolean;
-  /** Returns false once no more seeds should start. The first always runs. Default: no limit. */
+  /** Returns false once the time is up. The first seed runs in any case. Default: no time limit. */
   readonly hasTime?: () => boolean;
   /** Returns true if the remaining seeds should not run. Default: all seeds run. */
   isDecided?(results: readonly RunResult[]): boolean;
@@ -32,12 +35,12 @@ export interface TestSpec {
   onResult(result: RunResult, options: TargetOptions, done: number): void;
 }
 
-/** The results of a test under one set of rules. */
+/** The results of a test's seeds, either with all checks or with only the course's checks. */
 export interface SeedResults {
   readonly options: TargetOptions;
   /** The seeds that were planned. It is a single seed if the scenario needs only one run. */
   readonly range: SeedRange;
-  /** In the order of the seeds. Shorter than `range` if the test was stopped early. */
+  /** One result per seed, in seed order. Has fewer seeds than `range` if the test stopped early. */
   readonly results: readonly RunResult[];
   readonly summary: SweepSummary;
   /** The coverage probes and minimum counts that the runs must reach for the test to pass. */
@@ -112,8 +115,8 @@ export class TestRunner {
 }
 
 /**
- * Returns true if a failure must be run again under the course's rules. A crash qualifies, because
- * the course's tests may not provoke it.
+ * Returns true if a failed run might pass with only the course's checks, and so must be repeated
+ * with them. This includes a crash, because the course's version of the test may not trigger it.
  */
 function mayPassCourseRules({ verdict }: RunResult): boolean {
   return verdict === 'violation' || verdict === 'crash';
@@ -143,8 +146,8 @@ async function runSeeds(runs: Runs, test: TestSpec, strict?: SeedResults): Promi
       const before = earlier.get(seed);
       const result = mustRun(seed) ? (await fresh.next()).value : before;
       if (result === undefined) break;
-      // If both sets of rules give the same failure, keep the strict result, because the command
-      // that repeats it is shorter.
+      // If the seed fails in the same way with all checks and with only the course's checks, keep
+      // the result with all checks. The command that reproduces that result is shorter.
       results.push(before !== undefined && before.signature === result.signature ? before : result);
       if (result !== before) test.onResult(result, options, results.length);
       if (isDecided()) break;

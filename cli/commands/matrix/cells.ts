@@ -3,7 +3,9 @@ import type { Registry } from '../../../harness/define/registry.ts';
 import type { Specimen } from '../../../harness/define/specimen.ts';
 import { suiteOf } from '../../../harness/grade/suite.ts';
 
-/** Selects the bugs and scenarios of a matrix. */
+/**
+ * Selects the known bugs and the scenarios that `faultlab bugs matrix` tests against each other.
+ */
 export interface MatrixChoice {
   /** IDs of the bugs. Empty selects all. */
   readonly ids: readonly string[];
@@ -11,8 +13,8 @@ export interface MatrixChoice {
   /** Scenarios to try instead of each bug's own scenarios. */
   readonly scenarios?: readonly string[] | undefined;
   /**
-   * True to run only with checks of internal state, or false for only black-box checks. Default:
-   * both.
+   * True to run only with checks that inspect the servers' internal state. False to run only with
+   * black-box checks. Undefined to run both ways.
    */
   readonly view?: boolean | undefined;
   /** Number of passes over the official tests, which may be 0. */
@@ -27,7 +29,7 @@ export interface KillCell {
   readonly kind: 'kill';
   readonly specimen: Specimen;
   readonly scenario: string;
-  /** The value of the scenario's `view` parameter, or null if it has none. */
+  /** True if checks may inspect the servers' state. Null if the scenario has no such option. */
   readonly view: boolean | null;
 }
 
@@ -45,7 +47,7 @@ export interface OfficialCell {
  */
 export interface OfficialTarget {
   readonly test: string;
-  /** Null if the test has no `view` parameter. */
+  /** False to turn off checks of internal state. Null if the test has no `view` parameter. */
   readonly view: false | null;
 }
 

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { hunt, type BugTrial } from './hunt.ts';
 
-/** Fakes a bug that fails at some seeds, and correct code that fails at others. */
+/**
+ * Fakes a {@link BugTrial}. `kills` are the seeds that catch the bug, and `alarms` are the seeds at
+ * which the correct code fails too.
+ */
 function preyOf(kills: readonly number[], alarms: readonly number[] = []) {
   const ran: string[] = [];
   const prey: BugTrial = {

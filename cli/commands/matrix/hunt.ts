@@ -1,6 +1,6 @@
 import type { SeedSearch } from '../../../report/matrix/kill-matrix.ts';
 
-/** The distance between the first seeds of two ranges, so that ranges are independent trials. */
+/** The distance between the first seeds of consecutive seed ranges, so that they do not overlap. */
 const RANGE_SEEDS = 100_000;
 
 /** Limits of the search for a failing seed. */
@@ -20,7 +20,7 @@ export interface BugTrial {
   isClean(seed: string): Promise<boolean | undefined>;
 }
 
-/** The progress of the search in one range. */
+/** The progress of the search for a failing seed in one range of seeds. */
 interface RangeSearch {
   readonly range: number;
   seeds: number;
@@ -41,8 +41,9 @@ export async function hunt(
   for (let open = searches; open.length > 0; open = open.filter(({ isOver }) => !isOver)) {
     if ((await trial.ready()) === undefined) return undefined;
     for (const search of open) if (!(await runUntilFailure(trial, search, most))) return undefined;
-    // Verify that the code without the bug passes each failing seed. This is done after all ranges
-    // have been searched, because it makes the worker load other code.
+    // Verify that the correct code passes each seed that failed with the bug. Do this only after
+    // all ranges have been searched, so that the worker switches between the two versions less
+    // often.
     for (const search of open) {
       if (search.check === null) continue;
       const isClean = await trial.isClean(seedOf(search));

@@ -19,7 +19,7 @@ export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly scenario?: readonly string[];
   readonly most: string;
   readonly ranges: string;
-  /** Unset to run both with and without checks of internal state. */
+  /** Whether checks may inspect the servers' internal state. Undefined to run both ways. */
   readonly view?: boolean;
   readonly official?: boolean;
   readonly passes: string;
@@ -27,7 +27,7 @@ export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly md?: string;
 }
 
-/** More seeds per range than this would make the ranges overlap. */
+/** The maximum number of seeds per range. With more, consecutive ranges would overlap. */
 const MAX_SEEDS_PER_RANGE = 100_000;
 const MAX_RANGES = 1000;
 

@@ -14,10 +14,10 @@ import type { Cell } from './cells.ts';
 import type { SearchLimits } from './hunt.ts';
 import { MatrixWorker, BaselineCache } from './matrix-worker.ts';
 
-/** A matrix to compute. */
+/** The inputs for computing the bug matrix, which shows which scenarios catch which bugs. */
 export interface MatrixJob extends SearchLimits, PackOptions {
   readonly packs: readonly Pack[];
-  /** The cells, grouped by bug. */
+  /** The units of work, such as one bug with one scenario. Those of one bug are adjacent. */
   readonly cells: readonly Cell[];
   /** Number of workers. */
   readonly jobs: number;

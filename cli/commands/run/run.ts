@@ -58,7 +58,8 @@ async function runOnce(
     if (folder !== undefined) writeRun(folder, report);
     if (options.out !== undefined && isAsExpected(result))
       writeOutFolder(options.out, report.outputs);
-    // Report faults without effect only if the user wrote them. Random faults often miss.
+    // Warn about faults that had no effect only if the user specified the faults. It is normal for
+    // a randomly generated fault to have no effect.
     const isWritten = file !== undefined || options.faults !== undefined;
     const remarks = isWritten ? unmatchedTexts(report) : [];
     if (options.json === true) {

@@ -8,8 +8,8 @@ import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
 /**
- * The environment variables in which CI systems give a job's index and the number of jobs. Some
- * count from 0, and some do not give the number.
+ * The environment variables from which each CI system's shard is read. `index` holds the job's
+ * index, `count` holds the number of jobs if the system provides it, and `from` is the first index.
  */
 const SYSTEMS: readonly {
   readonly index: string;

@@ -73,7 +73,8 @@ export async function sweep(
   const { untilMs = Infinity, bail = Infinity } = job;
   const { seeds } = job;
   const count = seeds?.length ?? seedCount(part.range);
-  // When only selected seeds run, do not require the sweep to reach its probes or minimum activity.
+  // If only selected seeds run, do not require coverage probes or a minimum of activity, because a
+  // few seeds cannot be expected to reach them.
   const demands = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
   const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
@@ -90,7 +91,8 @@ export async function sweep(
     if (result === undefined) break;
     file?.add(result);
     progress.add(result);
-    // Discard later seeds that are in progress, so that the result does not depend on --jobs.
+    // Once --bail stops the sweep, discard the seeds that other workers are still running, so that
+    // the result does not depend on --jobs.
     if (isBailed()) break;
   }
   const sum: SweepSummary = {

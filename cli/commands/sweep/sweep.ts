@@ -123,7 +123,8 @@ async function skipIncompatible(
 }
 
 /**
- * Validates the options and returns a job factory. Each job's `--duration` starts when it is made.
+ * Validates the options, and returns a function that creates the job for one scenario. The time
+ * limit of `--duration` starts when that function is called.
  */
 function jobOf(options: SweepCommandOptions): () => SweepJob {
   const { duration, shard: which, bail, resume: isResumed, onlyFailed } = options;

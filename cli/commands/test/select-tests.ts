@@ -48,7 +48,8 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
   const isSelected = (test: CourseTest): boolean =>
     pattern.test(test.name) &&
     (labs.length === 0 || labs.some((lab) => namesOf(test).includes(lab)));
-  // A lab that is named runs even if it looks unstarted, in case that guess is wrong.
+  // Run a lab that `--lab` names even if its code looks like the unchanged skeleton, because that
+  // detection can be wrong.
   const isRun = (test: CourseTest): boolean => test.isStarted || labs.length > 0;
   const selections = available.map(({ suite, tests }) => {
     const selected = tests.filter(isSelected);

@@ -72,10 +72,10 @@ describe.each(Object.entries(FORMATS))('an archive in %s', (format, pack) => {
   });
 
   test.each<[Packed, string]>([
-    [{ name: '../out.ts', text: '' }, '"../out.ts" leads out of it'],
-    [{ name: 'a/../../out.ts', text: '' }, '"a/../../out.ts" leads out of it'],
-    [{ name: '/tmp/out.ts', text: '' }, '"/tmp/out.ts" leads out of it'],
-    [{ name: 'C:/out.ts', text: '' }, '"C:/out.ts" leads out of it'],
+    [{ name: '../out.ts', text: '' }, '"../out.ts" points outside the archive'],
+    [{ name: 'a/../../out.ts', text: '' }, '"a/../../out.ts" points outside the archive'],
+    [{ name: '/tmp/out.ts', text: '' }, '"/tmp/out.ts" points outside the archive'],
+    [{ name: 'C:/out.ts', text: '' }, '"C:/out.ts" points outside the archive'],
     [{ name: 'raft.ts', kind: 'link', text: '/etc/passwd' }, '"raft.ts" is a link'],
   ])('is refused whole with %j', async (entry, why) => {
     const place = mkdtempSync(join(folder, 'refused-'));

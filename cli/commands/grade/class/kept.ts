@@ -19,7 +19,7 @@ export class KeptGrades {
   private readonly settings: string;
   private readonly root: string | undefined;
 
-  /** @param settings a grade that was saved with other settings is not reused */
+  /** @param settings the grading options. Only a grade saved with the same options is reused */
   constructor(settings: object, root?: string) {
     this.settings = JSON.stringify([VERSION, settings]);
     this.root = root;

@@ -11,9 +11,9 @@ const MAX_DEPTH = 8;
 const SOURCE = /^(?!.*\.(?:d|test|spec)\.)[^.].*\.(?:[cm]?[jt]s|go)$/i;
 
 /**
- * Finds the solution in a folder, at any depth: the labs in Go, or else the TypeScript file that
- * exports the most of the names in `layers`. If there are several copies of the labs in Go, the
- * folder itself is returned.
+ * Searches a folder and its subfolders for a student's solution. Go labs are preferred. Otherwise
+ * the result is the TypeScript file that exports the most of the names in `layers`, such as
+ * `makeRaft`. If there are several copies of the Go labs, returns the folder itself.
  * @throws FileError if there is no solution, or several files fit equally well
  */
 export function solutionIn(folder: string, layers: readonly string[]): string {

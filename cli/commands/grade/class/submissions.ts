@@ -9,9 +9,9 @@ import { isBeside, unpack } from './unpack.ts';
 const ARCHIVE = /\.(?:zip|tar|tgz|tar\.gz)$/i;
 
 /**
- * Expands patterns to a list of distinct files, folders and archives. Metadata such as `__MACOSX`
- * and the CSV file of an earlier command are left out.
- * @throws as {@link filesLike} does
+ * Expands glob patterns to a list of distinct files, folders and archives. Leaves out metadata
+ * folders such as `__MACOSX`, and `table`, which is the CSV file that receives the grades.
+ * @throws the same errors as {@link filesLike}
  */
 export function listSubmissions(patterns: readonly string[], table: string | undefined): string[] {
   const isTable = (name: string): boolean =>

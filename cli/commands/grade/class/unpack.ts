@@ -5,8 +5,8 @@ import { prepareFolder } from '../../../../report/store/node-output-folder.ts';
 import { entriesOf, type Entry } from './archive.ts';
 
 /**
- * The maximum unpacked size of an archive. A solution has a few hundred kB, and its inputs a few
- * MB.
+ * The maximum unpacked size of an archive, in bytes. This is generous: a typical solution has a few
+ * hundred kB of code and a few MB of input files.
  */
 const MOST_BYTES = 256 * 2 ** 20;
 const MOST_FILES = 20_000;
@@ -31,20 +31,21 @@ export async function unpack(archive: string, folder: string): Promise<void> {
   const refuse = (why: string): never => {
     throw new FileError(archive, `refused: ${why}`);
   };
-  if (statSync(archive).size > MOST_BYTES) refuse(`it has more than ${MOST_BYTES >> 20} MB`);
+  if (statSync(archive).size > MOST_BYTES)
+    refuse(`the archive is larger than ${MOST_BYTES >> 20} MB`);
   const all = await entriesOf(archive, readFileSync(archive), MOST_BYTES);
   const entries = all.filter((entry) => {
     const parts = partsOf(entry);
     const leadsOut = /^(?:\/|[a-z]:)/i.test(entry.name) || parts.includes('..');
-    if (leadsOut || entry.name.includes('\0')) refuse(`"${entry.name}" leads out of it`);
+    if (leadsOut || entry.name.includes('\0')) refuse(`"${entry.name}" points outside the archive`);
     if (parts.some(isBeside)) return false;
     if (entry.kind === 'link') refuse(`"${entry.name}" is a link`);
     if (entry.kind === 'other') refuse(`"${entry.name}" is neither a file nor a folder`);
     return entry.kind === 'file';
   });
-  if (entries.length > MOST_FILES) refuse(`it has more than ${MOST_FILES} files`);
+  if (entries.length > MOST_FILES) refuse(`the archive has more than ${MOST_FILES} files`);
   const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
-  if (bytes > MOST_BYTES) refuse(`it unpacks to more than ${MOST_BYTES >> 20} MB`);
+  if (bytes > MOST_BYTES) refuse(`the archive unpacks to more than ${MOST_BYTES >> 20} MB`);
   rmSync(folder, { recursive: true, force: true });
   prepareFolder(folder);
   for (const entry of entries) {
