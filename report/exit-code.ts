@@ -31,7 +31,7 @@ export function exitCodeOfVerdict(verdict: Verdict): number {
       return ExitCode.undecided;
     case 'nondeterministic':
       return ExitCode.nondeterminism;
-    // A pass gets here only if the scenario expected a violation, which makes it a failure.
+    // This case is reached only if the scenario expected a violation, so the pass is a failure.
     case 'pass':
     case 'violation':
     case 'crash':

@@ -8,7 +8,10 @@ import type { RunResult } from '../harness/judge/result.ts';
 /** The fields of a result that describe its failure. */
 export type FailedCheck = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'reason'>;
 
-/** The values of `check` that name a failure which the simulator detected, and not a property. */
+/**
+ * The values of a result's `check` field that name a failure that the simulator itself detected,
+ * such as a hang. Any other value names a property that a scenario checks.
+ */
 const FAILURE_NAMES: ReadonlySet<string> = new Set([
   'uncaught error',
   'stray rejection',

@@ -13,7 +13,7 @@ import { byName } from '../lists.ts';
 import { clusterViewOf } from './default-view.ts';
 import { ReplayedState, type ReplayedNode } from './replayed-state.ts';
 
-/** A value over time. `values[i]` is the value as JSON from event `events[i]` on. */
+/** A value that changes during a run. It becomes the JSON `values[i]` at event `events[i]`. */
 export interface Track {
   readonly events: number[];
   readonly values: string[];
@@ -23,7 +23,7 @@ export interface ClusterNode {
   readonly id: string;
   readonly isClient: boolean;
   readonly group?: string | undefined;
-  /** The node's {@link NodeLook}. */
+  /** The node's appearance in the diagram (a {@link NodeLook}) over time. */
   readonly looks: Track;
 }
 
@@ -42,7 +42,10 @@ export interface ClusterData {
   /** The sentences that the view's `narrate` function returned. */
   readonly sentences: readonly (readonly [event: number, text: string])[];
   readonly background: readonly string[];
-  /** The requests that a user can send. An entry without an intent copies the first operation. */
+  /**
+   * The requests that a user can send from the page. An entry without an `intent`, which is the
+   * operation to perform, repeats the run's first operation.
+   */
   readonly requests: readonly (Pick<ClientRequest, 'label'> & Partial<ClientRequest>)[];
   /** True if the run is so long that the panels skip some changes in its middle. */
   readonly isSampled: boolean;
@@ -55,12 +58,15 @@ const MAX_LOG_COLUMNS = 10;
 const MAX_TABLE_ROWS = 30;
 
 /**
- * Bounds the number of records times the number of evaluations, because a view's function may read
- * the whole history each time it is called.
+ * Limits how often a cluster view is evaluated: the number of evaluations times the number of trace
+ * records should stay near this value. Each evaluation may read the whole trace so far.
  */
 const MAX_WORK = 20_000_000;
 const MIN_SAMPLES = 60;
-/** Up to this many records, the look of a node and its sentence are computed for every change. */
+/**
+ * In a trace of at most this many records, a node's appearance and narration are computed after
+ * every change. A longer trace is sampled.
+ */
 const MAX_EXACT_RECORDS = 100_000;
 
 /** The node on which a scenario's own code runs. */
@@ -117,8 +123,9 @@ function nodeIds({ numbers, strings }: TraceColumns): string[] {
 }
 
 /**
- * Returns a function that decides whether to evaluate the view after a number of records. In a long
- * run it selects every change at the start and at the end, where a failure is, and some in between.
+ * Returns a function that takes the number of records replayed so far, and returns true if the view
+ * should be evaluated now. In a long run, it selects every change near the start and near the end,
+ * where a failure would be, but only a sample of the changes in between.
  */
 function sampler(length: number): (records: number) => boolean {
   const samples = Math.max(MIN_SAMPLES, MAX_WORK / length);
@@ -136,7 +143,7 @@ class Recorder {
   readonly looks: ReadonlyMap<ReplayedNode, Track>;
   readonly contents: ReadonlyMap<Panel, Track>;
   readonly sentences: [number, string][] = [];
-  /** The first error of each function. */
+  /** The first error that each function of the cluster view threw, by the function's name. */
   readonly problems = new Map<string, string>();
   private readonly view: ClusterView;
   private readonly state: ReplayedState;
@@ -149,7 +156,7 @@ class Recorder {
     this.contents = new Map(view.panels?.map((panel) => [panel, { events: [], values: [] }]));
   }
 
-  /** Records the looks and sentences of the nodes that an event changed. */
+  /** Records the appearance and the narration of each node that an event changed. */
   recordChanges(event: number, changed: ReadonlyMap<ReplayedNode, ReplayedNode['fields']>): void {
     for (const [node, before] of changed) {
       if (!this.looks.has(node)) continue;
@@ -160,7 +167,7 @@ class Recorder {
     }
   }
 
-  /** Records all looks and panels. */
+  /** Records the current appearance of every node and the content of every panel. */
   recordAll(event: number): void {
     for (const node of this.looks.keys()) this.recordLook(event, node);
     for (const [panel, track] of this.contents) {

@@ -15,7 +15,7 @@ import { NodeStatuses } from '../trace/statuses.ts';
 
 type Rows = Map<string, NonNullable<RowChange['cells']>>;
 
-/** A value that is built from a node's revealed changes, and the number of changes applied. */
+/** A node's log or table, rebuilt from recorded changes. `applied` counts the changes so far. */
 interface Folded<T> {
   value: T;
   applied: number;
@@ -71,7 +71,9 @@ export class ReplayedNode implements NodeState {
     });
   }
 
-  /** Applies the changes that were revealed since the last call, and returns the result. */
+  /**
+   * Updates a cached log or table with the changes recorded since the last call, and returns it.
+   */
   private fold<T, C>(
     cache: Map<string, Folded<T>>,
     view: string,
@@ -137,7 +139,10 @@ export class ReplayedState implements ClusterState {
     return this.started;
   }
 
-  /** Collected on demand, because most views never read it and finding requests is slow. */
+  /**
+   * The messages that have been delivered so far. They are collected on first use, because most
+   * views never read them, and matching replies with their requests is slow.
+   */
   get messages(): readonly DeliveredMessage[] {
     this.readsMessages = true;
     const { trace } = this.recording;
@@ -187,7 +192,8 @@ export class ReplayedState implements ClusterState {
 
   private apply(record: TraceRecord, touch: (id?: string) => ReplayedNode): void {
     const { kind, node = '', payload } = record;
-    // Clear the fields first, so that their loss does not count as a change to narrate.
+    // A restart clears the node's fields. Clear them before the event's changes are tracked, so
+    // that the narration does not report the lost values as changes.
     if (kind === 'restart') this.node(node).fields = {};
     const status = this.statuses.apply(node, kind);
     if (status !== undefined) touch(node).status = status;

@@ -9,7 +9,7 @@ const name = fc.constantFrom('a', 'b', 'c');
 const maybe = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined });
 
-/** Generates arbitrary traces from few names, so that two traces have much in common. */
+/** Generates traces from a small set of node names and labels, so that two traces often match. */
 const traces: fc.Arbitrary<Trace> = fc
   .array(
     fc.record({

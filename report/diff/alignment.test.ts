@@ -6,7 +6,8 @@ import { differenceWords } from './difference-words.ts';
 type Draft = Partial<TraceRecord> & Pick<TraceRecord, 'kind'>;
 
 /**
- * Builds a trace from events (number, cause, time in ms, content) and the notes that follow each.
+ * Builds a trace. A tuple is an event: its number, its cause, its time in ms and its fields. Any
+ * other argument is a record of something that happened during the preceding event.
  */
 function traceOf(...drafts: readonly (Draft | readonly [number, number, number, Draft])[]): Trace {
   const trace = new Trace();

@@ -106,7 +106,8 @@ export class Alignment {
     if (a.keys[i] === b.keys[i]) return { kind: 'time', a: i, b: i };
     const [inA, inB] = [this.inA(i), this.inB(i)];
     const isSimultaneous = a.timeUs(i) === b.timeUs(i);
-    // Report B's extra event, because it explains why the other events at this instant are shifted.
+    // Only run B has this event, and it displaces the other events of the same instant. Report the
+    // extra event, because it is the cause of that difference in order.
     if (isSimultaneous && inB !== undefined && inA === undefined)
       return { kind: 'only', side: 'b', at: i };
     if (a.timeUs(i) <= b.timeUs(i)) {

@@ -6,7 +6,7 @@ import type { EventWithNotes } from '../trace/event-groups.ts';
 export type ContentDifference =
   /** The event has a different payload, or reached a different incarnation of its node. */
   | { readonly kind: 'event'; readonly a: TraceRecord; readonly b: TraceRecord }
-  /** The event had different effects, which the trace records as notes. */
+  /** The event had different effects, such as the messages that it sent. */
   | { readonly kind: 'notes' };
 
 /**

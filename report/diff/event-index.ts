@@ -4,10 +4,9 @@ import type { CauseKeys } from './cause-keys.ts';
 
 /**
  * Indexes the events of a trace by their chains of causes, for {@link Alignment}. Events are
- * addressed by their position in this index, not by their event number.
- *
- * If a node wakes or starts its own task at the same instant, that is merged into the causing
- * event. A program that awaits then matches one that does not.
+ * addressed by their position in this index, not by their event number. An event that only wakes or
+ * starts a task on the same node at the same instant is merged into the event that caused it. An
+ * extra `await` in the code therefore does not show up as a difference.
  */
 export class EventIndex {
   readonly trace: Trace;
@@ -41,7 +40,7 @@ export class EventIndex {
       numbers.push(event);
       times.push(timeUs);
       owners.push(node);
-      // The setup always has key 0, whatever its first record is.
+      // Event 0 is the scenario's setup. It has key 0 in every trace, whatever its first record is.
       keys.push(event === 0 ? 0 : names.keyOf(record, keys[by ?? -1] ?? 0, twins));
     }
     this.numbers = Float64Array.from(numbers);

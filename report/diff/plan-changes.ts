@@ -5,7 +5,7 @@ import { toJson } from '../export/json.ts';
 
 /** One difference between two plans. `a` or `b` is undefined if that plan lacks the item. */
 export interface PlanChange {
-  /** The category of the item. The output limits the number of changes per category. */
+  /** The kind of plan item that changed. The output lists only a few changes of each kind. */
   readonly sort: 'world' | 'param' | 'fault' | 'client' | 'override';
   /** The name of the item, such as a fault's ID. */
   readonly what: string;

@@ -65,7 +65,8 @@ function after(alignment: Alignment, start: number, printed: ReadonlySet<string>
     const [name, event] = isOfA ? [`a${i}`, ofA(alignment, i)] : [`b${j}`, ofB(alignment, j)];
     if (isOfA) i++;
     else j++;
-    // Each run has its own row budget, so that a busy run cannot crowd out the other.
+    // Limit the rows of each run separately, so that a run with many events cannot use up the rows
+    // of the other run.
     if (printed.has(name) || event.some(({ mark }) => left[mark] <= 0)) continue;
     for (const { mark } of event) left[mark]--;
     rows.push(...event);

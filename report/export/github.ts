@@ -29,7 +29,10 @@ export function annotations(summary: SweepSummary): string[] {
 /** GitHub shows only this many annotations per level and job step, and drops the rest. */
 const MAX_ANNOTATIONS = 10;
 
-/** Keeps annotations within GitHub's limit. The last slot reports how many were omitted. */
+/**
+ * Keeps the number of annotations within GitHub's limit. If there are too many, the last annotation
+ * says how many were omitted.
+ */
 export class ShownAnnotations {
   private readonly levels = new Map<string, { shown: number; held: string[] }>();
 
@@ -45,7 +48,10 @@ export class ShownAnnotations {
     });
   }
 
-  /** Returns the final annotation of each level. Call it after the last {@link take}. */
+  /**
+   * Returns the last annotation of each level, such as `error`: the one that was held back, or a
+   * count if several were. Call it after the last {@link take}.
+   */
   rest(): string[] {
     return [...this.levels].flatMap(([level, { held }]) =>
       held.length <= 1

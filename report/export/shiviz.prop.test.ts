@@ -60,7 +60,7 @@ function pastsOf(trace: Trace): { hosts: string[]; pasts: Set<number>[] } {
   const hosts: string[] = [];
   const pasts: Set<number>[] = [];
   const lastOf = new Map<string, number>();
-  /** The lines that precede each event, including the event's own line. */
+  /** For each event, the indexes of the lines that happened before it, and of its own line. */
   const upTo = new Map<number, Set<number>>();
   const sentIn = new Map<string, number>();
   const add = (node: string, past: Set<number>): number => {

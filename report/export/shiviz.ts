@@ -10,7 +10,7 @@ import { eventGroups, isEvent, nodesOf, type EventGroup } from '../trace/event-g
 /** Maximum length of an event's description, in columns. */
 const TEXT = 160;
 
-/** Things that happen to a node from outside. Each gets its own line on that node. */
+/** The kinds of record that stop or resume a node. Each is exported as an event of that node. */
 const EXTERNAL_KINDS: ReadonlySet<TraceRecord['kind']> = new Set([
   'crash',
   'restart',
@@ -18,7 +18,7 @@ const EXTERNAL_KINDS: ReadonlySet<TraceRecord['kind']> = new Set([
   'resume',
 ]);
 
-/** A vector clock (Fidge 1988, Mattern 1989): the number of preceding lines of each node. */
+/** A vector clock (Fidge 1988, Mattern 1989), with one counter of exported events per node. */
 type Clock = Uint32Array;
 
 /**
@@ -72,15 +72,15 @@ export function hostName(node: string): string {
 class VectorClocks {
   private readonly places: ReadonlyMap<string, number>;
   private readonly hosts: readonly string[];
-  /** The clock of each node's last line. */
+  /** The vector clock of each node's last exported event. */
   private readonly own = new Map<string, Clock>();
   /** The clock of the current event. */
   private present: Clock;
   /** The sender's clock for each message in flight. */
   private readonly sent = new Map<string, Clock>();
-  /** The clock of each event that has scheduled events that are still to come. */
+  /** The vector clock of each event that has scheduled other events that have not run yet. */
   private readonly causes = new Map<number, Clock>();
-  /** For each event, the number of events that it scheduled that are still to come. */
+  /** For each event, how many of the events that it scheduled have not run yet. */
   private readonly effects: Uint32Array;
 
   constructor(trace: Trace) {
@@ -119,12 +119,15 @@ class VectorClocks {
     this.sent.set(messageOf(note) ?? '', this.present);
   }
 
-  /** Forgets a delivered message. A later duplicate gets the same clock from its cause. */
+  /**
+   * Drops the sender's clock of a delivered message. A duplicate that arrives later does not need
+   * it, because the duplicate inherits the same clock from the event that scheduled it.
+   */
   arrived(event: TraceRecord): void {
     this.sent.delete(messageOf(event) ?? '');
   }
 
-  /** Returns the clock of a node's last line as JSON. */
+  /** Returns the vector clock of a node's last exported event, as JSON. */
   toJson(node: string): string {
     const clock = this.own.get(node) as Clock;
     const known: string[] = [];
@@ -134,7 +137,10 @@ class VectorClocks {
     return `{${known.join(',')}}`;
   }
 
-  /** Returns the clock of a causing event, and frees it after its last effect. */
+  /**
+   * Returns the vector clock of an event that scheduled the current one. Frees the clock once all
+   * events that it scheduled have run.
+   */
   private takeCause(cause: number): Clock | undefined {
     const clock = this.causes.get(cause);
     this.effects[cause] = (this.effects[cause] as number) - 1;

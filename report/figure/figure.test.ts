@@ -62,7 +62,7 @@ describe('confidence intervals', () => {
     const [{ points } = { points: [] }] = measuredCurves(figure, [[105, 110, 115], [1], [1]]);
     const [lo, hi] = points[0]!.between;
 
-    // 4.3 standard errors of 5 / sqrt(3).
+    // The interval is the mean of 110, plus or minus t = 4.3 times the standard error 5 / sqrt(3).
     expect([lo, hi].map(Math.round)).toEqual([98, 122]);
   });
 

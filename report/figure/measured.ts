@@ -4,7 +4,7 @@ import type { JsonObject } from '../../harness/define/plan.ts';
 /** A group of a figure's runs that share the same parameters. */
 export interface FigureRuns {
   readonly curve: FigureCurve;
-  /** The point that the runs measure. Unset if they provide all points of the curve. */
+  /** The point of the curve that these runs measure. Unset if they measure the whole curve. */
   readonly point?: FigurePoint;
   readonly params: JsonObject;
 }
@@ -79,7 +79,10 @@ export function isChecked({ curves }: Figure, curve: string, x: number): boolean
 
 type Estimate = readonly [value: number, between: readonly [number, number]];
 
-/** Student's t for 95% confidence, by sample count. Larger samples use the normal distribution. */
+/**
+ * Student's t value for a 95% confidence interval, indexed by the number of samples. With more
+ * samples than the table covers, the normal distribution is used.
+ */
 const T = [Infinity, Infinity, 12.7, 4.3, 3.18, 2.78, 2.57, 2.45, 2.36, 2.31, 2.26];
 const NORMAL = 1.96;
 

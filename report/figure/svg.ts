@@ -9,7 +9,7 @@ const INSET = 14;
 const LEGEND_ROW = 21;
 /** The grid of small plots: its number of columns, and the size of a cell. */
 const SMALL = { columns: 3, width: 178, height: 150 };
-/** A generous estimate of the width of a character, because text cannot be measured here. */
+/** The estimated width of a character in px. It is generous, because text cannot be measured. */
 const CHAR_WIDTH = 7.4;
 
 /** The hues of `page/tokens.ts`, with fallbacks for a chart that is not inside one of our pages. */
@@ -22,7 +22,7 @@ const COLOURS = [
   'var(--hue-sky,#2a8fc7)',
 ];
 
-/** A figure with more curves than this gets one small plot per curve, because they would tangle. */
+/** The maximum number of curves in one plot. With more, each curve gets a small plot of its own. */
 const MAX_CURVES = COLOURS.length;
 
 /**
@@ -46,7 +46,10 @@ interface Scale {
   shareOf(value: number): number;
 }
 
-/** Returns a scale from 0, or a logarithmic one if small values would be indistinguishable. */
+/**
+ * Returns a linear scale that starts at 0. Returns a logarithmic scale instead if the largest value
+ * is at least `logarithmicFrom` times the smallest.
+ */
 function scaleOf(values: readonly number[], logarithmicFrom: number): Scale {
   const [min, max] = [Math.min(...values), Math.max(...values)];
   if (min > 0 && max / min >= logarithmicFrom) {

@@ -3,7 +3,8 @@ import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { placeIn, type FailureKind } from './grade-rows.ts';
 
 /**
- * The classes of failures, most informative first. Crashes lead because they have a stack trace.
+ * The classes of failure, most informative first. Crashes come first because they have a stack
+ * trace.
  */
 const CLASS_ORDER: readonly string[] = ['crash', 'safety', 'performance', 'liveness'];
 

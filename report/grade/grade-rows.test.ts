@@ -4,7 +4,8 @@ import { placeIn } from './grade-rows.ts';
 const OURS = 'file:///x/node_modules/faultlab/dist/sim/network/record-shape.js';
 
 /**
- * Builds a Node stack trace with a message that looks like a frame, simulator frames, and `own`.
+ * Builds a stack trace that contains the graded code's frames, `own`. It also has frames of Node
+ * and of the simulator, and an error message that looks like a frame.
  */
 const stackWith = (...own: string[]): string =>
   [

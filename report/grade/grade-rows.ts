@@ -76,7 +76,7 @@ export interface FailureKind {
   readonly faults?: readonly [before: number, after: number] | undefined;
 }
 
-/** The number of tests in a group, and how many of them count toward the score. */
+/** The number of tests in a group (`tests`), and how many passed with every seed (`counted`). */
 export interface Share {
   readonly counted: number;
   readonly tests: number;
@@ -89,11 +89,11 @@ export interface Grade extends Share {
   readonly code?: string | undefined;
   /** The Go version and the edition of the labs. */
   readonly about?: string | undefined;
-  /** Sentences that say which tests gave the verdict, and what was left out. */
+  /** Notes for the user that say which tests decided the verdict, and which were not run. */
   readonly notes?: readonly string[] | undefined;
   /** Why the solution has no score, if that is not the solution's fault. */
   readonly notJudged?: string | undefined;
-  /** The percentage of tests that count, rounded down. */
+  /** The percentage of tests that passed with every seed, rounded down. */
   readonly score: number;
   readonly official: Share;
   readonly beyond: Share;
@@ -208,7 +208,7 @@ export interface GradeParts extends Pick<
 /** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
 export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradeParts): Grade {
   const rows = allRows.filter((row) => row.notRun === undefined && row.unsupported === undefined);
-  // Without one of its official tests, a solution's verdict is not known.
+  // If Faultlab could not run an official test, it cannot say that the solution passes.
   const missing = allRows.filter((row) => row.isOfficial && row.unsupported !== undefined);
   const verdicts = [...rows, ...missing].map(({ verdict }) => verdict);
   const verdict: Verdict = isNondeterministic
@@ -245,7 +245,10 @@ function courseFailureOf({ test, scenario, failures, compileErrors }: GradeRow):
   return first !== undefined && scenario.startsWith('go test ') ? [`${test}: ${first.reason}`] : [];
 }
 
-/** Nondeterminism in a graded solution is the solution's failure, so it exits like a violation. */
+/**
+ * Returns the exit code for a verdict. Nondeterminism gets the code of a violation, because in a
+ * graded solution it is the solution's fault.
+ */
 function codeOf(verdict: Verdict): number {
   if (verdict === 'pass') return ExitCode.asExpected;
   return verdict === 'nondeterministic' ? ExitCode.violation : exitCodeOfVerdict(verdict);

@@ -52,7 +52,7 @@ export interface SuiteTotal extends SuiteFigures {
   readonly name: string;
   readonly tests: number;
   readonly passed: number;
-  /** The course's totals, over those tests for which it publishes measurements. */
+  /** The sums of the measurements that the course publishes, and how many tests they cover. */
   readonly course: CourseFigure & { readonly tests: number };
 }
 
@@ -101,7 +101,7 @@ export function suiteRow(
   };
 }
 
-/** Combines a test's result under the course's rules with its failure under the stricter ones. */
+/** Combines a test's result under the course's checks with its failure under Faultlab's. */
 export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow {
   const exitCode = worstExitCode([ofCourse.exitCode, stricter.exitCode]);
   return { ...ofCourse, stricter, exitCode };
@@ -118,8 +118,8 @@ function warningsFor({ failures, tooLow, probes, drift }: SweepSummary): string[
   if (failures > 0) return [];
   const never = probes.filter(({ status }) => status === 'never');
   return [
-    ...tooLow.map((text) => `too little happened: ${text}`),
-    ...never.map(({ name, within }) => `"${name}" never, expected within ${within} seeds`),
+    ...tooLow.map((text) => `too little activity to trust the result: ${text}`),
+    ...never.map(({ name, within }) => `"${name}" never happened; expected within ${within} seeds`),
   ];
 }
 

@@ -166,7 +166,7 @@ export interface MatrixSummary {
   /** The share of bugs caught by the official tests alone. Unset if they were not tried. */
   readonly official?: Share | undefined;
   readonly falseAlarms: number;
-  /** For each check, the number of bugs that it catches fastest. */
+  /** For each check, the number of bugs whose fastest scenario catches them with that check. */
   readonly checks: readonly { readonly check: string; readonly specimens: number }[];
   /** Total wall-clock time, in ms. */
   readonly elapsedMs: number;

@@ -7,7 +7,8 @@ export function seedCountText(seeds: number | null, maxSeeds: number): string {
 }
 
 /**
- * Says whether the servers' state was visible to the checks, or `-` if the scenario has no choice.
+ * Returns `shown` if the checks could inspect the servers' state, `hidden` if they could not, and
+ * `-` if the scenario has no such option.
  */
 export function viewText(view: boolean | null): string {
   if (view === null) return '-';

@@ -147,7 +147,8 @@ function operationTables(
 }
 
 /**
- * Encodes the partitions and their linearizations. Each omits the prefix shared with the previous.
+ * Encodes the partitions of a history and their linearizations. To save space, a linearization
+ * omits the prefix that it shares with the previous linearization.
  */
 function partTables(
   parts: readonly DescribedPart[],

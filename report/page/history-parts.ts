@@ -18,7 +18,7 @@ export interface HistoryAbout {
   readonly stamps: 'whole' | 'real';
   /** True if calls and returns have times in µs in addition to their order. */
   readonly hasTimes: boolean;
-  /** The lengths of the tables that do not store their own length. */
+  /** The number of entries in the page's packed tables, which is needed to decode them. */
   readonly counts: HistoryCounts;
   /** The smallest set of contradicting operations. Set if and only if there is a violation. */
   readonly core?: Core;
@@ -57,7 +57,10 @@ export interface HistoryCounts {
   readonly parts: number;
   /** Number of complete or partial linearizations, over all partitions. */
   readonly orders: number;
-  /** Number of their entries that are not shared with the previous linearization. */
+  /**
+   * The total length of all linearizations, not counting the prefix that each one shares with the
+   * previous linearization.
+   */
   readonly places: number;
   /** Total number of operations that could not extend a partial linearization. */
   readonly stuck: number;
@@ -66,7 +69,7 @@ export interface HistoryCounts {
 /** A set of operations whose results contradict each other, whatever the other operations did. */
 export interface Core {
   readonly operations: readonly number[];
-  /** Number of other operations, which do not affect the contradiction. */
+  /** The number of operations outside the set. Their results do not affect the contradiction. */
   readonly relaxed: number;
   /** True if no operation can be removed from the set. */
   readonly isMinimal: boolean;
@@ -75,7 +78,7 @@ export interface Core {
 /** The reason why one partition of a history is not linearizable. */
 export interface PartViolation {
   readonly part: number;
-  /** The operation to look at first. */
+  /** The index of the operation at which the violation becomes visible. */
   readonly culprit: number;
   readonly involved: readonly number[];
   readonly kind: string;

@@ -70,8 +70,9 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
 }
 
 /**
- * Checks the history again, recording partial linearizations for the page. The search is
- * deterministic, so it takes extra steps only for the partitions after a violation.
+ * Checks the history again, and this time records partial linearizations for the page. The search
+ * is deterministic, so it repeats the first check's steps. It needs extra steps only for the
+ * partitions that the first check skipped after it found a violation.
  */
 function verbose({
   model,
@@ -81,7 +82,7 @@ function verbose({
 }: PicturedHistory): CheckResult<unknown, unknown> {
   const { verdict, violation, steps } = result;
   if (isTransactional(model)) {
-    // The page shows the cycles of transactions instead of an order.
+    // For transactions, the page shows dependency cycles, so no linearization is needed.
     const part = {
       key: undefined,
       verdict,
@@ -138,7 +139,7 @@ function levelsAbout(judged: PicturedHistory): HistoryLevelsAbout | undefined {
 function noteOf({ metadata }: Operation<unknown, unknown>): OperationNote {
   const { line, invokedUs, completedUs, ...more } = metadata as HistoryLineMetadata;
   const { session, tags, id } = more;
-  // A numeric ID only counts the lines, so it is not worth showing.
+  // Show only IDs that are strings. A numeric ID is just a running number.
   const hasMetadata = session !== undefined || tags !== undefined || typeof id === 'string';
   return { line, invokedUs, completedUs, more: hasMetadata ? JSON.stringify(more) : '' };
 }

@@ -43,7 +43,8 @@ export function labelMessages(
         lastRequests.set(`${from} ${to} ${label}${REPLY}`, record.payload);
       const labelOf = record.kind === 'send' ? words.get(record.label) : undefined;
       if (labelOf === undefined || !isReadable(record.payload)) continue;
-      // Fall back to the latest request, because batched replies have no causal chain to their own.
+      // Find the request that this reply answers. A reply that was sent in a batch cannot be traced
+      // back to its request, so use the latest request of that type on the link instead.
       const request =
         requestOf(record, trace)?.payload ?? lastRequests.get(`${to} ${from} ${label}`);
       const result = tryLabel(labelOf, record.payload, {

@@ -76,7 +76,7 @@ export function playgroundFiles(
   );
   const page = filled(LIVE_TEMPLATE, title, [configHolder({ systems, system, scripts })]);
   return {
-    // A page on disk has no origin that 'self' could match.
+    // Also allow `file:` scripts, because 'self' matches nothing if the page is opened from disk.
     page: page.replace('script-src ', `script-src 'self' file: `),
     scripts: new Map(files.map(({ file, content }) => [file, content])),
   };

@@ -6,11 +6,11 @@ import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 export interface SystemEntry {
   readonly name: string;
   readonly title: string;
-  /** The parts of its scenario names before the slash, such as `kv` and `lock`. */
+  /** The prefixes of the system's scenario names, such as `kv` for `kv/chaos`. */
   readonly prefixes: readonly string[];
-  /** The letters that its bug IDs start with, such as `KV` and `LK`. */
+  /** The letters that the IDs of the system's known bugs start with, such as `KV` and `LK`. */
   readonly bugPrefixes: readonly string[];
-  /** The names of its lessons. */
+  /** The names of the system's lessons. */
   readonly lessons: readonly string[];
 }
 

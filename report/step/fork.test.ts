@@ -17,7 +17,10 @@ const record: TraceRecord = {
   n: 2,
 };
 
-/** Returns the overrides of a plan after changing a message that had this fate. */
+/**
+ * Applies `change` to a message whose outcome in the original run was `fate`, and returns the
+ * message overrides of the resulting plan.
+ */
 function overrides(
   change: Change,
   fate: OverrideFate,

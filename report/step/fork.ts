@@ -4,7 +4,7 @@ import { groupBy } from '../lists.ts';
 import { messageOf } from '../trace/messages.ts';
 import { StepError } from './breakpoint.ts';
 
-/** The change that a fork makes to one message. */
+/** The change to one message with which the stepper's `fork` command reruns a plan. */
 export type Change =
   | { readonly kind: 'drop' }
   /** Adds this many µs to the message's latency. */

@@ -12,7 +12,9 @@ interface Item {
   /** The item's name without its value, such as `term`. */
   readonly name: string;
   readonly text: string;
-  /** The category of an item that may occur in large numbers. Unchanged ones are abbreviated. */
+  /**
+   * The list that the item belongs to, if any. Only a few unchanged items of a list are printed.
+   */
   readonly sort?: (typeof SORTS)[number];
 }
 

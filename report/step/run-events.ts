@@ -31,13 +31,13 @@ export class RunEvents {
     this.isShown = isShown;
   }
 
-  /** Yields the stops after an event, in order. */
+  /** Yields, in order, the later events at which stepping stops. */
   *after(event: number): Generator<number, undefined> {
     for (let i = lowerBound(this.stops, event + 1); i < this.stops.length; i++)
       yield this.stops[i] as number;
   }
 
-  /** Returns the stop `count` steps before an event, or 0 (the start) if there are fewer stops. */
+  /** Returns the event that is `count` steps before `event`, or 0 for the start of the run. */
   before(event: number, count: number): number {
     return this.stops[lowerBound(this.stops, event) - count] ?? 0;
   }

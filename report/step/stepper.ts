@@ -18,7 +18,7 @@ import { RunEvents } from './run-events.ts';
 /** A run to step through. */
 export interface SteppedRun extends ComparedRun {
   readonly plan: Plan;
-  /** The fate of each message; see {@link RunOptions.recordFates}. */
+  /** What the network did with each message; see {@link RunOptions.recordFates}. */
   readonly fates: readonly MessageOverride[];
 }
 
@@ -47,7 +47,7 @@ export class Stepper {
   private form: LineForm;
   /** Number of the current event, or 0 at the start of the run. */
   private current = 0;
-  /** Number of the event before the last move. */
+  /** The number of the event that was current before the last command moved to another one. */
   private previous = 0;
   private readonly breakpoints: Breakpoint[] = [];
   private forked: SteppedRun | undefined;

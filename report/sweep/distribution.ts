@@ -1,6 +1,9 @@
-/** Counts how often each value occurs. It is exact, and small if values repeat. */
+/**
+ * Counts how often each value occurs. The counts are exact, and need one entry per distinct value.
+ */
 export class Distribution {
-  // Mutable cells need only one map lookup per value, which matters with millions of values.
+  // Each count is a mutable object, so that adding a value takes one map lookup instead of two.
+  // That matters with millions of values.
   private readonly counts = new Map<number, { times: number }>();
   private seen = 0;
 

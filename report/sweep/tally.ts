@@ -15,7 +15,7 @@ import {
   type SweepSummary,
 } from './summary.ts';
 
-/** The minimum number of runs for which activity medians are checked. */
+/** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;
 
 const STATISTICS = ['count', 'p50', 'p90', 'p99', 'max'] as const;
@@ -24,7 +24,7 @@ const STATISTICS = ['count', 'p50', 'p90', 'p99', 'max'] as const;
 export interface SweepDemands {
   readonly scenario: string;
   readonly probes: readonly ProbeBound[];
-  /** Minimum medians of activity counters. Below them the sweep is vacuous. */
+  /** The required median of each activity counter. A sweep with less gets the verdict `vacuous`. */
   readonly atLeast: Readonly<Record<string, number>>;
 }
 
@@ -57,7 +57,7 @@ export class SweepTally {
   private readonly probes: readonly { seeds: number; awaiting: number }[];
   /** The faults that have had no effect in any run so far. Undefined before the first run. */
   private idleFaults: readonly string[] | undefined = undefined;
-  /** The invariants that no passing run has checked so far. Undefined before the first one. */
+  /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
   private unchecked: readonly string[] | undefined = undefined;
   private seeds = 0;
   private failures = 0;
@@ -103,7 +103,7 @@ export class SweepTally {
     const activity = this.activityRows();
     const hasEnoughRuns = !isInterrupted && this.seeds >= MIN_RUNS_FOR_MEDIANS;
     const tooLow = hasEnoughRuns ? belowBounds(activity, atLeast) : [];
-    // A sweep without any runs is vacuous too.
+    // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
     const isVacuous =
       this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
     const codes = [...this.codes];

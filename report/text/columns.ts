@@ -7,18 +7,18 @@ import { rule, type TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../trace/words.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 
-/** Minimum useful width of a column, including its lifeline and gaps. */
+/** The minimum width of a node's column in characters, including its vertical line and gaps. */
 const MIN_COLUMN = 18;
 /** Maximum width of a column. */
 const MAX_COLUMN = 60;
 
-/** The width of a lifeline, the space after it, and the gap to the next column. */
+/** The characters of a column that hold no text: the node's vertical line, a space, and the gap. */
 const FRAME = 3;
 
 /** Maximum number of lines per record. */
 const MAX_LINES = 4;
 
-/** The lifeline character of a node in each status. */
+/** The character that draws a node's vertical line (its lifeline), by the node's status. */
 const LIFELINES = { up: '|', down: 'x', paused: '=' };
 
 /** The wide trace layout, with one column and one lifeline per node. */

@@ -17,10 +17,9 @@ import { counted, inItsColour, seconds, spelled, wrap } from './run.ts';
 
 /** Maximum number of failure kinds that are printed in detail. */
 const MAX_KINDS = 5;
-/**
- * Maximum number of tests listed per failure kind. `MAX_SEEDS` limits the seeds listed per test.
- */
+/** The maximum number of tests that are listed for one kind of failure. */
 const MAX_TESTS = 4;
+/** The maximum number of failed seeds that are listed for one test. */
 const MAX_SEEDS = 6;
 
 /** The explanation that is printed below the score. */
@@ -32,7 +31,7 @@ const OFFICIAL_RULES = "An official test needs only the course's checks to pass.
 export interface GradeForm {
   readonly file: string;
   readonly tests: readonly GradedTest[];
-  /** The layers that the solution exports, or its Go version and edition. */
+  /** The solution's exports, such as `makeRaft`. For Go, the Go version and the course edition. */
   readonly description: string;
   readonly notes: readonly string[];
   readonly code: string;

@@ -4,7 +4,10 @@ import { byName } from '../lists.ts';
 /** The dimension by which a metrics table is grouped. */
 export type Side = 'node' | 'type';
 
-/** The metrics of one hardware resource of a node. `servers` is its degree of parallelism. */
+/**
+ * The metrics of one hardware resource of a node, such as its CPU. `servers` is the number of
+ * requests that the resource can serve at once, as in queueing theory.
+ */
 export interface Device {
   readonly servers: number;
   /** Total busy time of all of the resource's servers, in µs. */

@@ -114,7 +114,7 @@ describe('a row of the suite', () => {
 
     expect(row(resultOf())).toMatchObject({
       verdict: 'vacuous',
-      remarks: ['"a snapshot was installed" never, expected within 1 seeds'],
+      remarks: ['"a snapshot was installed" never happened; expected within 1 seeds'],
       exitCode: 2,
     });
     expect(row(resultOf(broken))).toMatchObject({ verdict: 'violation', remarks: [] });

@@ -7,7 +7,6 @@ import { reproLine } from '../repro.ts';
 import { summarise } from '../sweep/tally.ts';
 import { failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
 
-/** Strips colours, which depend on the terminal. */
 describe('the rerun command', () => {
   test('includes every option, the version and the code under test', () => {
     const line = reproLine(

@@ -29,7 +29,8 @@ export function timelineText(spans: readonly Span[], width: number): string {
       const [from, to] = [columnOf(span.fromMs), columnOf(span.toMs)];
       cells.fill(span.label === undefined ? span.mark : ' ', from, to + 1);
       cells[from] = span.mark;
-      // Leave the last column for the next span, and omit a label that does not fit completely.
+      // Draw the label only if all of it fits. It must not use the span's last column, because the
+      // next span may start there.
       const room = (to === columns - 1 ? to : to - 1) - from;
       const { label = '' } = span;
       if (label.length <= room) cells.splice(from + 1, label.length, ...label.split(''));

@@ -58,7 +58,8 @@ function earlier(left: readonly EventWithNotes[], toComplete: string): string[] 
 }
 
 /**
- * Converts a chain to pieces. Unless `isComplete`, a node's consecutive wake-ups become one line.
+ * Converts a chain of causes to the pieces of an explanation. Consecutive wake-ups of one node are
+ * merged into one piece, unless `isComplete` is true.
  */
 function stepsOf(
   chain: readonly EventWithNotes[],
@@ -91,7 +92,7 @@ function withFaults(steps: readonly Piece[], spans: readonly FaultSpan[]): Piece
     const records = step.kind === 'step' ? step.records : [];
     for (const span of spans) {
       if (known.has(span)) continue;
-      // If the fault starts in this step, the step's own records already show it.
+      // A fault that starts in this event is already shown by the event's own records.
       const startsHere = records.some(({ kind, label }) => kind === 'fault' && label === span.id);
       if (!startsHere && !records.some((record) => touches(span, record, sinceUs))) continue;
       known.add(span);

@@ -1,6 +1,6 @@
 import type { EventKindName, TraceRecord, Trace } from '../../sim/index.ts';
 
-/** A trace event with the notes that were recorded while it ran. */
+/** A trace event with its notes, which are the records of what happened while the event ran. */
 export interface EventWithNotes {
   readonly event: TraceRecord;
   readonly notes: readonly TraceRecord[];

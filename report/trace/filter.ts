@@ -14,7 +14,10 @@ export interface TraceFilter {
   readonly isComplete?: boolean | undefined;
 }
 
-/** The record kinds that are hidden by default, because their notes already show their effects. */
+/**
+ * The kinds of event that are hidden by default. Their effects, such as sent messages, have records
+ * of their own, which are still shown.
+ */
 const QUIET: ReadonlySet<TraceRecord['kind']> = new Set(['timer', 'wake', 'start', 'action']);
 
 export function matches(record: TraceRecord, filter: TraceFilter): boolean {

@@ -54,7 +54,8 @@ export class Messages {
     if (message === undefined) return '';
     const tookUs = record.timeUs - message.sent.timeUs;
     const isSlow = tookUs >= (this.slowUs.get(record.label) ?? Infinity);
-    // Skip what happens during this arrival, because that has its own note.
+    // Describe only what happened to the message before this event. Anything that happens to it
+    // during this event is printed on a line of its own.
     const earlier = message.incidents.filter(({ event }) => event < record.event);
     const labels = new Set(earlier.map(({ kind }) => INCIDENT_LABELS[kind]));
     return [...(isSlow ? [`after ${Math.round(tookUs / 1000)} ms`] : []), ...labels].join(', ');

@@ -8,7 +8,7 @@ export class Shown {
   private readonly revealed: readonly Revealed[];
   private readonly kinds: ReadonlyMap<string, View['kind']>;
   private readonly nodes = new Map<string, Fields>();
-  /** The colour group of each log entry, by node and view. */
+  /** The group of each log entry, such as its Raft term, by node and by the name of the log. */
   private readonly groups = new Map<string, number[]>();
   private next = 0;
 
@@ -23,7 +23,7 @@ export class Shown {
     return fields;
   }
 
-  /** Applies the records of an event, and the state that was revealed up to that event. */
+  /** Applies an event's trace records, and all changes to logs and tables up to that event. */
   follow(event: number, records: readonly TraceRecord[]): void {
     for (const { kind, node = '', payload } of records) {
       if (kind === 'state') Object.assign(this.of(node), payload);

@@ -9,13 +9,13 @@ export interface NodeState {
   status: NodeStatus;
   /** The node's current or last incarnation, or 0 if the trace does not say. */
   incarnation: number;
-  /** The fields that the node has shown in this incarnation. */
+  /** The state fields, such as a term, that the node has reported since its last restart. */
   fields: Record<string, unknown>;
-  /** The `invocation` records of its pending client operations. */
+  /** The `invocation` records of the node's pending client operations. */
   operations: TraceRecord[];
-  /** The `send` records of its RPCs that have no reply yet. */
+  /** The `send` records of the node's RPCs that have no reply yet. */
   calls: TraceRecord[];
-  /** The sorted names of its files. */
+  /** The sorted names of the files on the node's disk. */
   files: readonly string[];
 }
 

@@ -29,8 +29,8 @@ export function unmatchedTexts({
     });
     const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
     const which = `${named.join(', ')}${more}`;
-    // This does not prove that the code changed. The recorded run may have had the same idle
-    // faults.
+    // Only state the fact. It does not prove that the code has changed, because the same faults may
+    // have had no effect in the recorded run either.
     texts.push(`${count} of ${faults.length || count} faults had no effect: ${which}`);
   }
   return texts;

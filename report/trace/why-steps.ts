@@ -66,7 +66,10 @@ function leadsOn(note: TraceRecord, event: TraceRecord, next: EventWithNotes): b
   });
 }
 
-/** Returns the `send` record of a held message, whose cause in the chain is its release instead. */
+/**
+ * Returns the `send` record of the message that `next` delivers, if the network held the message
+ * back. The chain of causes then contains the message's release, but not its sending.
+ */
 function sentBefore(event: TraceRecord, next: EventWithNotes, messages: Messages): TraceRecord[] {
   const sending = isArrival(next.event) ? messages.sending(next.event) : undefined;
   return sending === undefined || sending.event === event.event ? [] : [sending];

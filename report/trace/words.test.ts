@@ -6,7 +6,6 @@ import { traceLine } from '../text/trace.ts';
 import { matches, type TraceFilter } from './filter.ts';
 import { wordsOf } from './words.ts';
 
-/** Strips colours, which depend on the terminal. */
 const record = (change: Partial<TraceRecord>): TraceRecord => ({
   event: 12,
   cause: 3,
@@ -123,7 +122,8 @@ describe('a message that arrives', () => {
     const messages = new Messages([sent(0), { ...sent(0), kind }, sent(1)]);
     expect(wordsOf({ ...arrives(0, 1), event: 13 }, messages)).toBe(`<- a m #0 (${words})`);
     expect(wordsOf({ ...arrives(1, 1), event: 13 }, messages)).toBe('<- a m #1');
-    // The arrival in which it happens is not marked, because it has its own note.
+    // The incident happened in event 12. An arrival in that same event is not marked, because the
+    // incident is printed on a line of its own there.
     expect(wordsOf({ ...arrives(0, 1), event: 12 }, messages)).toBe('<- a m #0');
   });
 });
