@@ -50,7 +50,7 @@ async function sendTime(
   return sent!.timeUs / 1000;
 }
 
-/** Opens the menu of a node or message with the keyboard, because others may cover it. */
+/** Opens the menu of a node or message. Uses the keyboard, because another element may cover it. */
 async function openMenu(page: Page, selector: string): Promise<void> {
   expect(await page.locator(selector).count(), `${selector} is on screen`).toBeGreaterThan(0);
   await page.locator(selector).first().press('Enter');

@@ -21,7 +21,7 @@ type Line = readonly [
   ...string[],
 ];
 
-/** `value` is what a put writes at a version, or what a get reads. */
+/** Builds one line of a history file. `value` is the value that a put writes or a get returns. */
 function line([client, call, end, op, key, value = '', version = '0']: Line): object {
   const isAbsent = op === 'get' && version === '0';
   const output = { value, version: Number(version), error: isAbsent ? 'ErrNoKey' : 'OK' };
@@ -112,7 +112,7 @@ describePages('the page of a history', (pages) => {
     const stuck = page.getByRole('region', { name: 'Operations that cannot come next' });
     expect(await stuck.innerText()).toMatch(/After 3 operations the state is "7", version 2/);
     expect(await stuck.innerText()).toContain('bob get("apples") -> "10", version 1, OK');
-    // Leave the violation, then return to it with the keyboard and through the text above.
+    // Move away from the violation, then return to it by a key and by a click on its description.
     await press(page, 'Home', '0');
     expect(await where(page)).toContain('step 0');
     await press(page, 'v');

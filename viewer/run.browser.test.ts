@@ -92,7 +92,8 @@ describePages('the timeline', (pages) => {
     const page = await opened(await pageOf('kv/chaos', '1'));
     await page.keyboard.press('?');
     await page.getByRole('dialog').waitFor();
-    // The browser fires the dialog's close event only later.
+    // Press a key in the same task that closes the dialog, before the browser fires its close
+    // event.
     const focused = await page.evaluate(() => {
       document.querySelector('dialog')!.close();
       document.body.dispatchEvent(new KeyboardEvent('keydown', { key: '/', bubbles: true }));

@@ -26,8 +26,9 @@ export interface AppState {
   readonly query: string;
   /** The indexes of the search results, in ascending order. */
   readonly found: readonly number[];
-  /** The vertical scroll offset of the rows, in px. `viewHeight` is the visible height. */
+  /** The vertical scroll offset of the diagram's rows, in px. */
   readonly scroll: number;
+  /** The visible height of the rows, in px. */
   readonly viewHeight: number;
   readonly open: 'none' | 'help' | 'filter';
 }
@@ -56,7 +57,10 @@ export interface Head {
   readonly undecided?: string | undefined;
 }
 
-/** During playback, the window advances when the cursor is within this share of its end. */
+/**
+ * The margin at the edge of the visible time window, as a fraction of its width. During playback,
+ * the window scrolls when the cursor enters this margin.
+ */
 const EDGE = 0.1;
 
 /** The actions of a timeline page. Keys, buttons and the diagram all call these methods. */
@@ -65,7 +69,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
   abstract readonly head: Head;
   abstract readonly axis: Axis;
   abstract readonly rows: readonly R[];
-  /** The time whose state is shown, or NaN if there is none, as before a history's first step. */
+  /** The time of the cursor in µs. NaN if there is none, as before the first step of a history. */
   abstract readonly cursorUs: number;
   abstract readonly isAtEnd: boolean;
   /** The intervals that the overview shades, such as faults. */
@@ -76,7 +80,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
 
   /** Returns the time of a selectable item. */
   abstract momentOf(item: number): number;
-  /** Formats the cursor's time with the precision of `stepUs`. */
+  /** Formats the cursor's time, with just enough digits to distinguish times `stepUs` apart. */
   abstract cursorText(stepUs: number): string;
   abstract speedText(): string;
   abstract moveCursor(us: number): void;
@@ -124,7 +128,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
   /** Scrolls or zooms out to an interval if little or none of it is visible. */
   protected reveal(fromUs: number, untilUs: number = fromUs): void {
     const { window } = this.state;
-    // These positions are fractions of the window's width.
+    // Convert both ends of the interval to fractions of the window's width.
     const [from, until] = [toX(fromUs, window, 1), toX(untilUs, window, 1)];
     const seen = Math.min(until, 1) - Math.max(from, 0);
     if (seen >= Math.min(until - from, EDGE)) return;
@@ -136,7 +140,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     });
   }
 
-  /** Moves the window by most of its length when the cursor is about to leave it. */
+  /** Scrolls the visible time window during playback, when the cursor is about to leave it. */
   protected follow(): void {
     const { cursorUs } = this;
     const { window } = this.state;

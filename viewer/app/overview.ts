@@ -7,7 +7,7 @@ import type { App } from './app.ts';
 /** The maximum number of search results, and of violations, that are marked. */
 const MARKS = 4000;
 
-/** A strip that shows a whole run or history, and the window within it. */
+/** A narrow strip that shows a whole run or history, and which part of it is currently visible. */
 export class Overview {
   private readonly app: App;
   private readonly strip: WindowStrip;

@@ -18,7 +18,7 @@ type Part<A> = (props: { readonly app: A }) => VNode | null;
 export interface PageParts<A, R, F extends Frame, H> extends StageParts<A, R, F, H> {
   readonly search: SearchWords;
   readonly keys: readonly Binding<A>[];
-  /** Buttons for the header. `steps` and `tools` are the buttons of the transport bar. */
+  /** The buttons in the page's header, which toggle optional parts of the page. */
   readonly views: readonly Tool<A>[];
   readonly steps: readonly Tool<A>[];
   readonly tools: readonly Tool<A>[];

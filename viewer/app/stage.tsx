@@ -8,7 +8,7 @@ import { useValues } from './hooks.ts';
 import { Overview } from './overview.ts';
 import { Timeline, type Drawing } from './timeline.ts';
 
-/** Row names within this distance of the visible area are rendered, to avoid gaps. In px. */
+/** Row names up to this many px outside the visible area are rendered too, for smooth scrolling. */
 const SPARE_PX = 200;
 
 /** The parts that define a stage, which is a diagram of named rows over time. */
@@ -25,7 +25,9 @@ export interface StageParts<A, R, F extends Frame, H> {
   readonly classOf: (row: R) => string;
   /** Returns the lines of the tooltip. The first is bold, and an empty list shows no tooltip. */
   readonly linesOf: (app: A, hit: H) => readonly string[];
-  /** Extra rows below the diagram. Each has two grid cells: a name, and a plot on the same axis. */
+  /**
+   * Extra rows below the diagram. Each has a name, and a plot that shares the diagram's time axis.
+   */
   readonly Below?: (props: { readonly app: A }) => VNode | null;
   /** Content that floats above the diagram. */
   readonly Overlay?: (props: { readonly app: A }) => VNode | null;
@@ -108,7 +110,10 @@ function Tooltip({ at: { x, y }, box, lines: [head, ...lines] }: TooltipProps): 
   );
 }
 
-/** The names of the visible rows only, because a history may have one client per operation. */
+/**
+ * The column of row names. Only visible rows are rendered, because a history can have as many
+ * clients, and therefore rows, as operations.
+ */
 function Gutter<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
   app,
   parts: { RowName, classOf },

@@ -86,7 +86,8 @@ export function fitted({ context }: Frame, text: string, x: number, y: number, r
     if (isCut || wanted > room) {
       const share = Math.max(0, room - 9) / Math.max(1, wanted);
       let length = Math.floor(shown.length * Math.min(1, share));
-      // The estimate assumes equal character widths, so the rest may still be too wide.
+      // `length` was estimated as if all characters were equally wide, so shorten further if
+      // needed.
       while (length > 1 && context.measureText(`${shown.slice(0, length)}…`).width > room) length--;
       if (length < 2) return;
       shown = `${shown.slice(0, length)}…`;

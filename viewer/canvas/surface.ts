@@ -44,7 +44,8 @@ const ZOOM_PER_PIXEL = 0.0022;
 const CLICK_PX = 4;
 
 /**
- * Returns true if the viewer is in a frame, where the wheel alone must scroll the page around it.
+ * Returns true if a wheel event should scroll the surrounding page instead of zooming. That is the
+ * case if the viewer is embedded in an iframe and no modifier key is pressed.
  */
 export function scrollsOuterPage({ ctrlKey, shiftKey, altKey }: WheelEvent): boolean {
   return globalThis.self !== globalThis.top && !ctrlKey && !shiftKey && !altKey;

@@ -60,7 +60,8 @@ export function drawAxis(
     if (!texts.has(text)) write(text, x(us) + 4);
     texts.add(text);
   };
-  // Label the ends of gaps first, because they are more informative than round numbers.
+  // First label the times at which shortened idle gaps end. They are more informative than the
+  // round numbers of the regular ticks.
   for (const us of afterGaps) drawLabel(us, Math.min(stepUs, 1000));
   for (const us of majors) drawLabel(us, stepUs);
 }
@@ -118,7 +119,7 @@ export function drawGrid(
   for (const { x, end } of gapsIn(window, width)) drawGap(context, x, end, height, palette);
 }
 
-/** A label at position `x` of an axis that is `width` px wide. */
+/** A highlighted label on the time axis, such as the cursor's time. `width` is the axis's width. */
 export interface Flag {
   readonly x: number;
   readonly width: number;

@@ -39,7 +39,8 @@ export function visibleMessages(player: Player): VisibleMessage[] {
   if (emphasis !== undefined && emphasis.highlights.length > 0) {
     return pinnedMessages(scene, emphasis);
   }
-  // A failure ends the run abruptly, and the messages that it interrupts have no part in it.
+  // At a failure, hide the messages that are still in flight. They never arrived, so they cannot
+  // have caused the failure.
   if (player.isAtEnd && isAtFailure(player)) return [];
   const visible = new Map<string, VisibleMessage>();
   for (const message of scene.messages) {
@@ -55,7 +56,10 @@ export function visibleMessages(player: Player): VisibleMessage[] {
   return [...visible.values()];
 }
 
-/** Returns the highlighted messages. Those of several highlights are numbered in order of time. */
+/**
+ * Returns the messages that a lesson step highlights. If the step has several message highlights,
+ * the messages are numbered in order of time.
+ */
 export function pinnedMessages(scene: Scene, emphasis: Emphasis): VisibleMessage[] {
   const highlights = emphasis.highlights.filter((highlight) => 'message' in highlight);
   const keyOf = ({ message, from, to }: MessageHighlight): string => `${message} ${from} ${to}`;

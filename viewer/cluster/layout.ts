@@ -81,7 +81,7 @@ export function arrange(
   }
 }
 
-/** Places the clients in a row. Each is below the box of its group if all of them fit there. */
+/** Places the clients in a row. If there is room, each client goes below its group of servers. */
 function placeClients(
   clients: readonly Placeable[],
   area: Box,
@@ -207,11 +207,12 @@ function ring(ids: readonly string[], area: Box): Places {
       area.height > 170,
     );
   }
-  // An even ring is rotated by half a step, so that no node sits directly above the clients.
+  // With an even number of nodes, rotate the ring by half a step, so that no node is at the very
+  // bottom, directly above the clients.
   const first = count % 2 === 0 && count > 2 ? -0.5 : 0;
   const angles = ids.map((_, i) => (2 * Math.PI * (first + i)) / count);
   const rise = Math.cos(angles[0]!);
-  // With an odd number of nodes, the lowest ones are above the bottom of the ellipse.
+  // Find how far down the lowest node is. It need not be at the very bottom of the ellipse.
   const depth = Math.max(...angles.map((angle) => -Math.cos(angle)));
   const reach = Math.max(0.5, ...angles.map(Math.sin));
   const radius = Math.min(MAX_RADIUS, (Math.min(area.width, area.height) * 0.85) / (count + 4));

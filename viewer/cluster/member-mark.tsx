@@ -126,7 +126,10 @@ export function boxesOf(props: NodeProps): Box[] {
   ];
 }
 
-/** Returns the baseline of a note: beyond the caption, or below a node at the top edge. */
+/**
+ * Returns the y coordinate of a highlight's note, relative to the node's centre. The note goes on
+ * the far side of the node's caption, or below the node if there is no room at the top.
+ */
 function noteY({ y, radius }: Place, captionY: number, caption: string): number {
   if (caption === '') return captionY;
   if (captionY > 0) return captionY + 17;

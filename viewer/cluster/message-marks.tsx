@@ -8,9 +8,9 @@ import type { DrawnMessage } from './messages.ts';
 export interface VisibleMessage {
   readonly message: DrawnMessage;
   readonly label: string;
-  /** The share of its time on screen that has passed. Undefined for a highlighted arrow. */
+  /** How far the message has travelled, from 0 to 1. Undefined for a fixed, highlighted arrow. */
   readonly progress: number | undefined;
-  /** The position of a highlighted arrow in time among the others, from 1. */
+  /** The number that is shown on a highlighted arrow: 1 for the earliest message, and so on. */
   readonly order?: number | undefined;
 }
 
@@ -19,7 +19,10 @@ interface MarksProps {
   readonly arrangement: Arrangement;
   /** The nodes and texts that a label should not cover. `x` and `y` are their centres. */
   readonly obstacles: readonly Box[];
-  /** If true, labels move aside so that they do not overlap. During playback they would jitter. */
+  /**
+   * True while playback is paused. Only then are labels moved to avoid overlaps, because they would
+   * jitter during playback.
+   */
   readonly isStill: boolean;
   /** The nodes, which are drawn above the lines and below the labels. */
   readonly children: ComponentChildren;
@@ -36,7 +39,7 @@ interface Mark extends VisibleMessage, Point {
   readonly isLost: boolean;
 }
 
-/** With more messages in flight, only one message of each broadcast has a label. */
+/** If more messages than this are in flight, only one message of each broadcast has a label. */
 const MAX_REPEATED_LABELS = 6;
 /** The maximum number of labels on messages in flight. Further messages are drawn as dots. */
 const MAX_LABELS = 9;
@@ -46,7 +49,7 @@ const PILL_HEIGHT = 22;
 /** The width that the number of a highlighted arrow adds to its label. */
 const ORDER_PX = 17;
 const LINE_SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20);
-/** A lost message stops at this share of its way. */
+/** The fraction of the distance to the receiver at which a lost message stops. */
 const LOST_AT = 0.35;
 
 /** The messages of the diagram: a line along the link, and a label or a dot that moves on it. */
@@ -129,7 +132,8 @@ function placeMarks({ visible, arrangement, obstacles, isStill, named }: MarksPr
   const paths = visible.map(({ message: { from, to } }, i) =>
     pathOf(places.get(from)!, places.get(to)!, arrangement, laneOf(visible, i)),
   );
-  // A label that touches only its own arrow cannot be mistaken for that of another arrow.
+  // Collect the lines that labels should avoid. A label that covers another message's arrow could
+  // be mistaken for the label of that message.
   const lines = paths.map((path, i) =>
     isStill && labelled.has(visible[i]!)
       ? LINE_SAMPLES.map((share) => ({ ...path.at(share), width: 4, height: 4 }))
@@ -166,7 +170,10 @@ function placeMarks({ visible, arrangement, obstacles, isStill, named }: MarksPr
   });
 }
 
-/** Returns the lane of a highlighted arrow, which keeps it apart from others on the same link. */
+/**
+ * Returns how far to offset the highlighted arrow `i`, in multiples of the distance between
+ * parallel arrows, so that it does not overlap other arrows between the same two nodes.
+ */
 function laneOf(visible: readonly VisibleMessage[], i: number): number {
   const { message, progress } = visible[i]!;
   if (progress !== undefined) return 0;

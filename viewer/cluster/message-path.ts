@@ -31,7 +31,8 @@ export function pathOf(from: Place, to: Place, arrangement: Arrangement, lane: n
   const bends = BENDS.map((bend) => bend + Math.sign(bend) * extra);
   // The second arrow on a link can also pass on the left of the first.
   if (lane === 1) bends.splice(1, 0, -45);
-  // Between neighbours in a row, both directions pass above, because the captions are below.
+  // Between neighbouring nodes in a row, curve the arrows of both directions above the nodes,
+  // because the nodes' captions are below them.
   if (isShort && from.y === to.y && from.isCaptionAbove !== true) {
     bends.unshift(to.x > from.x ? -26 - extra : 70 + extra);
   }

@@ -27,7 +27,8 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   const ending = 'The run has ended, and all checks passed.';
   const note = isAtEnd && !isOutcome ? undefined : past.pop();
   const latest = note?.text ?? (isAtEnd ? ending : 'The nodes have just started.');
-  // The start of an operation adds nothing to the sentence about its end.
+  // Find the previous sentence to show. Skip the start of the operation whose end the latest
+  // sentence reports, because it would add nothing.
   const earlier = past.findLast(
     ({ isMinor, text, operation = -1 }) =>
       !isMinor && text !== latest && operation !== note?.operation,

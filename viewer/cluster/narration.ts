@@ -43,7 +43,7 @@ export function narrationOf(
       notes.set(event, { record, text, isMinor, operation: same[0]![2] });
     }
   };
-  // If several sources describe one event, the first one here wins.
+  // If several of the following calls describe the same event, the first sentence is kept.
   add(faultSentences(model, cuts, drawn));
   add(data.cluster.sentences);
   add(storySentences(model, drawn));

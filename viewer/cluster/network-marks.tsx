@@ -87,11 +87,11 @@ function lineBetween(a: Place, b: Place): string {
   return `M${from.x} ${from.y}L${to.x} ${to.y}`;
 }
 
-/** A tinted territory for each side of a partition, and a wall between the territories. */
+/** Draws a partition: a tinted area behind the nodes of each side, and a wall between the areas. */
 function Partition(props: NetworkProps): VNode {
   const { arrangement, sides, sideIndexes, clients, obstacles } = props;
   const { places, width } = arrangement;
-  // If all clients reach several sides, the territories end above their row.
+  // If no client belongs to a single side, end the tinted areas above the row of clients.
   const isOpen = clients.length > 0 && !clients.some((id) => sideIndexes.has(id));
   const height = isOpen ? places.get(clients[0]!)!.y - 40 : arrangement.height;
   const sites = [...places]

@@ -10,15 +10,15 @@ const BACKGROUND_FLIGHT_S = 0.25;
 const READING_S = 0.3;
 /** Idle time plays at the speed at which the whole run would take this many seconds. */
 const IDLE_RUN_S = 14;
-/** The lowest speed for idle time, in seconds of playback per second of virtual time. */
+/** Limits how slowly idle time plays: at most this many seconds per second of virtual time. */
 const MAX_IDLE_SLOWDOWN = 400;
 /** The maximum duration of one idle gap, in seconds of playback. */
 const MAX_GAP_S = 1.4;
 
 /**
- * Maps the records of a run to positions, which are seconds of playback. Each event is placed as
- * early as possible, provided that every message is visible long enough to read. An election that
- * takes one millisecond therefore lasts longer than the idle second before it.
+ * Maps the records of a run to playback positions, which are measured in seconds of animation. Each
+ * event plays as early as possible, provided that every message stays on screen long enough to be
+ * read. An election that takes 1 ms can therefore play for longer than a whole idle second.
  */
 export class Pacing {
   /** The position at which the run ends. */
@@ -87,7 +87,7 @@ export class Pacing {
   /** Returns the playback positions between which a message is drawn. */
   spanOf(message: DrawnMessage): readonly [from: number, until: number] {
     const from = this.positionOf(message.sent);
-    // A reply never arrives if its caller has crashed or given up.
+    // A message may have no end in the trace, such as a reply whose caller crashed or timed out.
     const until =
       message.ended < 0 ? from + flightSeconds(message) : this.positionOf(message.ended);
     // A lost message is drawn for longer than it exists, so that its loss can be seen.

@@ -7,7 +7,7 @@ import { Scene } from './scene.ts';
 
 export type ViewName = 'cluster' | 'timeline';
 
-/** The highlights of a lesson step, and the interval in which its messages were sent. */
+/** The highlights of a lesson step, and the time interval from which it highlights messages. */
 export interface Emphasis {
   readonly highlights: readonly Highlight[];
   readonly fromUs: number;
@@ -32,7 +32,7 @@ export interface PlayerState {
 /** Limits one playback to a part of the run. */
 export interface Clip {
   readonly until: number;
-  /** Playback speeds up if necessary, so that it takes at most this long. */
+  /** The maximum duration of the playback in seconds. A longer part of the run is played faster. */
   readonly maxSeconds: number;
   /** Called when playback stops, whether or not it reached the end of the clip. */
   readonly onStop: () => void;

@@ -22,7 +22,10 @@ export class Scene {
   readonly notes: readonly Note[];
   readonly pacing: Pacing;
   private readonly cuts: readonly Cut[];
-  /** The value of each track that was parsed last. Reusing it lets components skip rendering. */
+  /**
+   * Caches the last parsed value of each track (a value that changes during the run). Returning the
+   * same object again lets components skip rendering.
+   */
   private readonly parsed = new Map<Track, { readonly index: number; readonly value: unknown }>();
 
   constructor(model: RunModel) {

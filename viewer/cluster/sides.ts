@@ -1,12 +1,13 @@
-/** Assigns nodes to regions and to the sides of a partition, and places clients near their own. */
+/** Assigns nodes to regions and to the sides of a partition, and moves clients to their side. */
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { Arrangement, Place, Point } from './layout.ts';
 import type { Scene } from './scene.ts';
 
-/** The distance from a server at which a client that is cut off with it is drawn, in px. */
+/** The distance in px between a server and a client that a partition cuts off together with it. */
 const DISTANCE = 185;
-/** The minimum distances of such a client from other nodes and from the diagram's edge, in px. */
+/** The minimum distance in px between a client that was moved to its side and any other node. */
 const MIN_GAP = 90;
+/** The minimum distance in px between a client that was moved and the edge of the diagram. */
 const MARGIN = 46;
 
 /** Returns the group of the server that each client reaches with the lowest latency. */
@@ -20,10 +21,16 @@ export function homeGroupsOf({ servers, messages, model }: Scene): Map<string, s
   return new Map(slowestFirst.map(({ from, to }) => [from, groups.get(to)]));
 }
 
-/** With more cut links than this, a partition is drawn as a wall even if some nodes bridge it. */
+/**
+ * A partial partition, in which some server still reaches both sides, is drawn as a wall if it cuts
+ * more links than this. Otherwise only the cut links are drawn.
+ */
 const MAX_BRIDGED_LINKS = 4;
 
-/** Returns the sides to draw. Servers that bridge a large partition are on none of them. */
+/**
+ * Groups the servers into the sides of a partition. In a partial partition that cuts many links, a
+ * server that still reaches both sides is left out of both.
+ */
 export function drawnSidesOf(servers: readonly string[], cuts: readonly Cut[]): string[][] {
   const sides = sidesOf(servers, cuts);
   const cutCounts = servers.map(
@@ -78,7 +85,7 @@ export function gatherSides(
     const isInFront = (point: Point): boolean =>
       distanceTo(point, own) < distanceTo(point, foreignServers);
     if (isInFront(place)) continue;
-    // Prefer to exchange places with a client that is in front of the side.
+    // First try to swap places with a client of the majority that is drawn near this side.
     const other = clients.find((id) => !((sides.get(id) ?? 0) > 0) && isInFront(places.get(id)!));
     if (other !== undefined) {
       places.set(client, places.get(other)!).set(other, place);

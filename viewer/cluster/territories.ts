@@ -13,7 +13,7 @@ export interface Territories {
   readonly walls: readonly (readonly [Point, Point])[];
 }
 
-/** A corner of a cell, and the site that lies beyond the edge to the next corner. */
+/** A corner of a Voronoi cell, and the neighbouring site across the edge that starts there. */
 interface Corner extends Point {
   readonly neighbor?: Site | undefined;
 }

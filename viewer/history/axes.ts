@@ -8,7 +8,7 @@ import type { HistoryData } from './history-data.ts';
 /** The `time` axis is to scale. The `rank` axis spaces all calls and returns equally. */
 export type AxisKind = 'time' | 'rank';
 
-/** An axis with the coordinates of all calls and returns. A window spans at least ten units. */
+/** An axis with the coordinates of all calls and returns. The user can zoom in to ten units. */
 export interface HistoryAxis extends Axis {
   readonly kind: AxisKind;
   /** The coordinate of each operation's call. */
@@ -21,7 +21,10 @@ export interface HistoryAxis extends Axis {
 export interface Axes {
   readonly time: HistoryAxis;
   readonly rank: HistoryAxis;
-  /** The position of each operation's call and return. A pending return is past the end. */
+  /**
+   * For each operation, the position of its call in the sorted list of all calls and returns.
+   * `returnAt` has the position of its return, which is past the end for a pending operation.
+   */
   readonly callAt: Int32Array;
   readonly returnAt: Int32Array;
   /** Number of calls and returns. */
@@ -88,7 +91,7 @@ export function unitAt({ events, bounds }: Axis, position: number): number {
   return before + (position - whole) * (after - before);
 }
 
-/** Returns the width of one position beyond the first or last event, which is half the margin. */
+/** Returns the axis distance per position outside the range of events: half of the margin. */
 function edge({ fromUs, untilUs }: TimeWindow): number {
   return ((untilUs - fromUs) * MARGIN) / 2;
 }

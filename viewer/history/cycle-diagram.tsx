@@ -5,10 +5,15 @@ import type { PageAnomaly } from '../../report/page/history-parts.ts';
 const WIDTH = 300;
 const NODE_RADIUS = 24;
 const ARROW_LENGTH = 9;
-/** The length of the circle per operation, which leaves room for an arrow between two nodes. */
+/**
+ * The length of the circle per operation, in SVG units. It leaves room for the arrow to the next
+ * operation.
+ */
 const ARC_PER_NODE = 105;
 const MIN_RADIUS = 58;
-/** A longer cycle is only listed, because its labels would be too small to read. */
+/**
+ * The longest cycle that is drawn. A longer one is listed as text, because it would be illegible.
+ */
 const MAX_NODES = 12;
 
 /**

@@ -4,7 +4,7 @@ import { xOf } from '../canvas/frame.ts';
 import type { HistoryRow } from './history-rows.ts';
 import { barsIn, calmRole, inWindow, roleOf, type Role, type Scene } from './scene.ts';
 
-/** Adjacent bars with the same role are merged if they are narrower than this, in px. */
+/** Adjacent bars of the same style are merged if they are narrower than this, in px. */
 const THIN_PX = 3;
 /** The minimum width of a highlighted bar, in px. */
 const SPECIAL_PX = 5;

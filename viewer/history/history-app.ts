@@ -18,7 +18,9 @@ export interface HistoryState extends AppState {
   readonly part: number;
   /** True if only the operations of the selected partition are shown. */
   readonly isOnly: boolean;
-  /** The index of the shown linearization among those of the part. */
+  /**
+   * The index of the displayed linearization among the linearizations of the selected partition.
+   */
   readonly order: number;
   /** Number of operations that have taken effect. The page shows the state after them. */
   readonly step: number;
@@ -180,7 +182,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.played = this.isAtEnd ? 0 : this.played - whole;
   }
 
-  /** Shows another complete or partial linearization of the current part. */
+  /** Shows another complete or partial linearization of the selected partition. */
   showOrder(order: number): void {
     if (this.data.ordersOf(this.state.part)[order] === undefined) return;
     this.store.set({ order });
@@ -221,7 +223,8 @@ export class HistoryApp extends App<HistoryRow> {
   // --- violations and parts ---------------------------------------------------------------------
 
   /**
-   * Shows a violation at the end of its part's longest linearization, and selects its operation.
+   * Selects the operation at which a violation becomes visible, and moves to the end of the longest
+   * linearization of that operation's partition.
    */
   toViolation(number: number = this.violationNow() + 1): void {
     const { violations } = this.data;
@@ -241,7 +244,7 @@ export class HistoryApp extends App<HistoryRow> {
     return this.data.violations.findIndex((it) => it.part === part && it.culprit === selected);
   }
 
-  /** Returns the operations that are involved in a part's violation. */
+  /** Returns the operations that are involved in the violation of one partition of the history. */
   aboutOf(part: number): readonly number[] {
     const violation = this.data.violationOf(part);
     if (violation === undefined) return [];
@@ -251,7 +254,7 @@ export class HistoryApp extends App<HistoryRow> {
     );
   }
 
-  /** Returns the smallest contradiction, or undefined if it is not in this part. */
+  /** Returns the smallest set of contradicting operations, if it is in this partition. */
   coreOf(part: number): HistoryData['about']['core'] {
     const { core } = this.data.about;
     return core?.operations.some((i) => this.data.partOf[i] === part) === true ? core : undefined;

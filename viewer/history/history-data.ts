@@ -121,18 +121,18 @@ export class HistoryData {
     return this.byPart.get(part);
   }
 
-  /** Returns a part's linearization, or its partial linearizations from longest to shortest. */
+  /** Returns a partition's linearization, or else its partial linearizations, longest first. */
   ordersOf(part: number): readonly Order[] {
     return this.orders.of(part);
   }
 
-  /** Returns the description of a part's initial state. */
+  /** Returns a description of the model's initial state in one partition of the history. */
   firstStateOf(part: number): string {
     return this.orders.firstState(part);
   }
 }
 
-/** The linearizations of all parts. Those of a part are decoded on first use. */
+/** The linearizations of all partitions of a history. Each partition is decoded on first use. */
 class OrderTables {
   private readonly lengths: Uint32Array;
   private readonly shared: Uint32Array;
@@ -140,10 +140,10 @@ class OrderTables {
   private readonly after: Uint32Array;
   private readonly stuckCounts: Uint32Array;
   private readonly stuck: Uint32Array;
-  /** The offset of each part's orders and states. The last element is the total. */
+  /** For each partition, the index of its first linearization. The last element is the total. */
   private readonly firstOrder: Float64Array;
   private readonly firstStateAt: Float64Array;
-  /** The offset of each order's operations, and of the operations that cannot follow it. */
+  /** For each linearization, the offset of its first entry in the table of all linearizations. */
   private readonly firstPlace: Float64Array;
   private readonly firstStuck: Float64Array;
   private readonly states: Texts;
@@ -230,7 +230,7 @@ function prefixSums(counts: Uint32Array): Float64Array {
 function column(file: PageFile, name: string, length: number, bound: number): Uint32Array {
   const numbers = unpackNumbers(file.section(name), new Uint32Array(length));
   if (bound !== Infinity && numbers.some((number) => number >= bound)) {
-    throw new PageError(`The table "${name}" in this page names something that is not there.`);
+    throw new PageError(`The table "${name}" in this page has an index that is out of range.`);
   }
   return numbers;
 }

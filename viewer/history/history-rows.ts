@@ -5,7 +5,9 @@ import { tracksOf } from '../model/operations.ts';
 import { unitAt, type Axes, type HistoryAxis } from './axes.ts';
 import type { HistoryData } from './history-data.ts';
 
-/** An annotation with its coordinates on the axis and its track within a row. */
+/**
+ * An annotation with its axis coordinates, and the line (`track`) of its row that it is drawn on.
+ */
 export interface Remark {
   readonly annotation: Annotation;
   readonly from: number;
@@ -32,7 +34,7 @@ function rowHeight(clients: number): number {
   return clients <= 8 ? 46 : clients <= 18 ? 34 : 26;
 }
 
-/** Builds the rows for all operations, or for the operations of one part. */
+/** Builds the diagram's rows for all operations, or for the operations of one partition. */
 export function historyRows(
   data: HistoryData,
   axes: Axes,
@@ -51,7 +53,8 @@ export function historyRows(
   const rows: Omit<HistoryRow, 'y'>[] = [];
   const none = { operations: new Uint32Array(0), from: EMPTY, until: EMPTY };
   const titles = new Set(clients.map((client) => data.clients[client] ?? ''));
-  // Also show the annotations of clients without a row, because a crash may explain that.
+  // Also show the annotations of clients that have no operations here. An annotation such as a
+  // crash may explain why they have none.
   const others = [...remarks.clients].filter(([client]) => !titles.has(client));
   for (const [tag, rowRemarks] of [...remarks.tags, ...others]) {
     const height = tracksIn(rowRemarks) * TRACK_PX + 6;

@@ -28,7 +28,7 @@ export function hoverWords(app: HistoryApp, hit: HistoryHit): string[] {
 
 /** Describes when an operation was called and when it returned. */
 export function whenText({ axes, data }: HistoryApp, operation: number): string {
-  // Always use the time axis, because the diagram already shows the ranks.
+  // Report times even if the diagram uses the rank axis, on which only the order is visible.
   const { time } = axes;
   const from = time.from[operation] as number;
   if (data.isPending(operation)) {

@@ -8,7 +8,7 @@ import { keyText } from './history-words.ts';
 const ROW_PX = 26;
 const MARKS = { ok: '✓', illegal: '✗', unknown: '?' } as const;
 const CLASSES = { ok: 'good', illegal: 'bad', unknown: 'odd' } as const;
-/** The sort order of the verdicts in the list. */
+/** The order in which keys are listed, by their verdict. Lower numbers come first. */
 const URGENCY = { illegal: 0, unknown: 1, ok: 2 } as const;
 
 /** Lists the keys of the history with their verdicts, starting with the illegal ones. */

@@ -25,7 +25,7 @@ export function instantsOf(order: Uint32Array, { callAt }: Axes): Float64Array {
   return instants;
 }
 
-/** Converts instants to coordinates on an axis. */
+/** Converts linearization points, as {@link instantsOf} returns them, to coordinates on an axis. */
 export function pointsOn(axis: Axis, instants: Float64Array): Float64Array {
   return instants.map((position) => unitAt(axis, position));
 }

@@ -73,7 +73,7 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
   );
 }
 
-/** Shows only the selected transaction, because the page has no order of transactions. */
+/** Shows the selected transaction. A history of transactions has no linearization to list. */
 function TransactionPanel({ app }: { readonly app: HistoryApp }): VNode {
   useStore(app.store, 'selected');
   return (

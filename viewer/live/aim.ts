@@ -36,7 +36,9 @@ export function spotAt(diagram: DiagramFrame, x: number, y: number): Spot | unde
   return { kind: 'spot', node, us };
 }
 
-/** Returns the time at an x coordinate, rounded to the precision of a pixel to keep plans tidy. */
+/**
+ * Returns the time at an x coordinate, rounded to a pixel's precision so that plans stay legible.
+ */
 export function plainUs(diagram: DiagramFrame, x: number): number {
   const us = usAt(diagram, x);
   const pixelUs = usAt(diagram, x + 1) - us;

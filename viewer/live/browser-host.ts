@@ -4,16 +4,16 @@ import type { Host } from '../../sim/index.ts';
 type Task = () => void;
 
 /**
- * Creates the simulator's host for a web worker. A message to itself is the only way for a worker
- * to start a macrotask without delay. The channel is created here, before the simulator's guards
- * forbid that.
+ * Creates the simulator's host for a web worker. The host starts macrotasks by posting to a
+ * MessageChannel, which is the only way to do so without a delay. The channel must be created now,
+ * because the simulator blocks such APIs during a run.
  */
 export function browserHost(): Host {
   const { port1, port2 } = new MessageChannel();
   let next: Task = () => {};
   port1.addEventListener('message', () => next());
   port1.start();
-  // Bind the method now, because node code may run before it is called.
+  // Bind `postMessage` now, because the code under test could replace it before it is called.
   const post = port2.postMessage.bind(port2, 0);
   const inNewTask = (task: Task): void => {
     next = task;
@@ -23,8 +23,8 @@ export function browserHost(): Host {
   return {
     // A macrotask starts only when the microtask queue is empty.
     drain: inNewTask,
-    // The browser reports an unhandled rejection in a task that it queues after the microtasks.
-    // That task has run by the time the second of our tasks starts.
+    // Wait for two macrotasks. The browser reports an unhandled rejection in a task of its own,
+    // which may run after our first task but always runs before our second.
     yield: (task) => inNewTask(() => inNewTask(task)),
     runStarts(onStrayRejection) {
       stray = (event) => {

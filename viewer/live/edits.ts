@@ -80,7 +80,10 @@ function otherMessages({ edits }: RunSpec, message: MessageOverride): readonly M
   return (edits?.messages ?? []).filter((other) => keyOf(other) !== keyOf(message));
 }
 
-/** Changes the seed. Changes to the old seed's own faults and messages no longer apply. */
+/**
+ * Changes the seed. Keeps the faults that the user added, but drops edits of individual messages
+ * and of the old seed's random faults, because the new run does not have those.
+ */
 export function withSeed({ edits, moves, plan: _plan, ...spec }: RunSpec, seed: string): RunSpec {
   const faults = edits?.faults?.filter(({ id }) => USER_FAULT.test(id)) ?? [];
   const timed = moves?.filter((move) => !isMessageMove(move)) ?? [];

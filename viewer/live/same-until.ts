@@ -1,6 +1,6 @@
 import type { RunData } from '../model/run-data.ts';
 
-/** The columns that hold string IDs. `numbers` lists all columns that are compared. */
+/** The columns of a trace whose values are IDs of strings. */
 const strings = ['node', 'label', 'from', 'to'] as const;
 const numbers = ['event', 'timeUs', 'n', ...strings] as const;
 
@@ -11,7 +11,8 @@ const numbers = ['event', 'timeUs', 'n', ...strings] as const;
 export function sameUntil(before: RunData, after: RunData): number {
   const length = Math.min(before.length, after.length);
   const earlier = (i: number): number => Math.min(before.timeUs[i]!, after.timeUs[i]!);
-  // IDs are assigned in order of first use, so each string and payload is compared only once.
+  // Equal IDs could stand for different strings or payloads in the two runs. IDs are assigned in
+  // order of first use, so track the highest ID compared so far and compare only new ones.
   let [string, payload] = [0, 0];
   for (let i = 0; i < length; i++) {
     const differs =

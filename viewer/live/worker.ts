@@ -11,7 +11,7 @@ import { runPage } from '../../report/page/run-page.ts';
 import { browserHost } from './browser-host.ts';
 import type { SystemInfo, WorkerReply, WorkerRequest } from './protocol.ts';
 
-// Capture these before any simulation runs, because its guards replace the host's globals.
+// Capture these globals now, because the simulator replaces them while a simulation runs.
 const post = postMessage.bind(globalThis);
 const platform: Platform = { host: browserHost(), clockMs: performance.now.bind(performance) };
 

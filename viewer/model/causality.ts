@@ -2,13 +2,13 @@ import type { RunData } from './run-data.ts';
 
 /** The causal past and future of an event, according to Lamport's happened-before relation. */
 export interface Cone {
-  /** For each event, {@link PAST}, {@link FUTURE} or 0. */
-  readonly of: Uint8Array;
-  /** For each lane, the time of its last event in the past, in µs, or -Infinity if it has none. */
-  readonly pastUntilUs: Float64Array;
   /**
-   * For each lane, the time of its first event in the future, in µs, or Infinity if it has none.
+   * For each event: {@link PAST}, {@link FUTURE}, or 0 if it is concurrent with the chosen event.
    */
+  readonly of: Uint8Array;
+  /** For each node, the time in µs of its last event in the causal past, or -Infinity if none. */
+  readonly pastUntilUs: Float64Array;
+  /** For each node, the time in µs of its first event in the causal future, or Infinity if none. */
   readonly futureFromUs: Float64Array;
 }
 
@@ -19,7 +19,7 @@ export const FUTURE = 2;
 export class Causality {
   /** For each event, the index of its first record, or -1 if the trace does not contain it. */
   readonly recordOf: Int32Array;
-  /** For each event, its lane, or -1 if it belongs to no node. */
+  /** For each event, the index of its node's lane in the diagram, or -1 if it has no node. */
   readonly laneOf: Int16Array;
   private readonly data: RunData;
   private readonly lanes: number;
@@ -87,8 +87,8 @@ export class Causality {
   }
 
   /**
-   * Computes the past and the future of an event. Causes precede effects, so one pass each
-   * suffices.
+   * Computes the causal past and future of an event. A cause always has a lower number than its
+   * effects, so one backward pass finds the past and one forward pass finds the future.
    */
   coneOf(event: number): Cone {
     const of = new Uint8Array(this.last + 1);

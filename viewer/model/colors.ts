@@ -14,7 +14,7 @@ export function hueOf(key: ColorKey): number {
   if (Number.isInteger(number)) return (Math.abs(number) - 1) % HUES;
   let hash = 0;
   for (const char of String(key)) hash = (hash * 43 + char.codePointAt(0)!) % 1_000_003;
-  // Words do not get the last hue, vermilion, which would look like an error.
+  // Do not give a string key the last hue, vermilion, because it would look like an error.
   return hash % (HUES - 1);
 }
 

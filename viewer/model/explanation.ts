@@ -23,7 +23,7 @@ const MAX_STEPS = 6;
  * messages about the same keys.
  */
 const MAX_MESSAGES = 3;
-/** The maximum number of story lines from the causal chain. */
+/** The maximum number of lines of the run's summary (its story) to list from the causal chain. */
 const MAX_LINES = 2;
 /**
  * Matches the subject of a violation, such as `shard 3`. Lines about other subjects are omitted.
@@ -31,8 +31,8 @@ const MAX_LINES = 2;
 const SUBJECT = /\b(instance|shard|key|index) "?([\w./-]+)/g;
 
 /**
- * The kinds of story line that can be steps. Faults are listed separately, and commits are too
- * common.
+ * The kinds of line in a run's summary that can appear in the explanation of a violation. Faults
+ * are left out because they are listed separately, and commits because they are too common.
  */
 const EXPLAINING_KINDS: ReadonlySet<StoryKind> = new Set(['message', 'state', 'log']);
 
@@ -48,7 +48,8 @@ export function explanationOf(violation: number, run: Run): readonly Step[] {
   const { data, story, causality, operations } = run;
   const { reason = '', story: lines = [] } = data.about.result;
   const event = data.event[violation] as number;
-  // A client's operations are sequential, so ignore the chain before the violating operation.
+  // Ignore the part of the causal chain before the violating operation started. That part only
+  // shows the same client's earlier operations, each of which triggers the next.
   const sinceUs = operations.get(operations.blames[0]?.culprit ?? -1)?.fromUs ?? 0;
   const chain = causality
     .chainOf(event)

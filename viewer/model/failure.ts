@@ -49,8 +49,8 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Explains the failure at a record. A checker reports the operation at which it noticed the
- * conflict, whose client is often innocent, so all operations that it names are treated alike.
+ * Explains the failure at a trace record. All operations that the checker names are treated alike,
+ * because the one at which the checker noticed the conflict is often not the one at fault.
  */
 export function failureOf(violation: number, run: Run): Failure {
   const { data, operations } = run;
@@ -64,7 +64,7 @@ export function failureOf(violation: number, run: Run): Failure {
   const involved = [...(blame?.involved ?? []), blame?.culprit ?? -1];
   const found = [...named, ...involved.flatMap((id) => operations.get(id) ?? [])];
   const words = new Set(reason.match(/\w+(?:[.-]\w+)*/g));
-  // The message may quote the other side of the conflict, in the form `c1: put(...)`.
+  // The failure's text may quote a conflicting operation, in the form `c1: put(...)`.
   const quoted = operations.clients
     .filter((id) => reason.includes(`${id}: `) && !found.some(({ client }) => client === id))
     .map((id) => operations.all.filter(({ client }) => client === id))
@@ -124,7 +124,7 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     if (fate === 'lost' && faults.some((fault) => cutsType(fault) && overlaps(fault))) continue;
     if (verb === 'was delayed' && slowdowns.some((fault) => overlaps(fault) && touches(fault)))
       continue;
-    // A reply also never arrives if its caller has stopped waiting.
+    // Do not list an undelivered reply as a fault. Its caller may just have stopped waiting.
     if (fate === 'in flight' && type.endsWith('.reply')) continue;
     if (crashes.some((crash) => overlaps(crash) && touches(crash))) continue;
     const label = data.labelOf(sent) || type;

@@ -28,7 +28,10 @@ export class Flights {
   readonly fate: Uint8Array;
   /** The index of each message, by the record of its arrival or loss. */
   private readonly byEnd = new Map<number, number>();
-  /** For each block of messages, the latest end time in that block and all earlier ones. */
+  /**
+   * The messages are grouped into fixed-size blocks. This holds, for each block, the latest time at
+   * which a message in that block or an earlier block ends. It allows a binary search by time.
+   */
   private readonly latest: Float64Array;
 
   constructor(data: RunData) {
@@ -72,7 +75,7 @@ export class Flights {
   /** Returns a range of indexes that contains all messages in flight during an interval. */
   during(fromUs: number, untilUs: number): [first: number, end: number] {
     const end = lowerBound(this.fromUs, untilUs);
-    // `latest` is sorted, so all messages in the blocks before this one have ended.
+    // Binary-search for the first block that can have a message still in flight at `fromUs`.
     const first = lowerBound(this.latest, fromUs) << BLOCK_BITS;
     return [Math.min(first, end), end];
   }
@@ -80,7 +83,7 @@ export class Flights {
 
 const BLOCK_BITS = 7;
 
-/** One copy of a message. The numbers are indices of trace records, or -1. */
+/** One copy of a message: the indexes of its trace records (-1 if absent), and its outcome. */
 interface Row {
   readonly sent: number;
   readonly arrival: number;

@@ -14,7 +14,7 @@ const KEPT = 0.6;
 const SHARE = 0.02;
 /**
  * Returns a time axis on which idle gaps are shortened. A gap is idle if it contains only timer
- * events and no node is working on a span.
+ * events, and no node is busy with a long piece of work (a span), such as a map task.
  */
 export function idleTime(data: RunData, flights: Flights): ShortTime {
   const flightUs = usualUs(data, flights);
@@ -32,7 +32,7 @@ export function idleTime(data: RunData, flights: Flights): ShortTime {
   for (const [i, untilUs] of times.entries()) {
     const fromUs = times[i - 1] ?? 0;
     if (untilUs - fromUs <= flightUs * LONG) continue;
-    // After an even number of interval edges, no span is in progress.
+    // `busy` alternates start and end times. If an even number of them has passed, no node is busy.
     const isIdle = lowerBound(busy, fromUs + 1) % 2 === 0;
     if (isIdle) gaps.push({ fromUs, untilUs });
   }

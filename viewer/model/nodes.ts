@@ -14,7 +14,7 @@ const ORDER: readonly Part[] = ['server', 'other', 'client', 'tester'];
 /** The name of the node on which a scenario's own code runs. */
 const TESTER = 'tester';
 
-/** Returns the nodes of a run: first those that show state, then other servers, then clients. */
+/** Returns the nodes of a run: first those that report state, then other servers, then clients. */
 export function nodeLanes(data: RunData): NodeLane[] {
   const seen = new Set<number>();
   const showing = new Set<string>(data.revealed.map(({ node }) => node));

@@ -6,16 +6,15 @@ import type { RunData } from './run-data.ts';
 /** The result of a check for one operation. */
 export interface CheckResult {
   readonly check: string;
-  /**
-   * The index of the history's partition that contains the operation. `key` is its key, or `''`.
-   */
+  /** The index of the history's partition, usually one per key, that contains the operation. */
   readonly part: number;
   readonly key: string;
   readonly verdict: 'ok' | 'illegal' | 'unknown';
   /** The operation's position in the linearization, from 1. Undefined if it is not in it. */
   readonly place?: number;
   /**
-   * `culprit` for the operation at which the violation shows, `involved` for others that it names.
+   * The operation's part in a violation: `culprit` if the violation becomes visible at this
+   * operation, or `involved` if the violation's explanation mentions it.
    */
   readonly blame?: 'culprit' | 'involved';
 }
@@ -120,7 +119,7 @@ export function operationText(value: unknown): string {
   if (typeof value !== 'object' || value === null)
     return value === undefined ? '' : compact(value, 60);
   const { op, ...rest } = value as Readonly<Record<string, unknown>>;
-  // The other fields of a job only select its input data.
+  // Describe a job by its program alone. Its other fields only select the input data.
   if (typeof rest['program'] === 'string') return `job “${rest['program']}”`;
   const fields = Object.entries(Array.isArray(value) ? { value } : rest)
     .filter(([, field]) => field !== undefined)
@@ -133,7 +132,7 @@ export function operationText(value: unknown): string {
   return typeof op === 'string' ? `${op}(${short})` : short;
 }
 
-/** Formats an input as the object of a verb. An input without a name is called an operation. */
+/** Formats an operation's input as a noun phrase. Uses the word "operation" if it has no name. */
 export function operationPhrase(input: unknown): string {
   const text = operationText(input);
   const isNamed = (fieldOf(input, 'op') ?? fieldOf(input, 'program')) !== undefined;

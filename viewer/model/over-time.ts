@@ -38,7 +38,7 @@ export interface LogOverTime extends Intervals {
   readonly kind: 'log';
   readonly view: LogView;
   readonly moments: readonly LogMoment[];
-  /** For each mark of the view, its value in each interval, or NaN if it is unknown. */
+  /** For each marker of the log, such as the commit index, its value in each interval, or NaN. */
   readonly marks: readonly Float64Array[];
 }
 

@@ -56,13 +56,15 @@ export class LogHistory {
       if (earlier === undefined) this.byIndex.set(index, [entry]);
       else earlier.push(entry);
     }
-    // Drop the runs that were compacted, except the last, which may extend past the base.
+    // `runs` are the sequences of entries with the same group, such as a term. Drop those that a
+    // snapshot has replaced, but keep the one that contains the first entry after the snapshot.
     const first = Math.max(
       0,
       runs.findLastIndex((run) => run.first <= base + 1),
     );
     const left = runs.slice(first);
-    // Most changes only extend the last run, so thousands of moments can share one array.
+    // Most changes only append entries of the same group, which leaves `runs` unchanged. Reuse the
+    // previous array in that case, to save memory.
     const isSame = before !== undefined && isAlike(left, before.runs);
     this.moments.push({ event, base, last, runs: isSame ? before.runs : left });
     this.events.push(event);

@@ -22,7 +22,10 @@ export class RunData {
   readonly event: Uint32Array;
   readonly cause: Uint32Array;
   readonly timeUs: Float64Array;
-  /** This column and the next three hold string IDs, which start at 1. 0 means no value. */
+  /**
+   * The string ID of each record's node. String IDs start at 1, and 0 means no value. The next
+   * three columns hold string IDs too.
+   */
   readonly node: Uint32Array;
   readonly label: Uint32Array;
   readonly from: Uint32Array;
@@ -134,7 +137,9 @@ export class RunData {
     return type.endsWith(REPLY) ? '' : type;
   }
 
-  /** Returns the system's sentence about a `send` record, or `''` if it has none. */
+  /**
+   * Returns the sentence that describes the message of a `send` record, or `''` if there is none.
+   */
   sentenceOf(i: number): string {
     const id = this.sentence[i] as number;
     return id === 0 ? '' : this.words.at(id - 1);

@@ -42,7 +42,7 @@ export interface RunModel {
   readonly marks: readonly Uint32Array[];
   /** For each lane, the times of its {@link marks}. */
   readonly markTimes: readonly Float64Array[];
-  /** For each lane, the marks that are drawn even where the lane is too dense for single events. */
+  /** For each lane, the records such as crashes that are drawn however far the user zooms out. */
   readonly landmarks: readonly Uint32Array[];
   readonly fields: FieldsView | undefined;
   /**
@@ -131,7 +131,8 @@ export function runModel(data: RunData): RunModel {
 }
 
 /**
- * Returns true if a fault affects a node. Of the two sides of a cut, only the smaller one counts.
+ * Returns true if a fault affects a node. For a partition or a cut link, only the nodes on the
+ * smaller side count as affected.
  */
 function affects({ text, nodes }: FaultSpan, id: string): boolean {
   const sides = /^(?:cut|partition) (.* [-|] .*)$/

@@ -14,7 +14,7 @@ const told = (view: string, event: number, node: string, change: unknown) => {
   return { event, timeUs: 10 * event, view, node, change };
 };
 
-/** Event n is at 10 n µs. */
+/** Builds the state rows of a run from partial records. Event n happens at 10 * n µs. */
 function knowledgeOf(
   records: readonly Given[],
   {

@@ -167,7 +167,8 @@ export class NodeFacts {
   private isEndOfLog(node: string, name: string): boolean {
     const all = this.histories.get(node)?.shown ?? [];
     const eventOf = (i: number): number => this.data.event[all[i]?.record ?? -1] ?? -1;
-    // Compare only at the ends of events, because the two may be updated at different points.
+    // Compare the field with the log only after each complete event, because within an event one
+    // may be updated before the other.
     const shown = all.filter(
       ({ fields }, i) => fields[name] !== undefined && eventOf(i) !== eventOf(i + 1),
     );
@@ -228,7 +229,7 @@ export class NodeFacts {
       const history = this.histories.get(node);
       const records = new Set(log.moments.map(({ event }) => this.recordOf(event)));
       for (const { record, changed } of history?.shown ?? []) {
-        // A crash clears all fields, and is recorded with no changed ones.
+        // A record with no changed fields is a crash, which clears all fields.
         const isAbout =
           changed.length === 0 || view.marks.some(({ name }) => changed.includes(name));
         if (isAbout) records.add(record);

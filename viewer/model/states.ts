@@ -100,7 +100,9 @@ export class NodeHistory {
   }
 }
 
-/** Returns the history of each node, from the trace and from the fields that were revealed. */
+/**
+ * Returns the history of each node, from the trace and from the state that the scenario recorded.
+ */
 export function nodeHistories(data: RunData): Map<string, NodeHistory> {
   const histories = new Map<string, NodeHistory>();
   const of = (id: string): NodeHistory => {
@@ -112,7 +114,7 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
   const statuses = new NodeStatuses();
   let next = 0;
   for (let i = 0; i < data.length; i++) {
-    // Fields that were revealed during an event take effect at its last record.
+    // Fields that the scenario recorded during an event take effect at the event's last record.
     const event = data.event[i] as number;
     for (; next < revealed.length && (revealed[next]?.event ?? 0) < event; next++) {
       const { node, change } = revealed[next]!;

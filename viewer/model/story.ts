@@ -46,7 +46,7 @@ export function storyOf(
   return items.toSorted((a, b) => a.timeUs - b.timeUs || a.record - b.record);
 }
 
-/** Adds the lost, duplicated and delayed messages that a failure lists to a story. */
+/** Adds to a run's summary the lost, duplicated and delayed messages that its failure lists. */
 export function withMessageFaults(
   story: readonly StoryItem[],
   failure: Failure | undefined,
@@ -138,7 +138,10 @@ function stateChanges(data: RunData, nodes: ReadonlyMap<string, NodeHistory>): S
   return items;
 }
 
-/** Keeps only the first node of each group that reaches each value of a field. */
+/**
+ * Keeps, for each value of a field such as the commit index, only the line of the first node in
+ * each replica group that reached the value.
+ */
 function firstToReach(
   found: readonly StoryItem[],
   nodes: ReadonlyMap<string, NodeHistory>,

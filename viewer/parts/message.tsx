@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-/** The error page, which is shown if the page's content cannot be. */
+/** The error page, which is shown if the page's data cannot be loaded or displayed. */
 export function Message({ title, text }: { readonly title: string; readonly text: string }): VNode {
   return (
     <main class="message">

@@ -26,7 +26,9 @@ export interface Address {
   /** The cursor, in ms of virtual time. */
   readonly t?: string | undefined;
   readonly view?: string | undefined;
-  /** An encoded {@link SharedRun}. It comes last, so that truncation damages nothing else. */
+  /**
+   * An encoded {@link SharedRun}. It is last in the URL, so a truncated link loses only the run.
+   */
   readonly run?: string | undefined;
 }
 

@@ -22,7 +22,7 @@ const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
 /** A challenge: the task, the checker's verdict on the attempt, and help on request. */
 export function ChallengeCard({ session, activity: { lesson, outcome } }: CardProps): VNode {
   const { title, text, maxMoves, hints, diff, solution, debrief } = lesson.challenge!;
-  // The solution is revealed like one more hint.
+  // The number of hints that the user has revealed. The solution counts as the last hint.
   const [revealed, setRevealed] = useState(0);
   const [showsBug, setShowsBug] = useState(false);
   const { length } = session.userMoves;

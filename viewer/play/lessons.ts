@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
 /** A step plays faster if it would otherwise take longer than this, in seconds. */
 const MAX_STEP_SECONDS = 11;
 
-/** Shows a run from which a new activity starts, so that earlier changes cannot be undone. */
+/** Shows the first run of a lesson, a challenge or free play, and clears the undo history. */
 export async function begin(session: Session, spec: RunSpec, activity: Activity): Promise<boolean> {
   if ((await session.show(spec, activity)) === undefined) return false;
   session.store.set({ undoStack: [], sameUntilUs: undefined });

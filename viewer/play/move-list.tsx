@@ -29,7 +29,7 @@ export function moveText({ player }: Session, move: Move): string {
   return `Request “${offered?.label ?? operationText(move.intent)}”${time}`;
 }
 
-/** The moves that the user has made. */
+/** Lists the user's moves, which are actions such as crashing a node or dropping a message. */
 export function MoveList({ session }: { readonly session: Session }): VNode | null {
   const moves = session.userMoves;
   if (moves.length === 0) return null;

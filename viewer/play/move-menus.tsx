@@ -1,4 +1,4 @@
-/** The menus from which the user makes moves in the cluster view. */
+/** The menus of the cluster view from which the user makes moves, such as crashing a node. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { MessageMove, Move, NodeMove } from '../../harness/live/moves.ts';
@@ -13,7 +13,9 @@ interface MenuProps {
   readonly apply: (move: Move, sentUs?: number) => void;
 }
 
-/** Returns the time of a move at the cursor, in ms. It is after all events that are on screen. */
+/**
+ * Returns the time in ms for a fault that the user injects now: just after all displayed events.
+ */
 export function moveTime({ cursorUs, scene, record }: Player): number {
   const lastUs = scene.model.data.timeUs[record] ?? 0;
   return Math.max(Math.round(cursorUs), lastUs + 1) / 1000;
@@ -105,7 +107,10 @@ export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage 
   );
 }
 
-/** Returns a power of ten that is long for this message, but short for the run. */
+/**
+ * Returns the delay to offer for a message: the shortest of 10, 100 and 1000 ms that is more than
+ * four times the message's latency and more than 1/30 of the run's length.
+ */
 function suggestedDelayMs({ scene }: Player, { flight }: DrawnMessage): number {
   const { data, flights } = scene.model;
   const tookMs = (flights.untilUs[flight]! - flights.fromUs[flight]!) / 1000;

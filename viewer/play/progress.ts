@@ -33,6 +33,6 @@ export function saveProgress(lesson: string, { steps = 0, isSolved = false }: Pr
   try {
     localStorage.setItem(`${KEY}:${lesson}`, JSON.stringify(progress));
   } catch {
-    // The progress then lasts until the page is closed.
+    // Local storage is disabled or full, so the progress lasts only until the page is closed.
   }
 }

@@ -21,7 +21,9 @@ export class Router {
   private readonly session: Session;
   /** The number of addresses that are being opened. The URL is not written meanwhile. */
   private opening = 0;
-  /** The current address without its cursor and view. A change of it adds a history entry. */
+  /**
+   * The current URL without the cursor and the view. A change adds an entry to the browser history.
+   */
   private place = formatAddress({});
   private timer = 0;
 
@@ -86,7 +88,10 @@ export class Router {
     this.place = place;
   }
 
-  /** Returns the address of the activity, with the run if the activity alone does not imply it. */
+  /**
+   * Returns the URL parameters for the current lesson, challenge or free play. They include the
+   * encoded run only if it differs from the run that the activity starts with.
+   */
   private async placeAddress(): Promise<Address> {
     const { state, player } = this.session;
     const { activity, spec, system } = state;

@@ -64,7 +64,7 @@ export class Session {
   private readonly firstView: ViewName;
   private shown: Player | undefined = undefined;
   private loaded: LoadedSystem | undefined = undefined;
-  /** The last run that was not a preview, which is what the next change is compared with. */
+  /** The last run that was not a preview during a drag. The next run is compared with this one. */
   private settled: { readonly data: RunData; readonly spec: RunSpec } | undefined = undefined;
   /** Counts the requested runs, so that the reply to an outdated request is ignored. */
   private requests = 0;
@@ -199,7 +199,9 @@ export class Session {
     return true;
   }
 
-  /** Applies a move, and continues the run from there so that its consequence is on screen. */
+  /**
+   * Applies a user's move, such as a crash, and resumes playback there to show its consequences.
+   */
   async move(move: Move, sentUs?: number): Promise<void> {
     const { spec } = this.state;
     const { player } = this;
@@ -208,7 +210,8 @@ export class Session {
     player.seekTime(
       isMessageMove(move) ? (sentUs ?? player.cursorUs) : Math.round(move.atMs * 1000),
     );
-    // In a challenge the user usually needs several moves in a row, so playback waits.
+    // Stay paused in a challenge whose run still passes, because the user usually needs several
+    // moves in a row.
     const isWaiting =
       this.state.activity.kind === 'challenge' && player.app.head.verdict === 'pass';
     if (!isWaiting && !prefersReducedMotion()) player.play();
@@ -285,7 +288,10 @@ export class Session {
   }
 }
 
-/** A challenge uses its lesson's display names only if both run the same scenario. */
+/**
+ * Returns the display names of nodes. A challenge uses its lesson's names only if both run the same
+ * scenario.
+ */
 function namesOf({
   kind,
   lesson,

@@ -15,7 +15,8 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
   const restart = async (changed: RunSpec): Promise<void> => {
     if (await session.change(changed, FREE_PLAY)) session.player.seekTime(0);
   };
-  // Moves and edits name nodes and messages that a cluster of another size may not have.
+  // Drop the faults and message changes that the user added. They name nodes and messages that a
+  // cluster of another size may not have.
   const { moves: _moves, edits, plan: _plan, ...rest } = spec;
   const { withoutFaults, clients } = edits ?? {};
   const unchanged = { ...rest, edits: { withoutFaults, clients } };

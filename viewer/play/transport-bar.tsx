@@ -5,7 +5,7 @@ import type { Player } from '../cluster/player.ts';
 
 interface TransportProps {
   readonly player: Player;
-  /** The buttons for moves. */
+  /** The buttons with which the user injects faults and sends requests. */
   readonly children: ComponentChildren;
 }
 

@@ -21,11 +21,9 @@ const MAX_MESSAGES = 2500;
 const MAX_UNUSUAL = 600;
 /** If more messages than this are visible, their arrowheads are omitted. */
 const MAX_HEADS = 500;
-/**
- * The minimum width of a lost message's line, in px. `STUB` is the fraction of the distance to the
- * receiver that such a short line covers.
- */
+/** The minimum horizontal length of the line that shows a lost message, in px. */
 const STUB_PX = 10;
+/** The fraction of the distance to the receiver that the short line of a lost message covers. */
 const STUB = 0.42;
 
 /** The line of one message. */

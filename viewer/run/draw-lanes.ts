@@ -19,7 +19,10 @@ export function drawLine({ context, palette, width, laneY }: DiagramFrame, row: 
   context.stroke();
 }
 
-/** Draws a node's strip and its outages. Call it after the messages, so that they stay readable. */
+/**
+ * Draws a node's coloured role strip and the intervals in which it is down or paused. Call it after
+ * drawing the messages, so that their lines do not cover the strip.
+ */
 export function drawLane(diagram: DiagramFrame, row: LaneRow): void {
   const strip = diagram.model.strips[row.lane]!;
   if (row.stripHeight > 0) drawStrip(diagram, strip, topOf(diagram, row) + 4);
@@ -138,7 +141,7 @@ function hatch(
   context.globalAlpha = 1;
 }
 
-/** The maximum number of marks per pixel at which events are drawn individually. */
+/** If a lane has more events per pixel than this, it shows their density instead of each event. */
 const MARKS_PER_PIXEL = 0.35;
 
 /** Draws the events of a lane individually, or as a density plot if there are too many. */

@@ -34,10 +34,12 @@ export function drawLog(diagram: DiagramFrame, log: LogOverTime, band: Band): vo
   drawRange(diagram, range, band);
 }
 
-/** Caches the range of each log view for one frame. */
+/** Caches the visible range of indexes of each kind of log, for the duration of one frame. */
 const ranges = new WeakMap<DiagramFrame, Map<LogView, Range>>();
 
-/** Returns the range that all logs of a view share, so that servers can be compared. */
+/**
+ * Returns one range of indexes for the logs of all servers, so that they are drawn to one scale.
+ */
 function rangeIn(diagram: DiagramFrame, { view }: LogOverTime): Range {
   let known = ranges.get(diagram);
   if (known === undefined) ranges.set(diagram, (known = new Map()));
@@ -74,7 +76,7 @@ function drawEntries(diagram: DiagramFrame, log: LogOverTime, yOf: YOf, lowest: 
     diagram,
     log,
     (i, from, end) => {
-      // Close the gap that skipped changes would leave.
+      // Very short intervals are skipped. Start at the end of the last drawn one, to leave no gap.
       const x = from - lastEnd < MOMENT_PX + 1 ? lastEnd : from;
       lastEnd = end;
       const { base, last, runs } = log.moments[i]!;

@@ -88,12 +88,13 @@ export function drawSpanRow(diagram: DiagramFrame, row: Extract<Row, { kind: 'sp
 
 const hues = new WeakMap<DiagramFrame['model'], Map<string, number>>();
 
-/** Returns the palette index of each kind of span. */
+/** Returns the palette index for each kind of span, which is a bar for work such as a map task. */
 export function spanKinds(model: DiagramFrame['model']): Map<string, number> {
   let kinds = hues.get(model);
   if (kinds === undefined) {
     const marks = new Map(model.data.about.spans.map(({ what, mark }) => [what, mark]));
-    // Sort by mark, so that a group's colour does not depend on which group serves first.
+    // Sort the kinds by their one-character symbols, so that their colours do not depend on the
+    // order in which they occur in the run.
     const sorted = [...marks].toSorted(([, a], [, b]) => (a < b ? -1 : a > b ? 1 : 0));
     hues.set(model, (kinds = new Map(sorted.map(([what], i) => [what, i]))));
   }

@@ -2,9 +2,9 @@ import type { OwnershipView, TableView } from '../../harness/define/view.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
 
-/** The number of rows of a node's table that are initially shown over time. */
+/** The number of rows of a node's table that initially get a row of their own in the timeline. */
 const FIRST_ROWS = 6;
-/** The number of rows that are initially shown over time for a table that belongs to no node. */
+/** Like {@link FIRST_ROWS}, but for a table that describes the whole system instead of one node. */
 const FIRST_COMMON_ROWS = 48;
 
 const LINE_PX = 24;

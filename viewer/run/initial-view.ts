@@ -9,11 +9,9 @@ export const SPEEDS: readonly number[] = [
   100, 1_000, 10_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_000_000, 5_000_000,
 ];
 
-/**
- * The number of messages whose labels fit on one screen. `DISTINCT_MESSAGES` is the number whose
- * lines can still be distinguished.
- */
+/** The maximum number of messages whose labels fit on one screen. */
 export const READABLE_MESSAGES = 16;
+/** The maximum number of messages whose lines can be told apart on one screen. */
 const DISTINCT_MESSAGES = 60;
 
 /** The time that is shown before a violation in a run without messages, in µs. */

@@ -14,7 +14,7 @@ export interface Tracks<T> {
   readonly untilUs: readonly Float64Array[];
 }
 
-/** A span with its times in µs. */
+/** A piece of work, such as a map task, with its start and end times in µs. */
 export interface TimedSpan {
   readonly span: Span;
   readonly fromUs: number;
@@ -41,7 +41,7 @@ type Content = {
 export const SECTION_PX = 24;
 export const STRIP_PX = 14;
 export const TRACK_PX = 17;
-/** The maximum number of tracks in a row. Further intervals overlap on the last track. */
+/** The maximum number of bars that are stacked in one row. Further bars overlap the last line. */
 const MAX_TRACKS = 6;
 const LANE_PX = 52;
 const PLAIN_LANE_PX = 26;
@@ -95,7 +95,9 @@ export interface RowChoices {
   readonly expanded: ReadonlySet<string>;
   /** The table rows that are shown over time. */
   readonly pinned: ReadonlySet<string>;
-  /** True if ownership has one row per owner instead of one row per item. */
+  /**
+   * True to show one row per owner, such as a shard group. False for one per item, such as a shard.
+   */
   readonly isByOwner: boolean;
 }
 

@@ -16,7 +16,7 @@ import { rowsOf, type Row, type RowChoices } from './rows.ts';
 import type { RunState, Tab } from './run-state.ts';
 import { summarizeRun, type RunSummary } from './run-summary.ts';
 
-/** If the window contains more messages than this, visiting a record zooms in on it. */
+/** Jumping to a trace record also zooms in if more messages than this are visible. */
 const MAX_IN_SIGHT = 300;
 
 /** The state fields that the rows of the diagram depend on. */
@@ -149,7 +149,7 @@ export class RunApp extends App<Row> {
     return this.rowsNow;
   }
 
-  /** The story after filtering and folding. */
+  /** The lines of the run's summary (the Story tab), after filtering and folding. */
   get story(): readonly StoryLine[] {
     const { hiddenKinds, unfolded } = this.state;
     return foldStory(this.model.story, hiddenKinds, unfolded);

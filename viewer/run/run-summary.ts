@@ -8,7 +8,7 @@ import { rowParts, type RowParts } from './rows.ts';
 
 /** The values that the timeline page computes once per run. */
 export interface RunSummary {
-  /** The time axis to scale, and the one on which idle gaps are shortened. */
+  /** The two time axes: `even` is drawn to scale, and `short` has its idle gaps shortened. */
   readonly axes: { readonly even: Axis; readonly short: Axis };
   readonly head: Head;
   readonly shades: readonly TimeWindow[];

@@ -1,4 +1,7 @@
-/** The maximum duration of a frame in seconds, so that a hidden page resumes where it was. */
+/**
+ * The most playback time that one frame can advance, in seconds. Without a limit, playback would
+ * jump ahead when a hidden browser tab becomes visible again.
+ */
 const LONGEST = 0.1;
 
 /** Calls `go` before each frame with the seconds since the previous one, until it returns false. */

@@ -21,7 +21,7 @@ export function placeGraph({ vertices, edges }: Graph): PlacedGraph {
   const columns = new Map<string, number>();
   const columnOf = (id: string): number => {
     if (!columns.has(id)) {
-      // While its predecessors are visited, a vertex counts as being before the first column.
+      // Store -1 before visiting the predecessors, so that the recursion ends if there is a cycle.
       columns.set(id, -1);
       const after = (incoming.get(id) ?? []).map(({ from }) => columnOf(from) + 1);
       columns.set(id, byId.get(id)!.column ?? Math.max(0, ...after));
@@ -74,9 +74,9 @@ export function placeTree(
 }
 
 /**
- * Returns the levels of a tree by importance: the last one, those of marked items, those before and
- * after a fork, those of the tips, those of items with a detail, and then the others. Deeper levels
- * come first among equals.
+ * Ranks the levels of a tree, to decide which to keep if not all fit. The order is: the deepest
+ * level, levels with a marked item, levels just before or after a fork, levels with a leaf, levels
+ * with an item that has a detail text, and the rest. Ties go to the deeper level.
  */
 function chooseLevels(
   vertices: readonly PlacedVertex[],

@@ -33,7 +33,10 @@ export function TreePanel(props: PanelProps<Tree>): VNode {
   return <Boxes {...props} content={isNarrow ? deep : placeTree(content, columns, marked)} />;
 }
 
-/** The geometry of a graph. In its boxes, `x` runs along the levels and `y` across them. */
+/**
+ * The layout of a graph. In the box of a vertex, `x` is the direction from one level to the next,
+ * and `y` is the position within a level.
+ */
 interface Geometry {
   /** True if the levels run from top to bottom, so that `x` and `y` are swapped on screen. */
   readonly isVertical: boolean;

@@ -123,8 +123,9 @@ function Row({ row: { id, bars = [], marks = [] }, xOf, nowMs, width, named }: R
 }
 
 /**
- * A panel's content changes only at events, so an idle run can leave its fixed range behind. The
- * bars that move with the cursor would then be off the axis, so only their rows are returned.
+ * Returns the content to draw at `nowMs`. A panel's time range is updated only at events, so the
+ * cursor can move past it while the run is idle. In that case, this drops the range and keeps only
+ * the rows whose bars move with the cursor, so that those bars stay visible.
  */
 function currentPartOf(content: TimeIntervals, nowMs: number): TimeIntervals {
   const moving = content.rows.filter(({ bars = [] }) => bars.some(({ isRelative }) => isRelative));
