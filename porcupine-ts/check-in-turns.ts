@@ -16,9 +16,9 @@ import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
 
 /**
- * A linearizability check that pauses regularly, so that its caller can enforce a time limit. It
- * yields the number of search steps so far, if it is searching. Pass a reason to `next` to stop the
- * check early.
+ * A linearizability check in the form of a generator. It pauses regularly, so that its caller can
+ * enforce a time limit. It yields the number of search steps so far, or undefined outside a search.
+ * To stop the check early, pass a reason such as `time` to `next`.
  */
 export type CheckInTurns<I, O> = Generator<
   number | undefined,
@@ -45,8 +45,8 @@ export function* checkInTurns<S, I, O>(
     if (decision !== undefined) stopped = yield;
     if (findings.settled || stopped !== undefined) break;
   }
-  // Replace the parts in place, because `findings` holds the same array and must see the simplified
-  // parts.
+  // Simplify each undecided part of the history (such as one key) before it is searched. Modify
+  // `parts` in place, because `findings` holds the same array and must see the simplified parts.
   for (const number of undecided) parts[number] = simplifyPart(model, parts[number]!);
   let steps = 0;
   if (!findings.settled && stopped === undefined) {

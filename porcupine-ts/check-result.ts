@@ -22,13 +22,16 @@ export interface CheckResult<I, O> {
    * operation. 0 if exact algorithms decided every partition.
    */
   readonly steps: number;
-  /** Number of independent parts. */
+  /** The number of independent partitions, such as keys, that the history was split into. */
   readonly partitions: number;
   /** Number of operations, pending ones included. */
   readonly operations: number;
   /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
-  /** Describes a part that the search did not finish. Set only if the verdict is `unknown`. */
+  /**
+   * Shows why the search was expensive for one partition (such as one key) that it did not finish.
+   * Set only if the verdict is `unknown`.
+   */
   readonly bottleneck?: Bottleneck;
   /** The first violation found. Set if and only if the verdict is `illegal`. */
   readonly violation?: Violation<I, O>;
@@ -38,11 +41,14 @@ export interface CheckResult<I, O> {
    * their effect is needed.
    */
   readonly linearization?: readonly (readonly number[])[];
-  /** The result for each part, in order of first appearance. Only set with the `verbose` option. */
+  /**
+   * The result for each partition (such as each key), in order of first appearance in the history.
+   * Set only with the `verbose` option.
+   */
   readonly parts?: readonly PartResult<I, O>[];
 }
 
-/** The properties of a part that determine how expensive its search is. */
+/** The properties of one partition, such as one key, that determine the cost of its search. */
 export interface Bottleneck {
   /** The partition key. Undefined if the model does not partition. */
   readonly partition: string | undefined;
@@ -55,11 +61,14 @@ export interface Bottleneck {
   readonly states: number;
   /** True if the model's states filled more than half of the search's memory limit. */
   readonly hasLargeStates: boolean;
-  /** The indices of two operations with the same `Model.writtenValue`, if there are any. */
+  /**
+   * The indices of two operations that wrote the same value (see `Model.writtenValue`), or
+   * undefined if all values are unique. A repeated value can rule out the fast exact algorithms.
+   */
   readonly duplicate: readonly [number, number] | undefined;
 }
 
-/** The result of a verbose check for one part. */
+/** The result of a verbose check for one part (partition) of the history, such as one key. */
 export interface PartResult<I, O> {
   /** The partition key. Undefined if the model does not partition. */
   readonly key: string | undefined;
@@ -84,7 +93,7 @@ export interface Violation<I, O> {
   readonly partition: string | undefined;
   /** Number of operations in the illegal partition. */
   readonly partitionOperations: number;
-  /** Index of the operation to look at first. */
+  /** The history index of the operation that exposes the violation, such as a stale read. */
   readonly index: number;
   readonly operation: Operation<I, O>;
   /** Indices of all operations that the reason refers to, including `index`. */
@@ -101,10 +110,12 @@ export interface Violation<I, O> {
 }
 
 /**
- * The point at which the search for a linearization got stuck. No legal order exists for the
- * operations that returned up to and including the violation's `operation`, whatever the operations
- * still in progress did. Without that operation a legal order exists, unless the model uses
- * `deadStates`. Start by looking at that operation and those concurrent with it.
+ * The point at which the search for a linearization got stuck, which is the return of the
+ * violation's `operation`.
+ *
+ * The operations that had returned by then, including that one, have no legal order, whatever the
+ * operations still in progress did. Without that operation a legal order exists, unless the model
+ * uses `deadStates`. To find the bug, start with that operation and those concurrent with it.
  */
 export interface Attempt {
   /**

@@ -113,7 +113,7 @@ describe('many concurrent operations', () => {
       { op: 'get', key: 'x' },
       { value: `v${version}`, version, err: 'OK' },
     );
-  /** Concurrent puts of every version, plus a client that observes each version. */
+  /** Builds `count` concurrent puts, one per version, and a client that observes each version. */
   const history = (count: number): VersionedKvOperation[] =>
     Array.from({ length: count }, (_, version) => [
       put(version, version, 9999 - version),

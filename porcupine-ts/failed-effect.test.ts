@@ -14,7 +14,10 @@ const done = (clientId: string, at: number, input: CasRegisterInput, output = {}
 const write = (clientId: string, at: number, value: number): Cas =>
   done(clientId, at, { op: 'write', value });
 
-/** Returns the client whose failed operation is blamed for the 5 that is read at the end. */
+/**
+ * Adds the failed operations to a history that ends with an unexplained read of 5. Returns the
+ * client of the failed operation that the checker identifies as the source of that value.
+ */
 function blamed(...failed: readonly Cas[]): unknown {
   const history = [write('a', 0, 1), done('b', 100, { op: 'read' }, { value: 5 })];
   const { violation } = checkOperations(casRegisterModel, history);

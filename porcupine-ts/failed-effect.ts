@@ -30,7 +30,8 @@ export function effectOfFailed<S, I, O>(
 }
 
 /**
- * Adds the failed operations as pending ones, and returns those that a linearization uses, if any.
+ * Checks the history again with the failed operations added as pending ones. Returns the failed
+ * operations that take effect in the resulting linearization, if there is one.
  */
 function neededOperations<S, I, O>(
   model: Model<S, I, O>,

@@ -19,12 +19,12 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
 
 /**
- * A verbose check shows how far an illegal part can be linearized. If an exact algorithm gave the
- * verdict, the general search runs for this many steps (about 10 ms) to find that out.
+ * A verbose check shows the longest legal order of each illegal partition. Exact algorithms do not
+ * compute that order, so the general search runs for this many steps (about 10 ms) to find it.
  */
 const STEPS_TO_SHOW = 200_000;
 
-/** The result so far for one part. */
+/** The result so far for one part of the history, such as one key. */
 type Finding<I, O> = Pick<PartResult<I, O>, 'verdict' | 'violation' | 'partialLinearizations'>;
 
 /** Collects the results for the parts of a history during a check. */

@@ -226,7 +226,8 @@ class StateTexts<S> {
   numberOf(state: S): number {
     if (this.left < 0) return -1;
     const text = describeState(this.model, state);
-    // Charge a repeated state to the limit too, because formatting it also takes time.
+    // A state that was seen before counts towards the character limit too. The limit then also
+    // bounds the time that is spent on formatting states.
     this.left -= text.length;
     const number = this.numbers.get(text) ?? this.numbers.size;
     this.numbers.set(text, number);

@@ -22,12 +22,12 @@ describe('a model that breaks its contract is reported', () => {
   test('results that change between calls', () => {
     let calls = 0;
     const model: Model<number, string, number> = {
-      name: 'moody',
+      name: 'flaky',
       init: () => 0,
       step: (state) => (calls++ < 2 ? state + 1 : ILLEGAL),
     };
     expect(() => checkOperations(model, one)).toThrow(
-      'model moody: step returned different results for the same arguments',
+      'model flaky: step returned different results for the same arguments',
     );
   });
 
@@ -59,19 +59,19 @@ describe('a model that breaks its contract is reported', () => {
   });
 
   test('results that change, with an illegal or unknown verdict', () => {
-    // Every state is new, and a step is only legal in the first few calls.
-    const moody = (): Model<number, string, number> => {
+    // A model that is not deterministic: `step` accepts its first two calls and rejects all others.
+    const flaky = (): Model<number, string, number> => {
       let calls = 0;
       return {
-        name: 'moody',
+        name: 'flaky',
         init: () => 0,
         step: (state) => (calls++ < 2 ? state + 1 : ILLEGAL),
       };
     };
     const three = [...one, done(1, 4, 5, 'c', 0)];
     for (const options of [{}, { maxSteps: 2 }, { verbose: true }]) {
-      expect(() => checkOperations(moody(), three, options)).toThrow(
-        'model moody: step returned different results for the same arguments',
+      expect(() => checkOperations(flaky(), three, options)).toThrow(
+        'model flaky: step returned different results for the same arguments',
       );
     }
   });

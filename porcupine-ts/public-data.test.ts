@@ -20,7 +20,7 @@ const folder = new URL('../../shared/data/porcupine/', import.meta.url);
 const present = fs.existsSync(new URL('manifest.json', folder));
 const files: readonly DataFile[] = present ? readManifest() : [];
 
-/** Several times what the hardest file needs. */
+/** The search step limit for each file. It is several times what the hardest file needs. */
 const maxSteps = 2_000_000;
 
 const readers: Readonly<Record<string, { format: HistoryFormat; model: string }>> = {

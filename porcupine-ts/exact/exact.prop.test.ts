@@ -14,10 +14,13 @@ import type { FaultyWorkload } from '../testing/workloads.ts';
 
 const histories = 10 * fc.readConfigureGlobal().numRuns!;
 
-/** Minimum counts out of 2,500 histories, which ensure that the comparison is meaningful. */
-interface Least {
+/**
+ * The minimum number of the 2,500 generated histories that must fall into each category. With
+ * fewer, the comparison of the algorithms would prove little.
+ */
+interface MinimumCounts {
   readonly illegal: number;
-  /** Histories that were decided without any search. */
+  /** The minimum number of histories that an exact algorithm must decide without any search. */
   readonly exact: number;
 }
 
@@ -72,7 +75,7 @@ function suspiciousHistory<S, I extends { readonly op: string }, O>(
 
 function agreement<S, I extends { readonly op: string }, O>(
   workloadOf: () => FaultyWorkload<S, I, O>,
-  least: Least,
+  least: MinimumCounts,
 ): void {
   const counts = { ok: 0, illegal: 0, unknown: 0, exact: 0 };
   fc.assert(
@@ -114,7 +117,7 @@ function expectEvidence<S, I, O>(
 const one = { keys: 1, values: 3 };
 const two = { keys: 2, values: 3 };
 const value = (nth: number): string => `v${nth}`;
-/** Strings of which some are prefixes or concatenations of others. */
+/** Returns the n-th value to write. Some values are prefixes or concatenations of others. */
 const overlapping = (nth: number): string =>
   ['a', 'b', 'ab', 'ba', 'c', 'cab', 'd'][nth] ?? `<${nth}>`;
 const separate = (nth: number): string => `<${nth}>`;

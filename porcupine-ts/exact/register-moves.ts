@@ -11,9 +11,9 @@ import type { ValueEffect } from './unique-values.ts';
  */
 interface Block {
   /**
-   * The sort key of this group of operations. It is 2t + 1 if its write takes effect at time t. It
-   * is 2t if the write was later inserted just before another write at time t, so that it sorts
-   * first.
+   * The sort key of this group of operations. It is 2t + 1 if the group's write takes effect at
+   * time t. If the search inserts a group just before an existing write at time t, the new group
+   * gets the key 2t, so that it sorts first.
    */
   readonly rank: number;
   /** Index of the write that comes first in this group, or -1 for the register's initial value. */
@@ -53,9 +53,9 @@ export interface Candidate {
    */
   readonly score: number;
   /**
-   * Breaks ties between candidates, where higher is better. Some compare-and-sets that are not in
-   * the order yet can still be inserted at an earlier point. This is the sum of their latest such
-   * times.
+   * A tie-breaker between candidate orders, where higher is better. It measures how much freedom
+   * the search has left: for each compare-and-set that is not in the order yet, it adds the latest
+   * time at which that operation could still be inserted into the existing order.
    */
   readonly lateness: number;
   /**
@@ -71,7 +71,10 @@ export interface Candidate {
  */
 const MAX_CHAIN = 3;
 
-/** The maximum number of earlier writes that a candidate remembers for later insertions. */
+/**
+ * The maximum number of earlier writes after which the search may still insert an operation. A
+ * candidate order forgets older writes.
+ */
 const MAX_RECENT = 128;
 
 /** Generates the ways in which a {@link Candidate} can be extended. */
@@ -142,8 +145,9 @@ export class RegisterMoves {
     const found = [current, ...recent]
       .filter((block) => block.value === value && chain.every((each) => callAt[each]! < block.end))
       .map((block) => this.extend(candidate, block, chain));
-    // If several writes have this value, use the one that returns first. `write` is the choice for
-    // the current time, and `earlyWrite` the choice for an insertion into the past.
+    // Choose a write that supplies the needed value. If several do, prefer the one that returns
+    // first. `write` is chosen among all of them. `earlyWrite` is chosen among those that were
+    // called early enough to be inserted before the latest write in the order.
     let [write, earlyWrite]: (number | undefined)[] = [];
     const sooner = (a: number | undefined, b: number): number =>
       a === undefined || returnAt[b]! < returnAt[a]! ? b : a;

@@ -121,8 +121,9 @@ function beamSearch(
 }
 
 /**
- * Sorts candidates from the most to the least promising. Drops a candidate if a better one has the
- * same hash and at least as much freedom to insert operations (`lateness`).
+ * Sorts candidate orders from the most to the least promising, and removes redundant ones. A
+ * candidate is redundant if a better one is equivalent to it (has the same `hash`) and leaves at
+ * least as much freedom to insert operations (`lateness`).
  */
 function distinct(candidates: Candidate[]): Candidate[] {
   const latenessOf = new Map<number, number>();

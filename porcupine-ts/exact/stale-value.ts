@@ -12,17 +12,19 @@ interface Observation {
 }
 
 /**
- * A placeholder that differs from every value. It is recorded as the value that a successful
- * compare-and-set observed. A change from 1 to 2, for example, saw both values, so it saw a value
- * other than x for every x.
+ * A placeholder for the value that a successful compare-and-set observed. A compare-and-set from 1
+ * to 2 shows that the register held two different values. Whatever value a later read returns, the
+ * register therefore held another one, so this placeholder is unequal to every value.
  */
 const ANOTHER = Symbol('another value');
 
 /**
- * Looks for a stale read. For example, one operation observes 1, a later operation observes 2, and
- * no write of 2 is in progress from the first one's call to the second one's return. A stale read
- * proves that the history is not linearizable, even if values repeat. Returns undefined if there is
- * no stale read, in which case the history may still be illegal.
+ * Looks for a stale read, which is a read of a value that had already been replaced. For example,
+ * operation A observes 1, and a later operation B observes 2. B is stale if no write of 2 was in
+ * progress at any time from A's call to B's return.
+ *
+ * A stale read proves that the history is not linearizable, even if values repeat. Returns
+ * undefined if there is no stale read, in which case the history may still be illegal.
  */
 export function findStaleValue<I, O>(
   part: Part<I, O>,
@@ -31,12 +33,15 @@ export function findStaleValue<I, O>(
 ): Decision | undefined {
   const effects = part.operations.map(effectOf);
   const { entries, operationCount, callAt, returnAt } = part.timeline;
-  /** For each value, the time at which its last write returns. Only writes called so far count. */
+  /**
+   * For each value, the latest return time among the writes of that value that have been called so
+   * far. The initial value counts as written at time -1.
+   */
   const writtenUntil = new Map<unknown, number>([[initial, -1]]);
   const observations = new LatestObservations();
   /**
-   * For each in-progress operation, the latest operation that finished before it was called and
-   * observed a different value.
+   * Maps each operation X that is in progress to the latest operation that returned before X was
+   * called and that observed a different value than X did.
    */
   const before = new Map<number, Observation>();
   for (const entry of entries) {
@@ -71,8 +76,8 @@ function observedValueOf(effect: ValueEffect): unknown {
 }
 
 /**
- * Finds the latest-called operation that observed anything other than a given value. Two entries
- * are enough: the latest observation, and the latest one whose value differs from that one's.
+ * Given a value, finds the latest-called operation that observed a different value. It stores only
+ * two observations: the latest one, and the latest one that has another value than the first.
  */
 class LatestObservations {
   private last: Observation | undefined;

@@ -107,8 +107,9 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 
   /**
-   * Returns true for a compare-and-set that may have failed although the register held its expected
-   * value at some point. This algorithm cannot order such an operation.
+   * Returns true for a compare-and-set that failed or may have failed, if the register held its
+   * expected value at some point. The operation is then legal only at certain times, and this
+   * algorithm cannot choose among them.
    */
   private mayConstrain(effect: ValueEffect): boolean {
     if (effect.kind !== 'cas' || effect.held === true) return false;

@@ -34,7 +34,7 @@ const explained = (
 describe('describeMinimal', () => {
   const stale = [write('w', 0, 1, 'a'), write('w', 2, 5, 'b'), read('reader', 7, 9, 'a')];
 
-  test('lists the core with bars, timestamps and clients, and counts the rest', () => {
+  test('lists the contradicting operations with their details, and counts the rest', () => {
     expect(explained(stale)).toEqual([
       'These 3 results contradict each other:',
       '               operation  client  when',
@@ -95,7 +95,7 @@ describe('describeMinimal', () => {
     ]);
   });
 
-  test('lists only the last operations of a large core, without bars', () => {
+  test('lists only the last operations of a large contradiction, without bars', () => {
     const adds = Array.from({ length: 31 }, (_, i) =>
       done<CounterInput, CounterOutput>('c', 10 * i, 10 * i + 5, { op: 'add', delta: 1 }, {}),
     );

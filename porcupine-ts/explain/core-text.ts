@@ -17,7 +17,7 @@ export interface DescribeMinimalOptions {
 const MAX_DRAWN = 8;
 /** The maximum number of contradicting operations to list. The last ones are shown. */
 const MAX_LISTED = 20;
-/** Longer descriptions are shortened in the middle. */
+/** The maximum length of an operation's description. Longer ones are shortened in the middle. */
 const MAX_CHARACTERS = 160;
 /** If any timestamp is this large, all are shown relative to the first call. */
 const MAX_PLAIN_TIMESTAMP = 1_000_000;

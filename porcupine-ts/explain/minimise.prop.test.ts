@@ -102,7 +102,8 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
       illegal++;
       const minimal = minimise(model, history, violation);
       expect(minimal.isMinimal).toBe(true);
-      // A mutated input is wrong with or without its result, so the report need not list that
+      // The report must list the operation whose result was corrupted. Workloads with `confuse` are
+      // exempt: they corrupt an input instead, which can cause a violation regardless of its
       // result.
       if (workload.confuse === undefined) expect(minimal.core).toContain(fault);
       expectMinimal(model, history, minimal);
@@ -113,7 +114,7 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
   expect(illegal).toBeGreaterThan(10);
 }
 
-describe('the core is illegal, is minimal, and contains the planted error', () => {
+describe('the reported operations are illegal, are minimal, and contain the planted error', () => {
   test('versioned-kv', () => minimalCores(workloads.versionedKv(twoKeys)));
   test('versioned-kv-lab', () => minimalCores(workloads.versionedKv(twoKeys, 'lab')));
   test('lock', () => minimalCores(workloads.lock(twoKeys)));
@@ -147,7 +148,7 @@ test('hundreds of operations are reduced to the few that matter', () => {
   expect(sizes.toSorted((a, b) => a - b)[sizes.length >> 1]).toBeLessThanOrEqual(3);
 });
 
-test('an exhausted budget gives a larger core that is marked as not minimal', () => {
+test('an exhausted budget gives a larger contradiction that is marked as not minimal', () => {
   const workload = workloads.register({ keys: 1, values: 1000 });
   const legal = closedLoop(workload, { operations: 200, clients: 5 }, randomSource(1));
   const last = { clientId: 'last', call: 1e6, return: 1e6, input: { op: 'read', key: 'k0' } };

@@ -53,11 +53,13 @@ export interface MinimalHistory<I, O> {
 
 /** The default of {@link MinimiseOptions.maxSteps}. */
 const MAX_STEPS = 2_000_000;
-/** Minimum step limit for the search in one trial. */
+/**
+ * Each attempt to prove a smaller contradiction (a trial) may take at least this many search steps.
+ */
 const TRIAL_STEPS_MIN = 25_000;
 /**
- * A trial may take this many times as many steps as the first trial, because pending operations
- * slow the search.
+ * Each attempt to prove a smaller contradiction (a trial) may take this many times as many search
+ * steps as the first attempt. Later attempts have more pending operations, which slow the search.
  */
 const TRIAL_FACTOR = 4;
 /**
@@ -66,9 +68,9 @@ const TRIAL_FACTOR = 4;
  */
 const WINDOW_FIRST = 4;
 /**
- * If the range of operations around the violation grows beyond this size, it is not reduced. Such a
- * violation usually depends on most of the operations: for example, an element is lost only if none
- * of the dequeues returned it.
+ * The maximum number of operations that the minimiser tries to reduce. If a violation needs more,
+ * it usually depends on most of them. For example, proving that a queue lost an element needs the
+ * result of every dequeue.
  */
 const MAX_WINDOW = 10_000;
 
@@ -194,8 +196,9 @@ class Trials<I, O> {
   private trialSteps = Infinity;
   private readonly statesBefore: StatesBefore<unknown, I, O>;
   /**
-   * True if the last trial that found a contradiction started from the states that the earlier
-   * operations can have produced, instead of treating those operations as pending.
+   * Records how the latest contradiction was proved. True if the operations that returned before it
+   * were replaced by the set of states that they can produce. False if they were treated as
+   * pending.
    */
   private hasStart = false;
 
@@ -208,8 +211,9 @@ class Trials<I, O> {
   }
 
   /**
-   * Returns the timeline position up to which the last successful trial replaced the completed
-   * operations with the states that they can produce. Returns 0 if it replaced none.
+   * Returns the time before which the latest proof of a contradiction ignored the order of the
+   * operations, and considered only the states that they can produce. The time is the first call
+   * among `kept`, as a position in the timeline. Returns 0 if the proof did not use this shortcut.
    */
   startOf(kept: readonly number[]): number {
     return this.hasStart ? this.firstCall(kept) : 0;

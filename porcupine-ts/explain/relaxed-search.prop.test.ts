@@ -13,7 +13,7 @@ const histories = 1000;
 const oneKey = { keys: 1, values: 3 };
 
 /** Generates a short one-key history with many pending operations and one possibly wrong result. */
-function doubtful<S, I, O>(workload: FaultyWorkload<S, I, O>, seed: number): Operation<I, O>[] {
+function drawHistory<S, I, O>(workload: FaultyWorkload<S, I, O>, seed: number): Operation<I, O>[] {
   const random = randomSource(seed);
   const options = { operations: 4 + random.below(4), clients: 3, pendingPercent: 40 };
   const legal = closedLoop(workload, options, random);
@@ -29,7 +29,7 @@ function agreement<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
   let illegal = 0;
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => {
-      const operations = doubtful(workload, seed);
+      const operations = drawHistory(workload, seed);
       const timeline = buildTimeline(operations);
       const part = { key: '', operations, indices: Int32Array.from(operations.keys()), timeline };
       const { isIllegal } = searchRelaxed(workload.model, part, Infinity);

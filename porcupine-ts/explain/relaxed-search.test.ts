@@ -28,7 +28,8 @@ test('visiting many candidates counts towards the step limit', () => {
     return { clientId: index, call: 0, return: 1, input: { op: 'add', delta: 1 } as const };
   });
   const { model, asked } = counting(counterModel);
-  // There are half a million pairs of a return and an operation in progress at it.
+  // All 1,000 operations overlap, so listing the operations in progress at each return visits half
+  // a million entries. That alone exceeds the limit of 7,000 steps.
   expect(searchRelaxed(model, partOf(adds), 7000)).toEqual({ isIllegal: false, steps: 7000 });
   expect(asked()).toBe(0);
   searchRelaxed(model, partOf(adds), 9000);
@@ -54,7 +55,8 @@ test('used pending operations and long states count towards the step limit', () 
     searchRelaxed(model, partOf<string, string>([...calls, last]), 2000);
     return asked();
   };
-  // With short states, each of the 500 calls is used once.
+  // With short states, the step limit allows hundreds of calls of the model. With states of
+  // thousands of characters, it allows far fewer.
   expect(askedWithin('a')).toBeGreaterThan(200);
   expect(askedWithin('a'.repeat(1000))).toBeLessThan(100);
 });

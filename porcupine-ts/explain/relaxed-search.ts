@@ -19,8 +19,8 @@ export interface RelaxedOutcome {
 /** A state of the search: the operations that are placed in the order, and the model's state. */
 interface Configuration {
   /**
-   * The number of operations, counted in return order, up to the first one that is not in the order
-   * yet.
+   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
+   * whose operations have all been placed in the order.
    */
   readonly front: number;
   /**
@@ -29,7 +29,10 @@ interface Configuration {
    */
   readonly ahead: bigint;
   readonly state: number;
-  /** The pending operations that have taken effect, as sorted indices into `classes`. */
+  /**
+   * The pending operations that have taken effect. Operations with equal inputs are
+   * interchangeable, so each is stored as the index of its group in `classes`. The list is sorted.
+   */
   readonly used: readonly number[];
 }
 
@@ -103,7 +106,8 @@ class RelaxedSearch<S, I, O> {
   run(maxSteps: number): RelaxedOutcome {
     const { returnedCount } = this.part.timeline;
     this.offer({ front: 0, ahead: 0n, state: INITIAL_STATE, used: [] });
-    // The loop also visits layers that are added while it runs.
+    // Explore the search states in order of how many pending operations they use (one layer per
+    // count). The loop also visits layers that are added while it runs.
     for (const layer of this.layers) {
       for (let next = layer.pop(); next !== undefined; next = layer.pop()) {
         if (next.front === returnedCount || this.steps > maxSteps) {
@@ -144,8 +148,8 @@ class RelaxedSearch<S, I, O> {
 
   private placeReturned({ front, ahead, state, used }: Configuration): void {
     const { byReturn } = this.part.timeline;
-    // Candidates are queued from the latest return to the earliest. The last one queued is explored
-    // first, so the search starts with the operation that returned earliest.
+    // Queue the possible next operations from the latest return to the earliest. The search
+    // explores the last one queued first, so it starts with the operation that returned earliest.
     for (const rank of this.candidates(front)) {
       const operation = byReturn[rank]!;
       if (this.readOnly[operation] === 1 || isPlaced(ahead, rank - front)) continue;
@@ -186,8 +190,9 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Returns the operations that can be placed once the first `front` operations to return have
-   * been, as indices into `Timeline.byReturn`.
+   * Returns the operations that real-time order allows next, given that the first `front`
+   * operations to return are already in the order. Both `front` and the results index
+   * `Timeline.byReturn`.
    */
   private candidates(front: number): readonly number[] {
     return this.candidatesAt[front] ?? [];

@@ -3,9 +3,9 @@ import type { Part } from '../history/partition.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { contentKeyIfAny } from '../search/content-key.ts';
 
-/** Maximum number of states to enumerate. */
+/** The maximum number of possible states to enumerate. With more, the enumeration gives up. */
 const MAX_STATES = 64;
-/** Maximum number of distinct inputs to consider. */
+/** The maximum number of distinct inputs to apply. With more, the state enumeration gives up. */
 const MAX_INPUTS = 64;
 
 /**

@@ -21,7 +21,10 @@ const INTEGER = /^[+-]?\d+[MN]?$/;
 const FLOAT = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/;
 /** Matches the next string or brace of a JSON object. */
 const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
-/** Matches a string that would look like a map key of another type unless it is quoted. */
+/**
+ * Matches a string that could be mistaken for another type when it is used as a map key, such as
+ * "1", ":a" or "true". Such a key keeps its quotes.
+ */
 const AMBIGUOUS_KEY = /^(?:[-\d:[{"\\]|(?:true|false|null)$)/;
 const ESCAPES: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' };

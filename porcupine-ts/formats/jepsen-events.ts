@@ -114,8 +114,9 @@ function* jsonEvents(text: string): Generator<JepsenEvent, void> {
 function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[] {
   const events: JepsenEvent[] = [];
   /**
-   * A description of the text that a line which is not an event would belong to, for the warning.
-   * While this is undefined, such a line is an error.
+   * Describes what the next non-event line would be part of, such as a multi-line error message.
+   * The parser skips such a line and puts this description in a warning. If this is undefined, a
+   * non-event line is a parse error.
    */
   let context: string | undefined;
   let skipped: { line: number; lastLine: number; message: string } | undefined;

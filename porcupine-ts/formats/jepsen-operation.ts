@@ -19,8 +19,8 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Models whose reads return a list of values. */
 const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
 /**
- * The functions of the built-in models whose `:ok` event holds a result. For all others, Jepsen
- * repeats the argument in that event.
+ * The operations of the built-in models for which Jepsen's `:ok` event contains a result. For all
+ * other operations, the `:ok` event only repeats the argument of the call.
  */
 const VALUE_RETURNING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
 /** The short name of each kind of transaction step, by every spelling in Elle and Knossos. */

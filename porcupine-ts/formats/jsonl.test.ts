@@ -94,7 +94,7 @@ describe('annotations', () => {
   });
 });
 
-test('times are kept in addition to sequence numbers', () => {
+test('times are stored in addition to sequence numbers', () => {
   const timed = { ...line, invokedUs: 1000, completedUs: 2500 };
   expect(parseJsonl(file(timed), model)).toMatchObject([
     { call: 1, return: 2, metadata: { invokedUs: 1000, completedUs: 2500 } },

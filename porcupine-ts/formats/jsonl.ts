@@ -155,8 +155,8 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
-  // Limit the depth only if the model has no `validate`. A model that has one ignores unknown
-  // fields, so their depth does not matter.
+  // Reject deeply nested values only if the model has no `validate` function. Otherwise `validate`
+  // checks the fields that the model uses, and the depth of the remaining fields does not matter.
   if (model.validate === undefined && isNestedDeeper([input, output], MAX_DEPTH + 1)) {
     throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
   }

@@ -33,19 +33,21 @@ export function operationOf(kvLine: KvLine): VersionedKvOperation {
 /** Matches one JSON token. A string followed by a colon is a field name. */
 const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
 /**
- * The JSON strings that a line's regular expression contains literally. All other strings are
- * captured.
+ * When a regular expression is built from an example line, these JSON strings must match exactly.
+ * Every other string value in the line becomes a capture group.
  */
 const KINDS = ['"ok"', '"get"', '"put"'];
 /**
- * Matches and captures a JSON string. V8 stores a long match as a slice of the file's text, which
- * takes less memory than the parsed line would.
+ * Matches and captures a JSON string without escapes. V8 stores a long capture as a slice of the
+ * file's text instead of copying it, which saves memory.
  */
 const TEXT = '"([^"\\\\\\u0000-\\u001f]*)"';
 const COUNT = '(0|[1-9]\\d{0,14})';
 const ERROR = /^"(?:OK|Err\w+)"$/;
 
-/** The capture group number of each field. */
+/**
+ * For each field of a history line, the number of the regular expression group that captures it.
+ */
 interface Places {
   readonly id: number;
   readonly client: number;
@@ -109,8 +111,8 @@ class LineShape {
 }
 
 /**
- * Limits on the example lines from which regular expressions are built: their number, and the
- * length of each.
+ * For speed, the parser builds regular expressions from example lines. These constants limit
+ * the number of examples and the length of each.
  */
 const MAX_EXAMPLES = 16;
 const EXAMPLE_LENGTH_MAX = 1000;

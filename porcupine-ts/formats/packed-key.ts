@@ -14,7 +14,8 @@ import { type KvLine, operationOf } from './kv-line.ts';
 const ERRORS: readonly KvLine['err'][] = ['OK', 'ErrNoKey', 'ErrVersion', 'ErrMaybe'];
 
 /**
- * The operations of one key, mostly stored in columns, which take a fifth of the memory of objects.
+ * The operations on one key. Most are stored as one array per field (columns), which takes a fifth
+ * of the memory of one object per operation.
  */
 export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOutput> {
   private readonly key: string;

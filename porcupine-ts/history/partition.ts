@@ -72,7 +72,10 @@ function groupByKey<I, O>(model: Partition<I>, history: readonly Operation<I, O>
   return { keys, partOf };
 }
 
-/** Distributes the timeline's entries to the parts, renumbering them with each part's indices. */
+/**
+ * Splits the time-ordered calls and returns of the whole history into one list per part (such as
+ * one key). Each operation is renumbered with its index within its part.
+ */
 function splitEntries(
   { entries, operationCount }: Timeline,
   partOf: Int32Array,

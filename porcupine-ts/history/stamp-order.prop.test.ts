@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ascending } from './stamp-order.ts';
 
-/** Draws from a few values so that many are equal. Large inputs exercise the radix sort. */
+/** Generates arrays of timestamps with many duplicates. The long arrays exercise the radix sort. */
 const stampsOf = (stamp: fc.Arbitrary<number>): fc.Arbitrary<number[]> =>
   fc
     .tuple(fc.array(stamp, { minLength: 1, maxLength: 60 }), fc.constantFrom(1, 5, 3000), fc.nat())

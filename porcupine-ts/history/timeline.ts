@@ -18,8 +18,9 @@ export interface Timeline {
   /** Number of operations that returned. */
   readonly returnedCount: number;
   /**
-   * The entries in time order. With equal timestamps, calls come first because intervals are
-   * closed.
+   * All calls and returns in time order. With n operations, k stands for the call of operation k,
+   * and n + k for its return. If timestamps are equal, calls come first, so that the operations
+   * count as concurrent.
    */
   readonly entries: Int32Array;
   /** Position of each operation's call. */

@@ -86,7 +86,9 @@ export function findClientOverlap(
     if (entry >= operationCount) continue;
     const client = clientOf[entry]!;
     const earlier = lastReturned[client]!;
-    // Compare positions first, which is cheap. Timestamps are only needed to rule out a tie.
+    // Check whether the client's previous operation was still in progress at this call. Comparing
+    // positions in the timeline is cheap, so do that first. The timestamps are needed only to allow
+    // a call at the same time as the previous return.
     if (
       earlier >= 0 &&
       callAt[entry]! < returnAt[earlier]! &&
@@ -100,7 +102,7 @@ export function findClientOverlap(
   return undefined;
 }
 
-/** Returns a dense client number for each operation. */
+/** Numbers the clients from 0, and returns the number of each operation's client. */
 function numberClients(history: readonly AnyOperation[]): Int32Array {
   const numbers = new Map<string | number, number>();
   const clientOf = new Int32Array(history.length);

@@ -16,7 +16,8 @@ export function describeLevel({ level, verdicts }: LevelResult): string {
   if (level === 'none') return `No weaker level holds either, not even ${levels.at(-1)}.`;
   if (level === 'unknown') return `No level could be confirmed (undecided: ${undecided}).`;
   if (undecided !== '') return `The history satisfies at least ${level} (undecided: ${undecided}).`;
-  // Do not call this level the strongest that holds, because stronger levels were not examined.
+  // This is the strongest level that was examined, but a stronger one may hold too. So do not say
+  // that it is the strongest level that holds.
   if (level === levels[0]) return `The history satisfies the level ${level}.`;
   return `The strongest level that holds is ${level}.`;
 }

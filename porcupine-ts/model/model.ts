@@ -45,7 +45,7 @@ export interface Model<S, I, O> {
    */
   partitionKey?(input: I): string;
 
-  /** Returns the initial state of one part. */
+  /** Returns the initial state of the object, or of one partition if `partitionKey` is defined. */
   init(): S;
 
   /**
@@ -67,25 +67,29 @@ export interface Model<S, I, O> {
 
   /**
    * Lets the search ignore pending operations whose effect was never observed, such as a write of a
-   * value that no read returned. Each of them would double the search.
+   * value that no read returned. Each pending operation can double the size of the search.
    *
-   * Called once per searched part. It returns a function that maps a pending operation's input to
-   * undefined if it can be dropped from every linearization, to a common input if no result
-   * distinguishes it from others, and otherwise to itself. **A wrong result makes verdicts wrong.**
-   * Default: no simplification.
+   * Called once for each partition that is searched. It returns a function that maps the input of a
+   * pending operation to a simpler one. That function returns undefined if the operation can be
+   * dropped from every linearization. If no result can tell several inputs apart, it returns the
+   * same input for all of them. Otherwise it returns the input unchanged.
+   *
+   * **A wrong result makes verdicts wrong.** Default: no simplification.
    */
   simplifyPending?(operations: readonly Operation<I, O>[]): SimplerInput<I>;
 
   /**
-   * Decides one part with a polynomial-time algorithm specific to this model. Returns undefined if
-   * the algorithm does not apply, in which case the general search runs. A wrong `illegal` makes
-   * the verdict wrong. A wrong order is detected and reported as a {@link ModelError}.
+   * Decides whether one partition of a history is linearizable, with a polynomial-time algorithm
+   * specific to this model. Returns undefined if the algorithm does not apply, in which case the
+   * general search runs. The checker trusts the verdict `illegal`. It verifies a returned order,
+   * and throws a {@link ModelError} if the order is wrong.
    */
   decide?(part: Part<I, O>): Decision | undefined;
 
   /**
-   * Tries to find a linearization of a part that `decide` left open, to avoid the general search.
-   * Returning undefined proves nothing. A wrong order is reported as a {@link ModelError}.
+   * A heuristic that looks for a linearization of a partition for which `decide` returned
+   * undefined. If the heuristic returns undefined too, the general search runs. The checker
+   * verifies a returned order, and throws a {@link ModelError} if the order is wrong.
    */
   findOrder?(part: Part<I, O>): ArrayLike<number> | undefined;
 
@@ -103,8 +107,9 @@ export interface Model<S, I, O> {
   isLegalSequence?(operations: readonly Operation<I, O>[]): boolean;
 
   /**
-   * Creates an exact online checker for one part. Without this, the general online algorithm is
-   * used, which is exponential in the number of concurrent operations.
+   * Creates a model-specific checker for one partition, which checks operations while the history
+   * is still being produced. Default: the general online algorithm, which is exponential in the
+   * number of concurrent operations.
    */
   online?(): OnlinePart<I, O>;
 

@@ -18,7 +18,10 @@ export interface OnlinePart<I, O> {
   settle(operation: OnlineOperation<I, O>): void;
 }
 
-/** The state of an online check. `steps` and `memory` mean that it gave up at that limit. */
+/**
+ * The state of an online check: `open` if it has found no violation so far, `steps` or `memory` if
+ * it gave up at that limit, or the evidence of a violation.
+ */
 export type OnlineOutcome<I, O> = 'open' | 'steps' | 'memory' | OnlineEvidence<I, O>;
 
 /** The reason why the operations so far are not linearizable. */
@@ -33,7 +36,7 @@ export interface OnlineEvidence<I, O> {
   readonly operations: readonly OnlineOperation<I, O>[];
 }
 
-/** The budget shared by the general online checkers of all parts. */
+/** The step and memory limits of an online check, shared by the checkers of all partitions. */
 export interface OnlineBudget {
   /** Number of model steps so far, over all parts. */
   steps: number;

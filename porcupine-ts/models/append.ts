@@ -40,8 +40,9 @@ export const appendModel: Model<string, AppendInput, AppendOutput> = {
   deadStates: deadAppendStates,
   simplifyPending: (operations) => {
     const read = operations.flatMap(({ output }) => output?.value ?? []).toSorted();
-    // Discard each string that is a prefix of the next in sorted order, because the longer one
-    // contains the same values. This usually leaves only a few strings to search.
+    // `read` holds the strings that were read, in sorted order. Drop each one that is a prefix of
+    // the next, because any value that occurs in it also occurs in the longer string. This usually
+    // leaves only a few strings to search for values.
     const texts = read.filter((text, place) => read[place + 1]?.startsWith(text) !== true);
     return (input) => {
       if (input.op === 'get') return undefined;
@@ -69,8 +70,9 @@ function effectOf({ input, output }: Operation<AppendInput, AppendOutput>): Text
 }
 
 /**
- * Returns a test for states from which a read can never become legal. A read stays possible only if
- * its value starts with the state, or with the value of some put.
+ * Returns a function that tests whether a read can never become legal from a given state. Appends
+ * only extend the string, so the value that was read must start with either the current string or
+ * the value of some put.
  */
 function deadAppendStates(
   operations: readonly Operation<AppendInput, AppendOutput>[],

@@ -10,7 +10,8 @@ import { byKey, type Keyed } from './by-key.ts';
 import { type CasRegisterInput, casRegisterModel, type CasRegisterOutput } from './cas-register.ts';
 import { registerModel } from './register.ts';
 
-// The built-in models partition by key themselves, so remove that for this test.
+// The built-in models already partition by key. Remove `partitionKey` to get a model of a single
+// object, which is what `byKey` expects.
 const { partitionKey: _keys, ...single } = casRegisterModel;
 const many = byKey(single);
 

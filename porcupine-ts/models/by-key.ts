@@ -21,7 +21,7 @@ export function byKey<S, I, O>(
   name: string = `${model.name}-by-key`,
 ): Model<S, Keyed<I>, O> {
   return {
-    // The cast is safe, because the hooks pass the keyed operations through unchanged.
+    // The cast is safe, because the model's functions accept inputs with an additional `key` field.
     ...(model as Model<S, Keyed<I>, O>),
     name,
     partitionKey: (input) => {

@@ -60,8 +60,9 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
 };
 
 /**
- * Replaces all written values that are never read or expected with one placeholder. Such a value
- * can only make a compare-and-set fail, so the search need not distinguish them.
+ * Gives the same placeholder value to all pending writes whose value no read returned and no
+ * compare-and-set expected. The only visible effect of such a write is to make a compare-and-set
+ * fail, so the search can treat these writes as interchangeable.
  */
 function simplifyPending(
   operations: readonly Operation<CasRegisterInput, CasRegisterOutput>[],

@@ -59,8 +59,9 @@ describe('get (strict, lab)', () => {
 
 describe('put (strict, lab)', () => {
   const cases = [
-    // The key's state, the put's version, and the outcomes for OK, ErrVersion, ErrNoKey, ErrMaybe
-    // and an unknown result.
+    // Each row has a title, the key's state, the put's version, and the expected outcomes if the
+    // put returns OK, ErrVersion, ErrNoKey, ErrMaybe or an unknown result. An outcome has one
+    // character per model: `+` for written, `=` for no effect, and `-` for illegal.
     ['the right version', present, 3, ['++', '--', '--', '++', '++']],
     ['an old version', present, 2, ['--', '==', '--', '==', '==']],
     ['a future version', present, 4, ['--', '==', '--', '==', '==']],

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { ConfigurationSet } from './configuration-set.ts';
 
-/** Slots 0 and 1 are required, and slots 2 and 3 are optional. */
+/**
+ * A bit mask of abandoned operations. Operations 2 and 3 need not take effect, but 0 and 1 must.
+ */
 const OPTIONAL = Int32Array.of(0b1100);
 
 function contents(set: ConfigurationSet): string[] {

@@ -118,8 +118,8 @@ export class ConfigurationSet {
   }
 
   /**
-   * Clears the bit of an abandoned operation in every entry. The hash ignores those bits, so the
-   * entries stay in their buckets.
+   * Clears bit number `slot`, which belongs to an abandoned operation, in the mask of every entry.
+   * No rehashing is needed, because the hash ignores the bits of abandoned operations.
    */
   clearOptional(slot: number): void {
     for (let entry = 0; entry < this.size; entry++) {

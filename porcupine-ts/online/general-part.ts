@@ -9,9 +9,9 @@ import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
 
 /**
- * The table of model states is rebuilt once it has this many entries for each configuration (a
- * state, and which operations have taken effect) that is still possible. Most entries are then
- * unused.
+ * The checker stores every model state that it has seen in a table. It rebuilds the table to free
+ * memory once the table has this many states per configuration (a state, and which operations have
+ * taken effect) that is still possible.
  */
 const STATES_SLACK = 4;
 const STATES_MIN = 64;
@@ -104,7 +104,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** Processes a return. Keeps only the possibilities in which that operation has taken effect. */
+  /**
+   * Processes the return of an operation. Computes every way in which the operation can have taken
+   * effect by now, and reports a violation if there is none.
+   */
   private passReturn(operation: OnlineOperation<I, O>): void {
     const { slots, current, visited, following } = this;
     slots.settle();

@@ -19,10 +19,11 @@ function mostHeld<S, I, O>(workload: FaultyWorkload<S, I, O>, options: LiveOptio
 const operations = 50_000;
 const clients = 50;
 
-// An operation is held until everything in progress at its return has settled. In these runs, each
-// of the 50 clients makes about five calls during the slowest call.
+// The number of operations per client that the checker may hold in memory. It holds an operation
+// until all calls that overlap its return have ended. In these runs, each client makes about five
+// calls during the slowest call, so this limit leaves a margin.
 const perClient = 12;
-/** Operations that each key keeps for its state and for explanations. */
+/** The extra operations that the checker may hold per key, for its state and for explanations. */
 const perKey = 8;
 
 test.each([1, 100])('versioned KV, %i keys: memory is bounded by the concurrency', (keys) => {

@@ -9,7 +9,7 @@ import type {
   VersionedKvState,
 } from '../exact/versioned-kv/operation.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
-import { eventsOf, type HistoryEvent, tell } from '../testing/online-events.ts';
+import { eventsOf, type HistoryEvent, feedEvent } from '../testing/online-events.ts';
 import { randomSource, type RandomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
 import type { FaultyWorkload } from '../testing/workloads.ts';
@@ -103,7 +103,7 @@ function watch<S, I, O>(
 ): number | undefined {
   let found: number | undefined;
   for (const [number, event] of events.entries()) {
-    tell(checker, history, event);
+    feedEvent(checker, history, event);
     if (checker.verdict === 'illegal') found ??= number + 1;
     else expect(checker.verdict).toBe('ok so far');
   }

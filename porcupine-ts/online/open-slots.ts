@@ -23,7 +23,8 @@ export class OpenSlots<I, O> {
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
   /**
-   * The slots (bit positions) of the operations that were added since the last call of `settle`.
+   * The bit positions (slots) of the newly added operations, which `settle` has not yet classified
+   * as read-only or abandoned.
    */
   private fresh: number[] = [];
   /**
@@ -106,9 +107,9 @@ export class OpenSlots<I, O> {
   }
 
   /**
-   * Returns true if the operation at bit position `slot` may take effect after those in `mask`.
-   * Abandoned operations with equal inputs are interchangeable, so only the first unused one is
-   * allowed.
+   * Returns true if the operation at bit position `slot` may take effect next, given the operations
+   * in `mask` that have already taken effect. Abandoned operations with equal inputs are
+   * interchangeable, so only the first of them that is not in `mask` may be next.
    */
   mayFollow(mask: Int32Array, slot: number): boolean {
     if (hasBit(mask, slot)) return false;

@@ -95,7 +95,8 @@ class PathFinder {
     const { graph, component, kinds } = this;
     const reachedBy = new Map<number, number>();
     for (let level = [NONE], next: number[] = []; level.length > 0; level = next, next = []) {
-      // The loop also visits the edges of length 0 that it appends to `level`.
+      // `level` holds the edges that end at the current distance from the start. Following an edge
+      // of length 0 appends it to `level`, so this loop visits it too.
       for (const arrival of level) {
         const node = arrival === NONE ? start : graph.to[arrival]!;
         if (reachedBy.has(node)) continue;

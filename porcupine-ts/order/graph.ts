@@ -12,7 +12,10 @@ export const Edge = {
   readWrite: 8,
   /** The source returned before the target was called. */
   realTime: 16,
-  /** The edge leaves a helper node that is not an operation, and continues the edge into it. */
+  /**
+   * The second half of an edge that passes through a helper node (a relay). Helper nodes are not
+   * operations. They only reduce the number of edges.
+   */
   relay: 32,
 } as const;
 

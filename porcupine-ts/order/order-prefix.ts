@@ -27,9 +27,9 @@ export class OrderPrefix {
   private readonly current: Int32Array;
   /** For each placed version, the version that it overwrote. */
   private readonly overwritten: Int32Array;
-  /** The state of each simulated object. */
+  /** The current model state of each object, such as a key, on which the search runs the model. */
   private readonly states: unknown[];
-  /** The state before each placed node that is simulated. */
+  /** For each placed node that was run through the model, the state before it, for backtracking. */
   private readonly earlierStates: unknown[] = [];
 
   constructor(problem: OrderProblem) {
@@ -64,12 +64,16 @@ export class OrderPrefix {
     const object = simulation?.objectOf(node);
     if (object === undefined) return true;
     const after = simulation!.step(this.states[object], node);
-    // Reject an optional node that would have no effect here. It may stay unused, and using it up
-    // now could only rule out orders.
+    // Reject a node that the order may omit, such as a pending write, if it would not change the
+    // state here. Placing it now gains nothing, and would prevent the search from placing it later.
     return after !== ILLEGAL && !(after === this.states[object] && this.isOptional(node));
   }
 
-  /** Returns true if placing the node would restrict, or has restricted, which nodes can follow. */
+  /**
+   * Returns true if the node's position in the order limits which nodes can follow it. That is so
+   * if it writes a version that an unplaced node must still read, or if it can change a model's
+   * state.
+   */
   isConstraining(node: number): boolean {
     const { simulation } = this.problem;
     if (simulation?.objectOf(node) !== undefined && !simulation.isReadOnly(node)) return true;

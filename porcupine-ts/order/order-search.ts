@@ -107,12 +107,14 @@ export class OrderSearch {
   }
 
   /**
-   * Returns a key that identifies the set of placed nodes and the simulated states. It lists the
-   * nodes that are ready to be placed, because they determine the placed set.
+   * Returns a string that identifies the current point of the search: which nodes are in the order,
+   * and the model's states. The nodes that could be placed next (`waiting`) determine which nodes
+   * are in the order, so the string lists only those.
    */
   private keyOf(waiting: readonly number[]): string {
     const key = `${waiting.join(',')}\n${this.prefix.stateKey()}`;
-    // Charge for the key's length, so that the step limit also limits the memory.
+    // Keys of failed search states stay in memory. Count one step per 64 characters of the key, so
+    // that the step limit also limits the memory.
     this.budget.steps += key.length >>> 6;
     return key;
   }

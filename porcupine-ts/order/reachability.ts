@@ -20,12 +20,14 @@ export class Reachability {
   /** The last node of each chain. */
   private readonly tails: number[] = [];
   /**
-   * 1 for each node whose chain must be continued by the same client's next operation, and so
-   * cannot be given to another client.
+   * The graph is divided into chains, each of which follows one client's operations. This array is
+   * 1 for each node whose client has a later operation, so that no other client may extend its
+   * chain.
    */
   private readonly isReserved: Uint8Array;
   /**
-   * 1 for each node that must belong to a chain, because it has an outgoing edge or writes a key.
+   * For each node, 1 if it needs a position in the vector clocks (a place in a chain), and
+   * otherwise 0. A node needs one if it has an outgoing edge or writes a key.
    */
   private readonly needsChain: Uint8Array;
   /** The clocks of all nodes, with `width` words for each. */
@@ -35,8 +37,8 @@ export class Reachability {
   private constructor(graph: DependencyGraph, { writerOf }: Versions) {
     this.graph = graph;
     this.chainOf = new Int32Array(graph.nodeCount);
-    // Start with a position that exceeds every clock value, so that a node without a chain precedes
-    // nothing.
+    // Initialize every position to a value that no vector clock can reach. If a node is never given
+    // a real position, `precedes` then reports that it precedes no other node.
     this.positionOf = new Int32Array(graph.nodeCount).fill(graph.nodeCount + 1);
     this.isReserved = new Uint8Array(graph.nodeCount);
     this.needsChain = Uint8Array.from(graph.firstOut, (edge) => (edge === NONE ? 0 : 1));

@@ -14,9 +14,15 @@ export type OrderOutcome =
   | { readonly verdict: 'illegal'; readonly cycle: readonly Link[] | undefined }
   | { readonly verdict: 'unknown'; readonly reason: UnknownReason };
 
-/** The first search may take this many steps per node. It decides most easy problems. */
+/**
+ * Before it infers more edges, the solver tries a short search of at most this many steps per node.
+ * That search decides most easy problems.
+ */
 const QUICK_STEPS_PER_NODE = 4;
-/** Inference stops after this many rounds. It only speeds up the search, which is exact anyway. */
+/**
+ * The maximum number of rounds in which the solver infers more edges from the existing ones.
+ * Stopping early is safe, because inferred edges only speed up the search.
+ */
 const MAX_ROUNDS = 24;
 
 /**

@@ -19,7 +19,7 @@ export class Candidates {
   private readonly operationCount: number;
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
-  /** 1 for pending operations. */
+  /** For each operation, 1 if it is pending (never returned), and otherwise 0. */
   private readonly pending: Uint8Array;
   private readonly timeline: Timeline;
   private readonly returnedHead: number;
@@ -68,7 +68,8 @@ export class Candidates {
 
   /** Removes an operation from the lists. */
   remove(operation: number): void {
-    // Unlink the return first, so that the call's link never points to a removed entry.
+    // Unlink the operation's return before its call. The call keeps its `next` link so that
+    // iteration can continue from it, and that link must not point to the removed return.
     if (this.pending[operation] === 0) this.unlink(this.operationCount + operation);
     this.unlink(operation);
   }

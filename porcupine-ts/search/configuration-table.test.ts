@@ -34,7 +34,8 @@ test('a configuration dominates one that used more pending operations', () => {
 
 test('configurations that differ only in pending operations are added once', () => {
   const table = new ConfigurationTable(2, 1, new MemoryBudget());
-  // Each mask uses two of thirty pending operations, so none dominates another.
+  // Each mask selects a different pair of the thirty pending operations. No mask is a subset of
+  // another, so the table must store them all.
   const masks = Array.from({ length: 30 }, (_, first) =>
     Array.from({ length: first }, (_, second) => (1 << first) | (1 << second)),
   ).flat();
@@ -68,7 +69,8 @@ test('the table stops growing at its memory limit, and releases its memory', () 
     return outcome;
   };
   expect(fill()).toBe('full');
-  // At 5 words per entry, 64 and then 128 entries fit into 1,000 words.
+  // The table doubles from 64 to 128 entries of 5 words each. Another doubling would exceed the
+  // budget of 1,000 words.
   expect(table.size).toBe(128);
   expect(memory.take(1000)).toBe(false);
   table.release();

@@ -62,7 +62,10 @@ export class ConfigurationTable {
     return this.count;
   }
 
-  /** Adds a configuration, unless an equal or dominating one is present. */
+  /**
+   * Adds a configuration (a model state and a set of linearized operations). Does not add it if the
+   * table has an equal one, or one that differs only by using fewer pending operations.
+   */
   add(front: number, state: number, mask: Int32Array): AddOutcome {
     if (this.count === this.capacity && !this.grow()) return 'full';
     const bucket = hash(front, state, mask, this.returnedWords) & (this.buckets.length - 1);

@@ -17,17 +17,17 @@ export class LongestPrefix {
    */
   break: number = -1;
   /**
-   * The number of operations, counted in return order, up to the first one that the remembered
-   * order lacks.
+   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
+   * whose operations are all in the best order found so far.
    */
   front: number = 0;
-  /** The ID (see `States`) of the model's state at the end of the remembered order. */
+  /** The ID (see `States`) of the model's state at the end of the best order found so far. */
   state: number = 0;
   private readonly operations: number[] = [];
   private returnedLength = 0;
   /**
-   * The number of leading operations that the search's current order shares with the remembered
-   * one.
+   * The number of leading operations that the search's current order shares with the best order
+   * found so far. They need not be copied again.
    */
   private shared = 0;
 

@@ -3,7 +3,8 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { contentKeyIfAny } from './content-key.ts';
 
 /**
- * The predecessor of an operation that returns first among those with the same input and output.
+ * Each operation links to the previous one, in return order, that has the same input and output.
+ * This value means that there is no such operation.
  */
 export const NO_PREDECESSOR = -1;
 
@@ -18,11 +19,11 @@ export const NO_PREDECESSOR = -1;
  * candidate, and b fits in a's old position because b returns later than a and was a candidate too.
  */
 export interface OperationClasses {
-  /** Number of classes. */
+  /** The number of classes, where a class is a group of operations with equal input and output. */
   readonly count: number;
-  /** Class of each operation. */
+  /** For each operation, the index of its class (the operations with the same input and output). */
   readonly of: Int32Array;
-  /** For each operation, the previous operation of its class in return order. */
+  /** For each operation, the previous one in return order that has the same input and output. */
   readonly predecessor: Int32Array;
 }
 
@@ -34,7 +35,7 @@ export function classify(
   const of = new Int32Array(operationCount);
   const predecessor = new Int32Array(operationCount).fill(NO_PREDECESSOR);
   const numbers = new Map<unknown, number>();
-  /** The most recent operation of each class. */
+  /** For each group of operations with equal input and output, the last one visited so far. */
   const last: number[] = [];
   const meet = (operation: number): void => {
     const key = keyOf(operations[operation]!);
@@ -49,7 +50,10 @@ export function classify(
   return { count: numbers.size, of, predecessor };
 }
 
-/** Returns a class key. An operation whose content cannot be compared gets a unique one. */
+/**
+ * Returns a key that is equal for operations with equal input and output. An operation whose
+ * content cannot be compared gets a unique key.
+ */
 function keyOf({ input, output }: Operation<unknown, unknown>): unknown {
   return contentKeyIfAny([input, output]) ?? {};
 }

@@ -58,7 +58,10 @@ function suspiciousHistory<S, I, O>(
   });
 }
 
-/** Returns true if no operation was called after a later or omitted operation had returned. */
+/**
+ * Returns true if `order` respects real time: no operation in it was called after the return of an
+ * operation that comes later in `order`, or of one that was left out (`left`).
+ */
 function respectsRealTime(
   order: readonly Operation<unknown, unknown>[],
   left: readonly Operation<unknown, unknown>[] = [],
@@ -88,9 +91,10 @@ function expectWitness<S, I, O>(
 }
 
 /**
- * Asserts that the operations that returned up to the culprit cannot be linearized, and can be
- * without it unless the model prunes dead states. Concurrent operations may be used, with their
- * results.
+ * Asserts that the violation blames the right operation. The operations that had returned when it
+ * returned must have no linearization. Without the blamed operation they must have one, unless the
+ * model defines `deadStates`. In both cases, operations that were still in progress may be
+ * included, with their results.
  */
 function expectFirstBreak<S, I, O>(
   model: Model<S, I, O>,

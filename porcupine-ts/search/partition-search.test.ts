@@ -32,7 +32,8 @@ test('a search in small turns behaves like an uninterrupted one', () => {
 test('each configuration is entered once, so the search visits subsets', () => {
   const search = new PartitionSearch(registerModel, part, new MemoryBudget());
   search.advance(Infinity);
-  // A configuration is a subset of the writes and its last write; each has up to 12 candidates.
+  // The search can reach 2^12 subsets of the writes, each with one of 12 writes as the last. From
+  // each of these, it tries at most 12 next operations.
   expect(search.steps).toBeLessThan(2 ** 12 * 12 * 12);
 });
 
@@ -41,7 +42,7 @@ test('a search that runs out of memory gives up instead of guessing', () => {
   expect(search.advance(Infinity)).toBe('exhausted');
 });
 
-/** The state key of a log takes two characters per entry. */
+/** Each log entry adds two characters to a state, so a log of 1,000 entries has long states. */
 test('long states are charged to the memory budget, and released', () => {
   const appends = Array.from({ length: 1000 }, (_, index) => ({
     clientId: index,
@@ -50,7 +51,8 @@ test('long states are charged to the memory budget, and released', () => {
     input: { op: 'append', value: 1 } as const,
   }));
   const [log] = partitionHistory(logModel, appends, buildTimeline(appends));
-  // The states take a million characters, and the configurations about 100,000 words.
+  // The states need about a million words of memory (one per character), and the rest of the search
+  // about 100,000. This budget is therefore exceeded only if the states are counted.
   const small = new PartitionSearch(logModel, log!, new MemoryBudget(500_000));
   expect(small.advance(Infinity)).toBe('exhausted');
   const memory = new MemoryBudget(2_000_000);

@@ -20,9 +20,10 @@ import { INITIAL_STATE, NO_STATE, States } from './states.ts';
 export type SearchOutcome = 'open' | 'ok' | 'illegal' | 'exhausted';
 
 /**
- * The search starts to skip duplicates (operations with equal input and output) after this many
- * steps per operation. Finding them costs 3 to 20 steps (1.3 µs) per operation, and most searches
- * finish within a few steps per operation.
+ * The search can skip an operation that has the same input and output as another. Finding such
+ * duplicates costs as much as 3 to 20 steps (1.3 µs) per operation, and most searches finish within
+ * a few steps per operation. So the search looks for duplicates only after it has taken this many
+ * steps per operation.
  */
 const STEPS_UNCLASSIFIED = 16;
 
@@ -66,7 +67,9 @@ export class PartitionSearch<S, I, O> {
   private readonly partials: PartialLinearizations | undefined;
   private classes: OperationClasses | undefined;
   private readonly classifyAt: number;
-  /** 1 for pending operations, which may be omitted. */
+  /**
+   * For each operation, 1 if it is pending and so may be left out of the order, and otherwise 0.
+   */
   private readonly optional: Uint8Array;
   /** The backtracking stack: the prefix length and the state before each choice. */
   private readonly choiceLength: number[] = [];
@@ -180,8 +183,8 @@ export class PartitionSearch<S, I, O> {
     this.steps++;
     const after = this.states.step(this.state, operation);
     if (after === NO_STATE) return;
-    // Skip a pending operation that would have no effect here. It may stay unused, and using it up
-    // now could only rule out orders.
+    // Skip a pending operation that would not change the state here. It never has to take effect,
+    // and applying it now would only prevent the search from applying it later.
     if (this.optional[operation] === 1 && after === this.state) return;
     this.choiceLength.push(this.prefix.length);
     this.choiceState.push(this.state);
@@ -190,7 +193,10 @@ export class PartitionSearch<S, I, O> {
     this.enter();
   }
 
-  /** Returns true if an equivalent operation must be tried before this one. */
+  /**
+   * Returns true if an operation with the same input and output returns earlier and could also be
+   * linearized next. The search then only needs to try that operation.
+   */
   private hasEarlierTwin(operation: number): boolean {
     if (this.classes === undefined) return false;
     const twin = this.classes.predecessor[operation]!;

@@ -12,7 +12,8 @@ import { assignSlots } from './slots.ts';
  */
 export class Prefix {
   /**
-   * The number of operations, counted in return order, up to the first one that is not linearized.
+   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
+   * whose operations are all linearized.
    */
   front: number = 0;
   /** Number of operations linearized. */
@@ -20,11 +21,14 @@ export class Prefix {
   /** Number of pending operations that are linearized. */
   pendingLength: number = 0;
   /**
-   * One bit per slot (see `Slots`). A bit is set if the operation that currently holds that slot is
-   * linearized.
+   * Shows which of the operations in progress are linearized. Each such operation is assigned one
+   * bit (its slot, see `Slots`), which is set if the operation is linearized.
    */
   readonly mask: Int32Array;
-  /** Number of leading mask words that are for completed operations. */
+  /**
+   * The number of words at the start of `mask` whose bits belong to completed operations. The
+   * remaining words are for pending operations.
+   */
   readonly returnedWords: number;
   readonly candidates: Candidates;
 
@@ -32,7 +36,7 @@ export class Prefix {
   private readonly slotOf: Int32Array;
   /** Operations linearized, in order. */
   private readonly order: Int32Array;
-  /** 1 for operations that are linearized. */
+  /** For each operation, 1 if it is linearized, and otherwise 0. */
   private readonly placed: Uint8Array;
   /** For each position in `order`, the value of `front` before that operation was added. */
   private readonly frontBefore: Int32Array;

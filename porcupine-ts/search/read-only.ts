@@ -12,8 +12,8 @@ export class ReadOnlyOperations {
   private readonly byReturn: Int32Array;
   private readonly flags: Uint8Array;
   /**
-   * For each index into `Timeline.byReturn`, the index of the next read-only operation from there
-   * on.
+   * `nextRank[i]` is the first index from i on at which `Timeline.byReturn` (the operations sorted
+   * by return time) has a read-only operation.
    */
   private readonly nextRank: Int32Array;
 
@@ -42,8 +42,8 @@ export class ReadOnlyOperations {
   firstLeft(prefix: Prefix): number {
     const { byReturn, nextRank } = this;
     let rank = nextRank[prefix.front]!;
-    // This loop is short, because only operations that overlap the first unlinearized one can be
-    // linearized ahead of it.
+    // Skip the read-only operations that are already linearized. There are few of them, because
+    // each must be concurrent with the earliest-returning operation that is not linearized yet.
     while (rank < byReturn.length && prefix.has(byReturn[rank]!)) rank = nextRank[rank + 1]!;
     return rank < byReturn.length ? rank : NO_READ;
   }

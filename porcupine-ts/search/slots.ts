@@ -6,15 +6,17 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
  * Pending operations never release theirs. Their slots come last and start in a new word.
  */
 export interface Slots {
-  /** Slot of each operation. */
+  /** For each operation, the position of its bit (slot) in the masks of linearized operations. */
   readonly of: Int32Array;
-  /** Number of words in a mask with one bit per slot. */
+  /** The number of 32-bit words in a mask of linearized operations. */
   readonly words: number;
-  /** Number of leading words that are for completed operations. */
+  /** The number of words at the start of a mask whose bits belong to completed operations. */
   readonly returnedWords: number;
 }
 
-/** Gives each operation a slot. */
+/**
+ * Assigns each operation a bit position (slot), such that concurrent operations never share one.
+ */
 export function assignSlots({ entries, operationCount, returnAt }: Timeline): Slots {
   const of = new Int32Array(operationCount);
   const free: number[] = [];

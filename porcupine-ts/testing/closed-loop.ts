@@ -5,9 +5,9 @@ import type { RandomSource } from './random-source.ts';
 /** Generates operations and correct results for a model. */
 export interface Workload<S, I, O> {
   readonly model: Model<S, I, O>;
-  /** Returns a client's next input. `stateOf` gives the true current state for an input. */
+  /** Returns a client's next input. `stateOf` returns the current state of an input's key. */
   ask(random: RandomSource, client: number, stateOf: (input: I) => S): I;
-  /** Returns a correct result. It may choose among several. */
+  /** Returns a correct result for `input` in `state`, chosen at random if several are correct. */
   answer(random: RandomSource, state: S, input: I): O;
 }
 

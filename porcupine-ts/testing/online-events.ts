@@ -31,7 +31,7 @@ export function eventsOf(
 }
 
 /** Passes one event to an online checker. */
-export function tell<I, O>(
+export function feedEvent<I, O>(
   checker: OnlineChecker<unknown, I, O>,
   history: readonly Operation<I, O>[],
   { kind, index }: HistoryEvent,

@@ -14,7 +14,7 @@ export interface KvVariety extends Variety {
 }
 
 /** A random mutation of an operation. The history may or may not stay legal. */
-type Harm = (operation: VersionedKvOperation, random: RandomSource) => VersionedKvOperation;
+type Mutation = (operation: VersionedKvOperation, random: RandomSource) => VersionedKvOperation;
 
 /** Returns a version that is usually close to the given one, and occasionally absurd. */
 function otherVersion(random: RandomSource, version: number): number {
@@ -40,7 +40,7 @@ function otherOutput(
   return { ...output, version: otherVersion(random, output.version), err: 'OK' };
 }
 
-const harms: readonly Harm[] = [
+const mutations: readonly Mutation[] = [
   (operation, random) => {
     const { input, output } = operation;
     return output === undefined
@@ -107,7 +107,7 @@ export function harmedHistory(
   });
   for (let count = random.below(4); count > 0; count--) {
     const index = random.below(history.length);
-    history[index] = harms[random.below(harms.length)]!(history[index]!, random);
+    history[index] = mutations[random.below(mutations.length)]!(history[index]!, random);
   }
   return history;
 }

@@ -44,9 +44,12 @@ export function drawIntervals(random: RandomSource, size: HistorySize): Interval
 export interface DatabaseFlaws {
   /** A transaction reads a snapshot that misses up to this many of the latest commits. */
   readonly lag: number;
-  /** If true, a transaction whose snapshot is stale for a key that it writes reads a fresh one. */
+  /**
+   * If true, a transaction whose snapshot misses a write to a key that it also writes uses the
+   * latest snapshot instead. This prevents lost updates, as snapshot isolation does.
+   */
   readonly detectsConflicts: boolean;
-  /** The percentage of reads that use a snapshot of their own. */
+  /** The percentage of reads that use a random recent snapshot instead of their transaction's. */
   readonly skew: number;
 }
 

@@ -32,7 +32,7 @@ import {
 import type { Workload } from './closed-loop.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** How varied the operations are. */
+/** The number of distinct keys and values that a generated workload uses. */
 export interface Variety {
   readonly keys: number;
   /** How many different values are written. */
@@ -43,7 +43,9 @@ export interface Variety {
 export interface FaultyWorkload<S, I, O> extends Workload<S, I, O> {
   /** Returns a result of the right shape that ignores the state. */
   guess(random: RandomSource, input: I): O;
-  /** Returns a mutated input, for operations whose result can never be wrong. */
+  /**
+   * Returns a corrupted input. It is for models such as locks, which have no results to corrupt.
+   */
   confuse?(random: RandomSource, input: I): I;
 }
 

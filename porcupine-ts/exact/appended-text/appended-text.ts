@@ -34,13 +34,15 @@ interface Epoch {
   /** The appends that built the longest value, in order. */
   readonly appends: number[];
   /**
-   * For each prefix length of `longest`, the number of appends that built that prefix, or NONE if
-   * the prefix ends inside a written value. Appending "ab" and "c" to "" gives [0, NONE, 1, 2].
+   * Maps a length n to the number of appends that built the first n characters of `longest`, or to
+   * NONE if those characters end in the middle of a written value. For example, appending "ab" and
+   * then "c" to "" gives [0, NONE, 1, 2].
    */
   appendsAt: Int32Array;
   /**
-   * An append that reported `longest` as the previous value, and so must be the last append before
-   * the next put. {@link NONE} if there is none.
+   * The append that extended `longest`, according to the previous value that it returned. No
+   * operation observed a longer string, so this must be the last append before the next put.
+   * {@link NONE} if there is no such append.
    */
   last: number;
 }
@@ -61,7 +63,9 @@ export class AppendedText extends BlockObject<TextEffect> {
   private readonly epochs = new Map<number, Epoch>();
   /** For each operation that observed a string, the period between two puts in which it did so. */
   private readonly epochOf: (Epoch | undefined)[];
-  /** For each block (a group of adjacent operations), the put that starts it. */
+  /**
+   * For each block (a put and the operations that must directly follow it), the index of the put.
+   */
   private readonly putOf: number[] = [NONE];
 
   constructor(part: Part<unknown, unknown>, effects: readonly TextEffect[]) {
@@ -176,18 +180,19 @@ export class AppendedText extends BlockObject<TextEffect> {
    */
   private putUnder(text: string, reader: number): number | undefined {
     const { finder } = this.puts;
-    const goesOn = (length: number): boolean =>
+    const canContinueAt = (length: number): boolean =>
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
-    let under = goesOn(0) ? NONE : undefined;
+    let under = canContinueAt(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // If only one put has a matching value, accept it without looking at its timing, which
-    // `placeBlocks` checks later.
+    // The timing of the puts is needed only if the start of the string is ambiguous: several puts
+    // match it, or both a put and an append do. Otherwise the matching put is accepted here,
+    // and `placeBlocks` checks its timing later.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;
     if (inDoubt && this.firstPut < call) under = undefined;
     for (let put = longest; put !== NONE; put = finder.nextShorter(put)) {
-      if (!goesOn(finder.texts[put]!.length)) continue;
+      if (!canContinueAt(finder.texts[put]!.length)) continue;
       const single = inDoubt ? SEVERAL : this.puts.single(put);
       const found =
         single === SEVERAL ? this.puts.within(put, call, returnAt[reader]!, () => false) : single;
@@ -305,8 +310,8 @@ export class AppendedText extends BlockObject<TextEffect> {
       );
     }
     const sources = this.appended.sourcesOf(number);
-    // If an append wrote this substring and is not used elsewhere in the string, then it was
-    // rejected because of its timing.
+    // Look for an append that wrote this substring and has no position in the string yet. If there
+    // is one, it was ruled out for this position only because it ran too early or too late.
     const source = sources.find((each) => !this.blocks.has(each));
     if (source !== undefined) return this.explainWrongOrder(epoch, source, window);
     const times = sources.length === 1 ? 'once' : `${sources.length} times`;
@@ -356,13 +361,13 @@ export class AppendedText extends BlockObject<TextEffect> {
     const { wording } = this;
     let same = 0;
     while (same < found.length && found.charCodeAt(same) === longest.charCodeAt(same)) same++;
-    const since =
+    const commonStart =
       put === NONE ? 'there was no put' : `both start with the same put (${wording.did(put)})`;
     return {
       kind: 'texts that disagree',
       reason:
         `${wording.where}${wording.did(reader)}, and ${wording.did(operation)}: neither is a ` +
-        `prefix of the other (they differ at character ${same + 1}), although ${since}`,
+        `prefix of the other (they differ at character ${same + 1}), although ${commonStart}`,
       culprit: operation,
       operations: [...(put === NONE ? [] : [put]), reader, operation],
     };

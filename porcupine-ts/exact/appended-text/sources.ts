@@ -11,9 +11,9 @@ export interface Source {
   /** Position of the operation's call in the `Timeline`. */
   readonly from: number;
   /**
-   * The end of the period in which this write can explain an observed string, as a position in the
-   * `Timeline`. For an append, this is its return. For a put, it is when the put has certainly been
-   * overwritten.
+   * The end of the time range in which a lookup matches this write, as a position in the
+   * `Timeline`. For an append, it is the time of its return. For a put, it is the time by which
+   * another put has certainly overwritten it.
    */
   readonly until: number;
 }
@@ -53,7 +53,8 @@ export class Sources {
   }
 
   /**
-   * Returns the operation that put or appended a string, or {@link SEVERAL} if more than one did.
+   * Returns the operation that wrote the string `finder.texts[text]`, or {@link SEVERAL} if more
+   * than one operation did.
    */
   single(text: number): number {
     const { sources } = this.byText[text]!;

@@ -40,7 +40,10 @@ export class TextFinder {
     return this.firstFrom(low - 1, source, at);
   }
 
-  /** Returns the index of the next shorter string that matches at the same offset. */
+  /**
+   * Given the index of a string in `texts`, returns the index of the longest other string that is a
+   * prefix of it, or {@link NONE}. Wherever the first string matches, that prefix matches too.
+   */
   nextShorter(number: number): number {
     return this.shorter[number]!;
   }

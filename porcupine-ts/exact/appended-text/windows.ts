@@ -6,7 +6,7 @@ export interface Reader {
   readonly operation: number;
   /** Length of the string that it observed. */
   readonly length: number;
-  /** True if the operation also appended to that string. */
+  /** True if the operation is an append that returned the previous string, and false for a get. */
   readonly appends: boolean;
 }
 
@@ -23,8 +23,8 @@ export interface Window {
    */
   readonly before: number;
   /**
-   * An append whose result shows that the string ended at this offset before the append, so that
-   * its value must start here. NONE if there is none.
+   * An append whose returned previous value ends exactly at the window's offset in the string. Its
+   * own value must therefore start at that offset. NONE if there is no such append.
    */
   readonly claimedBy: number;
 }
@@ -37,8 +37,8 @@ export class Windows {
   private readonly timeline: Timeline;
   private readonly readers: readonly Reader[];
   /**
-   * `returnsFirst[i]` is the operation that returned first among `readers[i]`, `readers[i + 1]` and
-   * so on. Those are the operations that observed a string at least as long as `readers[i]` did.
+   * `readers` is sorted by the length of the string that each operation observed. `returnsFirst[i]`
+   * is the operation that returned first among `readers[i]` and all later elements.
    */
   private readonly returnsFirst: Int32Array;
   private next: number = 0;

@@ -8,8 +8,8 @@ import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
 /**
- * The reason why the operations could not be grouped: either evidence that they are not
- * linearizable, or `not applicable` if this algorithm cannot decide them.
+ * The reason why an exact checker stopped before it could order the operations. It is either
+ * evidence that they are not linearizable, or `not applicable` if the checker cannot decide them.
  */
 export type Problem = Evidence | 'not applicable';
 
@@ -38,9 +38,11 @@ export abstract class BlockObject<E> implements BlockPhrases {
   protected abstract textOf(effect: E): OperationText;
 
   /**
-   * Orders the groups of adjacent operations (blocks) in time, and returns the verdict. If
-   * `problem` is set, the grouping has already failed: the result is then `illegal`, or undefined
-   * for `not applicable`.
+   * Returns the verdict, once a subclass has grouped the operations into blocks (operations that
+   * must be adjacent in a linearization). The verdict is `ok` if the blocks can be ordered in time.
+   *
+   * @param problem - set if the grouping failed. Evidence gives the verdict `illegal`, and `not
+   * applicable` makes this method return undefined.
    */
   decide(problem: Problem | undefined): Decision | undefined {
     if (problem === 'not applicable') return undefined;

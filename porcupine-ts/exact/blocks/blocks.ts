@@ -15,15 +15,17 @@ export const INITIAL_BLOCK = 0;
  */
 export const EXACTLY = 0;
 /**
- * Marks an operation that shows only that the object had reached some state, as when a get finds a
- * log entry. The operation may take effect at its assigned position or at any later one. Use this
- * only if all operations are in one group (see `Blocks`).
+ * Marks an operation that gives only a lower bound on the object's progress. For example, a get
+ * that finds log entry 3 is legal at any time after that entry was appended. Such an operation may
+ * take effect later than its assigned position. Use this mark only if all operations are in a
+ * single block (see `Blocks`).
  */
 export const REACHED = 1;
 /**
- * Marks an operation that shows only that the object had not yet passed some state, as when a get
- * finds no log entry. The operation may take effect at its assigned position or at any earlier one.
- * Use this only if all operations are in one group (see `Blocks`).
+ * Marks an operation that gives only an upper bound on the object's progress. For example, a get
+ * that finds no log entry 3 is legal at any time before that entry was appended. Such an operation
+ * may take effect earlier than its assigned position. Use this mark only if all operations are in a
+ * single block (see `Blocks`).
  */
 export const NOT_LEFT = 2;
 
@@ -39,7 +41,10 @@ export const NOT_LEFT = 2;
 export class Blocks {
   /** Number of blocks (groups of adjacent operations), including the one for the initial state. */
   count: number = 1;
-  /** For each operation, the index of the group that it belongs to, or {@link NONE}. */
+  /**
+   * For each operation, the index of its block (a group of operations that must be adjacent in a
+   * linearization), or {@link NONE} if it has not been added to one.
+   */
   readonly of: Int32Array;
   readonly ranks: Int32Array;
   readonly tells: Uint8Array;
@@ -91,7 +96,8 @@ export function inOrder({ count, of, ranks }: Blocks): Int32Array {
     size++;
     ranksOf[block] = Math.max(ranksOf[block]!, ranks[operation]! + 1);
   }
-  // This is a counting sort whose key is the pair of group and position in the group.
+  // Sort the operations with a counting sort, first by block (a group of adjacent operations) and
+  // then by rank (the position within the block).
   const firstRank = new Int32Array(count);
   let total = 0;
   for (let block = 0; block < count; block++) {

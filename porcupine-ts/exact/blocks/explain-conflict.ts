@@ -100,15 +100,16 @@ function explainInside(
   const { wording } = phrases;
   const opened = zones.calledLast[other]!;
   const closed = zones.returnsFirst[other]!;
-  // If one operation lies wholly inside the interval, name only that one. This is easier to follow
-  // than two operations that each overlap the interval.
+  // If one operation was both called and completed during the interval in which the object had to
+  // keep its state, name only that operation. This is easier to follow than naming two operations
+  // that each overlap the interval.
   const alone =
     returnAt[opened]! < zones.lastCall(held)
       ? opened
       : callAt[closed]! > zones.firstReturn(held)
         ? closed
         : NONE;
-  const between =
+  const conflictingEvent =
     alone === NONE
       ? `${phrases.describeState(other)} at some point between ${wording.callStamp(opened)} and ` +
         `${wording.returnStamp(closed)} (${wording.did(opened)}, and ${wording.did(closed)})`
@@ -117,7 +118,7 @@ function explainInside(
     kind: 'state read after it was replaced',
     reason:
       `${wording.where}${describeInterval(held, zones, phrases)}. ` +
-      `But within that interval, ${between}, ` +
+      `But within that interval, ${conflictingEvent}, ` +
       `and ${phrases.describeInvariant(held)}`,
     culprit: zones.calledLast[held]!,
     operations: withoutNone([

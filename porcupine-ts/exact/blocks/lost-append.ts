@@ -5,8 +5,8 @@ import type { Conflict } from './place-blocks.ts';
 import type { Zones } from './zones.ts';
 
 /**
- * Returns the explanation "an append was lost" if the conflict has that form: an append completed,
- * and a later operation does not reflect it. Otherwise returns undefined.
+ * Checks whether an ordering conflict is a lost append: an append completed, and a later operation
+ * does not reflect it. Returns an explanation in those terms if so, and otherwise undefined.
  */
 export function explainLostAppend(
   timeline: Timeline,
@@ -17,9 +17,9 @@ export function explainLostAppend(
   if (conflict.kind !== 'inside') return undefined;
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
-  // An append counts as lost only if no operation observed it. In that case it is the only
-  // operation in its block (a group of operations that must be adjacent in a linearization), so
-  // the first return and the last call of the block both belong to it.
+  // Report a lost append only if no operation observed the appended value. Such an append forms a
+  // group (block) of its own, so it must be both the first operation of the block to return and the
+  // last to be called.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
   const { wording } = phrases;

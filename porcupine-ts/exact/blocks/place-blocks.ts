@@ -85,8 +85,9 @@ function actInRankOrder(
   let block = NONE;
   let rank = NONE;
   /**
-   * `below` is the latest-called operation among those that must precede the current one. `latest`
-   * also includes the operations that share the current position (rank), which may be in any order.
+   * Operations are visited in the order that their results require. Of the operations that must
+   * precede the current one, `below` is the one that was called last. `latest` is the same, except
+   * that it also considers operations that may come on either side of the current one (equal rank).
    */
   let below = NONE;
   let latest = NONE;
@@ -102,7 +103,8 @@ function actInRankOrder(
     const call = callAt[operation]!;
     const binding = below === NONE || tells[operation] === NOT_LEFT ? NONE : callAt[below]!;
     gaps[operation] = Math.max(call, binding);
-    // If there are several conflicts, report the one whose `earlier` operation was called first.
+    // It is a conflict if the operation returned before a required predecessor was called. Of
+    // several conflicts, report the one whose predecessor was called first.
     if (returnAt[operation]! < binding) {
       if (conflict === undefined || binding < callAt[conflict.earlier]!) {
         conflict = { kind: 'order', block, earlier: below, later: operation };
@@ -140,8 +142,9 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // The sort key is twice the time. Adding 1 breaks a tie: a group of operations that all take
-      // effect at time t comes after a longer group that ends at t.
+      // Groups of operations are sorted by the time at which they end. If this group takes effect
+      // at the instant t, its sort key is 2t + 1. A longer group that ends at t has the key 2t, and
+      // so comes first.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -173,7 +176,10 @@ function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   return cover;
 }
 
-/** The intermediate results from which the final order is built. */
+/**
+ * The inputs from which `orderOf` builds the linearization: the order of the groups of operations,
+ * the order within each group, and the earliest time at which each operation can take effect.
+ */
 interface Plan {
   readonly chains: Int32Array;
   readonly zones: Zones;

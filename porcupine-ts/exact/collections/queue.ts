@@ -107,7 +107,8 @@ class QueueHistory {
       if (returnAt[dequeue]! < item.enterFrom) return this.dequeuedEarly(dequeue, item);
       this.assign(item, dequeue);
     }
-    // A pending enqueue whose element was never dequeued can be omitted.
+    // Drop each enqueue that never returned and whose element was never dequeued. It is safe to
+    // assume that such an enqueue never took effect.
     this.items = items.filter((item) => item.dequeue !== NONE || returnAt[item.enqueue] !== NEVER);
     // A dequeue that never returned may have removed an element that no other dequeue returned.
     // Assign those dequeues to such elements, starting with the element that was enqueued first.
@@ -126,8 +127,8 @@ class QueueHistory {
   placeEmptyDequeues(): Evidence | undefined {
     const { entries, callAt, returnAt, byReturn } = this.part.timeline;
     /**
-     * For each point in time, the element that is dequeued last among those that must have been
-     * enqueued by then.
+     * For each point in time, the element that keeps the queue non-empty for longest: of the
+     * elements that must have been enqueued by then, the one whose dequeue was called last.
      */
     const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
     const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>
@@ -237,12 +238,12 @@ class QueueHistory {
     const { phrases } = this;
     const element = phrases.what(older.enqueue);
     const isLost = older.dequeue === NONE || this.effects[older.dequeue]!.value === undefined;
-    const fate = isLost
+    const dequeuedLaterOrNever = isLost
       ? `no dequeue returned ${element}`
       : `${element} was dequeued only later (${phrases.call(older.dequeue)})`;
     const reason =
       `${phrases.did(newer.dequeue)} (${phrases.return(newer.dequeue)}), although ${element} ` +
-      `was enqueued before ${phrases.what(newer.enqueue)} and ${fate}`;
+      `was enqueued before ${phrases.what(newer.enqueue)} and ${dequeuedLaterOrNever}`;
     return this.evidence(isLost ? 'element lost' : 'elements out of order', reason, newer.dequeue, [
       older,
       newer,

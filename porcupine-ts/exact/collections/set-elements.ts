@@ -98,7 +98,8 @@ function interpret(
   if (adds.filter(hasChanged).length > 1 || removes.filter(hasChanged).length > 1) {
     return { ...lifetime, certainty: 'none' };
   }
-  // Pending adds can be omitted unless the element was found.
+  // An add that never returned may have had no effect. Assume that the element was added only if an
+  // operation found it, a remove reported removing it, or an add returned.
   const isNeeded = lastFoundAt >= 0 || removes.some(hasChanged) || adds.some(hasReturned);
   const add = isNeeded ? (adds.find(hasChanged) ?? adds[0] ?? NONE) : NONE;
   let remove = removes.find(hasChanged) ?? NONE;

@@ -38,8 +38,9 @@ export function decideSet<I, O>(
     const decision = new SetConstraints(part, effects, lifetimes).decide();
     if (decision?.verdict === 'ok' || exact.length === lifetimes.length) return decision;
   }
-  // A wrong guess of an element's add or remove can cause a false violation. Check again without
-  // the guessed elements: a violation that remains is certain.
+  // For some elements, it had to be guessed which operation added or removed them, and a wrong
+  // guess can cause a false violation. Check again without those elements. A violation that remains
+  // is real.
   const decision = new SetConstraints(part, effects, exact).decide();
   return decision?.verdict === 'illegal' ? decision : undefined;
 }
@@ -52,8 +53,9 @@ class SetConstraints {
   private readonly graph: DependencyGraph;
   private readonly versions = new Versions();
   /**
-   * The key that represents each element in `versions`, where the add of the element is a write of
-   * that key and the remove is a read. Keys are created on demand.
+   * The order solver only understands reads and writes of keys, so an element is modelled as a key
+   * that its add writes and its remove reads. This maps each element to its key in `versions`. Keys
+   * are created on demand.
    */
   private readonly keyOf = new Map<Lifetime, number>();
   /** The first violation found that involves only one element, such as a read before its add. */
@@ -145,9 +147,10 @@ class SetConstraints {
     } else if (returnAt[add]! < callAt[operation]!) {
       this.requireOrder(lifetime, remove, operation, 'element missing');
     } else {
-      // The operation must come before the add or after the remove. To express this, use a key that
-      // the add writes and the remove reads, and let the operation write that key too. The solver
-      // never places a write between another write and its read.
+      // This operation did not find the element, so it must not come between the add and the
+      // remove. The order solver never places a write between another write and its read. So model
+      // the add as a write of a key, the remove as a read of that write, and this operation as a
+      // second write.
       const { versions, keyOf } = this;
       if (!keyOf.has(lifetime)) {
         keyOf.set(lifetime, versions.addKey());

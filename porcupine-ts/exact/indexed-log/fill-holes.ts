@@ -42,8 +42,9 @@ export function fillHoles(
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
   /**
-   * For each value, the pending appends of that value that were called early enough for the current
-   * log index. `count` is their number, and `left` lists the unused ones.
+   * Maps each value to the pending appends of that value that were called early enough to have
+   * written the log index that is being filled. `count` is the number of such appends, and `left`
+   * lists those that have not been assigned to an index yet.
    */
   const inTime = new Map<unknown, { count: number; readonly left: Filler[] }>();
   for (const [nth, { found, deadline }] of holes.entries()) {

@@ -21,11 +21,9 @@ export class IndexedLog extends BlockObject<LogEffect> {
   private readonly firstIndex: number;
   /** Number of entries that must exist. */
   private length: number = 0;
-  /**
-   * For each one-based index, an operation that reveals the entry's value. `claimed` holds the
-   * append that wrote the entry.
-   */
+  /** For each one-based log index, an operation whose result shows the value of that entry. */
   private revealedBy: Int32Array = new Int32Array(0);
+  /** For each one-based log index, the append that wrote that entry. */
   private claimed: Int32Array = new Int32Array(0);
   private values: unknown[] = [];
 

@@ -104,7 +104,10 @@ describe.each(['strict', 'lab'] as const)('%s: the exact algorithm agrees', (fla
   });
 });
 
-/** Returns only the evidence, plus the other puts that were not rejected as pending operations. */
+/**
+ * Returns a weaker history, in which only the operations at the indices `kept` have results. Other
+ * puts become pending if they may have written, and all remaining operations are dropped.
+ */
 function relaxed(history: readonly VersionedKvOperation[], kept: readonly number[]) {
   return history.flatMap((operation, index) => {
     if (kept.includes(index)) return [operation];

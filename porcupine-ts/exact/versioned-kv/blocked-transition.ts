@@ -39,7 +39,8 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
       );
     });
   }
-  // Also list the operations that constrain the last version that could be created.
+  // The next version cannot be created before `version` is, so also list the operations that limit
+  // when `version` itself was created.
   for (const put of version > 0 ? bindingRefusals(table, sweep, version - 1) : []) name(put, whole);
   name(bounds.earliestBy[version + 1]!, whole);
   name(bounds.latestBy[version + 1]!, whole);
@@ -67,15 +68,17 @@ function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefine
   };
   const low = stampAt(frontiers.lows[frontiers.first[version]!]!);
   const high = frontiers.highs[frontiers.first[version + 1]! - 1]!;
-  const until =
+  const timeRange =
     high + 1 < entries.length ? `between ${low} and ${stampAt(high + 1)}` : `after ${low}`;
-  return `version ${version} was created ${until}`;
+  return `version ${version} was created ${timeRange}`;
 }
 
 /**
- * Returns the rejected puts that force the next version to be created early. A put that specified
- * `version` and was called after that version was created can be rejected only once the next
- * version exists. For each possible creation time, the first such put to return sets the limit.
+ * Returns the rejected puts that set a deadline for the creation of `version + 1`.
+ *
+ * Suppose that a put specified `version`, and was called after that version was created. It can
+ * have been rejected only if the next version existed by the time it returned. For each possible
+ * creation time of `version`, the result contains the first such put to return.
  */
 function bindingRefusals(
   { part, claims, firstPut, puts }: VersionTable,

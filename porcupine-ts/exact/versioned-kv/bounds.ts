@@ -17,8 +17,8 @@ export interface Bounds {
    */
   readonly earliest: Int32Array;
   /**
-   * For each version, the operation whose call determines `earliest`. It is a get of a lower
-   * version, or a put that may have created this one.
+   * For each version, the operation whose call time is the lower bound `earliest`. It is either a
+   * get that still observed a lower version, or a put that may have created the version.
    */
   readonly earliestBy: Int32Array;
   /**

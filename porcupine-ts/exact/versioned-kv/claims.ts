@@ -109,7 +109,9 @@ export function claimOfPut(
   if (err === 'ErrVersion') return REFUSED;
   if (err === 'ErrMaybe' || err === undefined) return UNSURE;
   if (err !== 'ErrNoKey') return undefined;
-  // A put at version 0 creates the key, and the official tests never accept ErrNoKey from a put.
+  // This put returned ErrNoKey. That is impossible if it specified version 0, because it would have
+  // created the key. The `lab` model follows the official 6.5840 tests, which never accept ErrNoKey
+  // from a put.
   return flavour === 'lab' || version === 0 ? IMPOSSIBLE : FOUND_NO_KEY;
 }
 

@@ -167,7 +167,8 @@ describe('puts', () => {
     );
     expect(lab(...early)).toBe('ok');
     expect(strict(put([1, 0, 2], 7, 'ErrVersion'))).toContain('but no client wrote version 1');
-    // There is no version before 1, so ErrVersion at version 1 requires version 2.
+    // ErrVersion shows that the key existed and was not at the put's version, 1. Versions start at
+    // 1, so the key must have reached version 2.
     const first = [put([0, 0, 9], 0), put([1, 1, 8], 1, 'ErrVersion')];
     expect(strict(...first)).toContain(
       'client 1\'s put at version 1 of key "x" was rejected with ErrVersion (called at 1, ' +
@@ -194,7 +195,7 @@ describe('puts of unknown effect', () => {
   test('may or may not have written, as determined by the value that was read', () => {
     const either = [put([1, 0, 5], 0, 'ErrMaybe', 'a'), put([2, 0, 5], 0, 'ErrMaybe', 'b')];
     expect(strict(...either, get([3, 6, 7], 1, 'b'), put([3, 8, 9], 1))).toBe('ok');
-    // One of the two puts must have created version 1.
+    // Whichever of the two puts in `either` took effect, the key existed before this get.
     expect(strict(...either, get([3, 6, 7], 0))).toContain(
       'the key did not exist during that call',
     );
@@ -218,10 +219,12 @@ describe('puts of unknown effect', () => {
   test('are all named if they only conflict in combination', () => {
     const history = [
       put([0, 0, 5], 0),
-      // Version 1 existed before this call, so it must be over by time 18.
+      // The key was at version 1 before this put was called. Whether the put succeeded or was
+      // rejected, version 2 must therefore exist when it returns at time 18.
       put([1, 10, 18], 1, 'ErrMaybe', 'a'),
       put([2, 8, 40], 1),
-      // Version 3 was created later, so version 2 cannot have existed at time 20.
+      // This put at version 2 was rejected before version 3 was created (at time 22 or later). The
+      // key must therefore still have been at version 1 at time 20.
       put([3, 20, 21], 2, 'ErrVersion'),
       put([4, 22, 50], 2),
     ];

@@ -30,7 +30,10 @@ const summary: fc.Arbitrary<VersionSummary> = fc.record({
   refusals: spans(4),
 });
 
-/** Checks the constraints directly from their definitions. */
+/**
+ * Returns true if a version that is created at time `now` and replaced at time `next` satisfies all
+ * constraints of its summary, except for those on the writers.
+ */
 const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }: VersionSummary) =>
   now <= next &&
   now <= seenBy &&
@@ -41,8 +44,9 @@ const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }
 const written = (next: number, { writers }: VersionSummary): boolean =>
   writers.calls.some((call, index) => call <= next && next <= writers.lasts[index]!);
 
-test('the frontier equals the gaps that the constraints allow, at each version', () => {
-  // Only a pending put can write after `LAST_GAP`, so one extra time stands for all later ones.
+test('computes exactly the creation times that the constraints allow for each version', () => {
+  // List every time at which a version could be created. No operation starts or ends after
+  // `LAST_GAP`, so all later times are equivalent and it is enough to include one of them.
   const candidates = Array.from({ length: LAST_GAP + 2 }, (_, index) => index);
   let emptied = 0;
   fc.assert(

@@ -60,7 +60,10 @@ export interface VersionSummary {
 export class Frontier {
   /** The version of the key that the check has reached. */
   version: number = 0;
-  /** The times (gaps) at which the current version can have been created. Never empty. */
+  /**
+   * The times at which the current version can have been created. Each time is a gap between two
+   * consecutive calls or returns. The set is never empty.
+   */
   gaps: Intervals = new Intervals();
   /**
    * A reusable buffer. For each rejected put, it holds the earliest return among that put and all
@@ -80,9 +83,9 @@ export class Frontier {
   }
 
   /**
-   * Returns the earliest creation time of the current version that lets it remain the key's version
-   * until the end of the history, or undefined if there is no such time. If there is one, and no
-   * operation requires a later version, the history is linearizable.
+   * Tests whether the current version can be the key's final version. Returns the earliest creation
+   * time that allows this, or undefined if there is none. If there is such a time, and no operation
+   * requires a later version, the history is linearizable.
    */
   restingGap({ seenBy, leftBy, refusals }: VersionSummary): number | undefined {
     if (leftBy !== NEVER) return undefined;

@@ -32,7 +32,7 @@ export function claimOf(part: VersionedKvPart, claims: Claims, index: number): C
   };
 }
 
-/** Longer strings are truncated, so that an explanation fits on one line. */
+/** The maximum number of characters that an explanation quotes from a string. */
 const MAX_QUOTE_LENGTH = 40;
 
 /** Quotes a string, truncating it if it is long. */

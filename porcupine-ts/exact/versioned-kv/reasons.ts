@@ -40,14 +40,14 @@ export function impossibleReason(wrong: ClaimedOperation): Reason {
     };
   }
   const { err, value, version } = output as Partial<VersionedGetOutput>;
-  const answer =
+  const result =
     value === undefined
       ? `${String(err)} without a value`
       : `${String(err)} with value ${quote(value)} and version ${String(version)}`;
   return {
     kind: 'get with an answer that contradicts itself',
     reason:
-      `${clientOf(wrong)}'s get of ${keyOf(wrong)} returned ${answer}, ` +
+      `${clientOf(wrong)}'s get of ${keyOf(wrong)} returned ${result}, ` +
       'which is not a valid result',
   };
 }
@@ -146,8 +146,11 @@ function prematureKind(claim: Claim): string {
 }
 
 /**
- * Explains an operation that requires version `missing`, which no put wrote. `others` are the puts
- * at the previous version, whose values differ from the one that was read.
+ * Explains why the result of `dependent` is impossible: it requires version `missing`, which no put
+ * can have written.
+ *
+ * @param others - the puts that could have created that version, but whose values differ from the
+ * value that `dependent` read
  */
 export function missingReason(
   dependent: ClaimedOperation,
@@ -157,7 +160,7 @@ export function missingReason(
   const { claim, version } = dependent;
   const [put] = others;
   if (put !== undefined) {
-    const had =
+    const mismatchedValues =
       others.length === 1
         ? `the only put that may have written it, by ${clientOf(put)}, had ${valueOf(put)}`
         : `the ${others.length} puts that may have written it had other values`;
@@ -165,7 +168,7 @@ export function missingReason(
       kind: OTHER_VALUE,
       reason:
         `${clientOf(dependent)} read value ${valueOf(dependent)} at version ${missing} ` +
-        `of ${keyOf(dependent)}, but ${had}`,
+        `of ${keyOf(dependent)}, but ${mismatchedValues}`,
     };
   }
   if (claim === SAW && version === missing) return impossibleReason(dependent);
@@ -195,9 +198,9 @@ export function refusedReason(
     since === undefined
       ? ''
       : `${describeEarlierClaim(since)} (returned at ${returnedAt(since.operation)}), and `;
-  let during = `the key was at version ${version} throughout that call`;
-  if (version === 0) during = 'the key did not exist during that call';
-  else if (since === undefined) during = 'the key had not reached a later version yet';
+  let keyStateDuringCall = `the key was at version ${version} throughout that call`;
+  if (version === 0) keyStateDuringCall = 'the key did not exist during that call';
+  else if (since === undefined) keyStateDuringCall = 'the key had not reached a later version yet';
   const sure = refused.claim === REFUSED;
   return {
     kind: sure
@@ -205,8 +208,8 @@ export function refusedReason(
       : 'put without effect that must have had one',
     reason:
       `${describeClaim(refused)} ` +
-      `(${describeInterval(refused)})${sure ? '' : ' and had no effect'}, but ${during}: ` +
-      `${from}${untilPhrase(version, until)}`,
+      `(${describeInterval(refused)})${sure ? '' : ' and had no effect'}, ` +
+      `but ${keyStateDuringCall}: ${from}${untilPhrase(version, until)}`,
   };
 }
 

@@ -63,7 +63,7 @@ export function buildVersionTable(
   claims: Claims,
 ): VersionTable | Contradiction {
   const { operationCount, entries } = part.timeline;
-  // Include one row beyond the highest reachable version, as a sentinel.
+  // With n operations, a key can reach versions 0 to n. Add one more row as a sentinel.
   const rows = operationCount + 2;
   const table: Draft = {
     part,
@@ -109,8 +109,9 @@ function take(table: Draft, operation: number): number {
     writer[version] = operation;
     if (version >= table.required) table.required = version + 1;
   } else if (claim === REFUSED && claims.flavour === 'strict') {
-    // ErrVersion shows that the key existed, so version 0 was over. If the put specified version 1,
-    // then version 1 was over too.
+    // ErrVersion shows that the key existed, so the key had left version 0 when this put returned.
+    // If the put specified version 1, the key had left version 1 too, or the put would have
+    // succeeded.
     if (last < leftBy[0]!) leftBy[0] = last;
     if (version === 1 && last < leftBy[1]!) leftBy[1] = last;
     table.required = Math.max(table.required, version === 1 ? 2 : 1);
@@ -141,8 +142,8 @@ function groupPuts(
   }
   for (let row = 2; row < firstPut.length; row++) firstPut[row]! += firstPut[row - 1]!;
   const puts = new Int32Array(count);
-  // This is a counting sort. The loop uses each version's start index as a cursor and advances it
-  // to the next version's start, which is why the counts were stored two slots ahead.
+  // Place the puts with a counting sort. `firstPut[v + 1]` is the next free index for version v.
+  // When the loop ends, it has advanced to the start of version v + 1, which is its final value.
   for (const entry of entries) {
     if (entry < operationCount && isGrouped(entry)) puts[firstPut[version[entry]! + 1]!++] = entry;
   }

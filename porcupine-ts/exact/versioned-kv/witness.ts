@@ -119,7 +119,8 @@ function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operatio
   const version = claims.version[operation]!;
   if (claim === SAW) return Math.max(call, creationGap[version]!);
   if (claim !== REFUSED && claim !== UNSURE) return call;
-  // In `versioned-kv`, ErrVersion implies that the key existed.
+  // Find the lowest version at which the put can have been rejected. In the strict `versioned-kv`
+  // model, ErrVersion implies that the key existed, so that version is 1.
   const first = claim === REFUSED && claims.flavour === 'strict' ? 1 : 0;
   const before = Math.max(call, creationGap[first]!);
   if (version === UNREACHABLE || version >= creationGap.length) return before;
@@ -137,8 +138,8 @@ function versionDuring({ claims }: VersionTable, current: number, operation: num
   if (claim === SAW) return version;
   if (claim === FOUND_NO_KEY) return 0;
   const isRefusal = claim === REFUSED || claim === UNSURE;
-  // If the version that this put specified is created at the same instant, order the put before
-  // that creation. Otherwise the put would have succeeded.
+  // A rejected put cannot take effect while the key has the version that the put specified. If that
+  // version is created at the same instant, order the put just before it, at the previous version.
   return isRefusal && current === version ? version - 1 : current;
 }
 

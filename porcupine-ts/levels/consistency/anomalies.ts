@@ -41,7 +41,10 @@ const GUARANTEES = {
 
 type Guarantee = keyof typeof GUARANTEES;
 
-/** Creates an anomaly from a cycle. The label of a write-write edge is the read that implies it. */
+/**
+ * Creates an anomaly from a cycle of dependencies between operations. In the cycle, the `label` of
+ * a write-write edge is the index of the read that shows the order of the two writes.
+ */
 export function cycleAnomaly(
   level: ConsistencyLevel,
   kind: string,
@@ -69,8 +72,9 @@ export function repeatedElementAnomaly(readsFrom: ReadsFrom, read: number): Cons
 }
 
 /**
- * Creates the anomaly of a read that misses writes which causally precede it. Of those writes, it
- * reports one that breaks the most basic session guarantee.
+ * Creates the anomaly for a read that does not reflect some writes which causally precede it. The
+ * anomaly names one of those writes, chosen to show the simplest broken guarantee. For example,
+ * "read your writes" is preferred to "monotonic reads".
  */
 export function missedWriteAnomaly(
   readsFrom: ReadsFrom,
@@ -95,7 +99,8 @@ export function missedWriteAnomaly(
 }
 
 /**
- * Creates the anomaly of a list that has `later` ahead of `earlier`, which causally precedes it.
+ * Creates the anomaly for a read of a list whose elements contradict the causal order. The append
+ * `earlier` causally precedes the append `later`, but the list has the element of `later` first.
  */
 export function reorderedListAnomaly(
   readsFrom: ReadsFrom,

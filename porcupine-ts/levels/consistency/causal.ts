@@ -77,8 +77,9 @@ function checkListRead(
       .filter((each) => !present.has(each) && reachability.precedes(each, read));
     return missedWriteAnomaly(readsFrom, read, missed);
   }
-  // Of the appends whose elements have been examined so far, those that causally precede none of
-  // the others.
+  // Scan the list from the start, to find an append that causally precedes one of the appends
+  // before it. `latest` holds the scanned appends that have no causal successor among the scanned
+  // ones.
   let latest: number[] = [];
   for (const source of sources) {
     const overtaker = latest.find((each) => reachability.precedes(source, each));

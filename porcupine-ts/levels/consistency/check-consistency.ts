@@ -78,8 +78,9 @@ export function checkConsistency<S, I, O>(
 
   const readsFrom = new ReadsFrom(model, history, interpretation);
   const graph = checkCausalLevels(readsFrom, verdicts);
-  // Check a level if it was requested. Also check it if the requested level is weaker and still
-  // undecided, because a stronger level implies it.
+  // The expensive checks (linearizable and sequential) run only if linearizability was requested,
+  // or if the requested level is still undecided. In that case, confirming a stronger level would
+  // confirm the requested one too.
   const isNeeded = (): boolean => level === 'linearizable' || !verdicts.isDecided(level);
   if (isNeeded()) checkLinearizable();
   if (isNeeded() && !verdicts.isDecided('sequential')) {

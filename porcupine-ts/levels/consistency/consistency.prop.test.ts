@@ -10,7 +10,7 @@ import { checkConsistency } from './check-consistency.ts';
 
 const HISTORIES = 10_000;
 
-/** An operation before its result is drawn. A write writes `id`, which is usually unique. */
+/** A generated operation that has no result yet. A write writes `id`, which is usually unique. */
 interface Draft {
   readonly key: string;
   readonly id: number;
@@ -103,8 +103,9 @@ function drawHistory(random: RandomSource, model: string, values: number): ReadW
 }
 
 /**
- * Returns true if a put may have replaced any of several puts, one of which is pending. The checker
- * then uses the gets to choose among them, which the causal oracle does not model.
+ * Returns true if several puts, one of them pending, may have created the version that another put
+ * replaced. The checker uses the gets to decide which one did. The brute-force oracle for causal
+ * consistency does not, so the two may disagree on such a history.
  */
 function hasCompetingPendingPuts(history: readonly Operation<unknown, unknown>[]): boolean {
   const puts = history
@@ -139,7 +140,8 @@ describe.each(Object.keys(BUILDERS))('%s', (name) => {
       expect(checkConsistency(model, history, { level: chosen }).verdict).toBe(verdicts[chosen]);
       counts.set(level, (counts.get(level) ?? 0) + 1);
     }
-    // The versions of a key already order its puts, so causal almost implies causal+ there.
+    // Do not expect `versioned-kv` histories that are causal but not causal+. They are very rare,
+    // because version numbers already make all clients agree on the order of a key's puts.
     const levels = consistencyLevels.filter((each) => name !== 'versioned-kv' || each !== 'causal');
     for (const level of [...levels, 'none'])
       expect(counts.get(level), `${level} histories`).toBeGreaterThan(5);

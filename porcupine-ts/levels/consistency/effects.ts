@@ -28,7 +28,10 @@ export interface Effect {
   readonly replacesVersion?: number;
   /** True if the operation may or may not have taken effect. */
   readonly isUncertain?: boolean;
-  /** True if the operation was rejected, which shows only that the key did not match. */
+  /**
+   * True if the operation was rejected, like a failed compare-and-set. Its result shows only that
+   * the key did not have the expected value or version.
+   */
   readonly isRejected?: boolean;
 }
 

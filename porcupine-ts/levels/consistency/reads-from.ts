@@ -76,7 +76,8 @@ export class ReadsFrom {
       return keys.get(name)!;
     });
     this.keys = [...keys.values()];
-    // Resolve the gets first, because they decide which pending put another put replaced.
+    // Match the gets with their writes first. If several pending puts may have created a version,
+    // the gets show which one did, and `resolveVersion` needs to know that.
     for (const index of this.unresolved) this.resolveValues(index);
     const read = this.hasWritten.slice();
     for (const index of this.unresolved) this.resolveVersion(index, read);
@@ -96,8 +97,9 @@ export class ReadsFrom {
     key.operations.push(index);
     if (isRejected === true) key.needsSimulation = true;
     if (isUncertain !== true) this.unresolved.push(index);
-    // This operation completed, so it must be in the order, but it may have had no effect. Only
-    // running the model can decide that.
+    // This operation returned without showing whether it wrote, like a put that returned ErrMaybe.
+    // Whether it wrote depends on its position in the order, so the search must run the model on
+    // this key.
     else if (this.history[index]!.return !== undefined) key.needsSimulation = true;
     if (writes === undefined) return;
     if (isUncertain !== true) this.hasWritten[index] = 1;

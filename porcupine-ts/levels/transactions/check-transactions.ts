@@ -49,9 +49,9 @@ export interface TransactionOptions extends LevelLimits {
 const MAX_GENERAL_SEARCH = 10_000;
 
 /**
- * The search first assumes that every commit becomes visible to all transactions within some delay,
- * because that leaves far fewer orders to try. These are the delays that it assumes, counted in
- * calls and returns.
+ * To have far fewer orders to try, the search first assumes that every commit becomes visible to
+ * all transactions within a fixed delay. It tries each of these delays in turn. A delay is measured
+ * as a number of events (calls and returns).
  */
 const DELAYS = [0, 32, 256, 2048];
 
@@ -181,9 +181,10 @@ class IsolationCheck {
     };
     if (level === 'strict-serializable')
       return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
-    // First add the edges for session order, or for real-time order with some delay. Most databases
-    // respect these, and they make the search much smaller. A failure with those edges proves
-    // nothing, so the last search runs without them.
+    // First search with extra constraints: each client's own order, or real-time order with some
+    // delay. Most databases respect these constraints, and they make the search much smaller. The
+    // isolation level may not require them, so if no order is found, a final search runs without
+    // them.
     const delays = DELAYS.filter(
       (delay) => delay < timeline.entries.length && (isSplit || delay > 0),
     );

@@ -49,8 +49,8 @@ export function findCycleAnomalies(
   return (
     cycles
       .filter((cycle) => cycle !== undefined)
-      // Skip a cycle of two read-write edges on one version, because it is reported as a lost
-      // update.
+      // Skip a cycle in which the transactions all read the same version of a key and then
+      // overwrote it. `findLostUpdate` reports that case as a lost update.
       .filter(
         (cycle) =>
           !cycle.every(({ kind, label }) => kind === readWrite && label === cycle[0]!.label),

@@ -33,10 +33,11 @@ export function buildDependencyGraph(
     const isSuccessor = new Set(successors);
     let direct = 0;
     for (const reader of readers) {
-      // Each reader needs an edge to every later writer. These edges normally pass through one
-      // shared helper node, which would give a reader that is itself a later writer an edge to
-      // itself. Such a reader gets direct edges instead. Two of them already form a cycle, so the
-      // rest are skipped.
+      // Each reader of this version needs an edge to every later writer. To save edges, readers
+      // link to one helper node (`relay`), which links to all those writers.
+      //
+      // A reader that is also a later writer would reach itself through the helper node, so it gets
+      // direct edges instead. Two such readers already form a cycle, so any more are skipped.
       if (!isSuccessor.has(reader)) graph.addEdge(reader, relay, Edge.readWrite, label);
       else if (direct++ < 2) connect(reader, successors, Edge.readWrite);
     }
@@ -62,8 +63,8 @@ export function splitTransactions(graph: DependencyGraph): DependencyGraph {
   const nodeOf = (node: number, isCommit: boolean): number =>
     graph.isRelay(node) ? node + operationCount : 2 * node + Number(isCommit);
   for (let edge = 0; edge < edgeCount; edge++) {
-    // An edge that leaves a helper node (relay) counts as read-write if it has a label, because
-    // only the continuations of read-write edges are labelled.
+    // A dependency may pass through a helper node (relay), and so consist of two edges. The second
+    // edge has the kind `relay`, and has a label only if the dependency is read-write.
     const isReadWrite =
       kind[edge] === Edge.readWrite || (kind[edge] === Edge.relay && label[edge] !== NONE);
     split.addEdge(

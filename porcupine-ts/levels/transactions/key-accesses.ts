@@ -35,7 +35,7 @@ export interface KeyAccesses {
   readonly writesOf: Map<Element | null, Write[]>;
 }
 
-/** A history of transactions, and the findings that need no dependency graph. */
+/** A history of transactions, with the anomalies that can be found without a dependency graph. */
 export class TransactionHistory {
   /** The transactions that may have committed, followed by those that failed. */
   readonly all: readonly TransactionOperation[];
@@ -43,7 +43,10 @@ export class TransactionHistory {
   readonly count: number;
   readonly isList: boolean;
   readonly keys: Map<Element, KeyAccesses> = new Map();
-  /** 1 for the transactions that returned, or that wrote something that was read. */
+  /**
+   * For each transaction, 1 if it is known to have committed, and otherwise 0. A transaction has
+   * committed if it returned, or if another transaction read one of its writes.
+   */
   readonly isCommitted: Uint8Array;
   /** The first example of each kind of anomaly. */
   readonly anomalies: Map<string, TransactionAnomaly> = new Map();

@@ -138,7 +138,8 @@ function listVersions(history: TransactionHistory, ofKey: KeyAccesses): KeyVersi
 }
 
 /**
- * Returns the append of each element of a list. An entry is undefined if there is no unique one.
+ * For each element of a list that was read, returns the append that wrote it. An entry is undefined
+ * if no single append explains the element.
  */
 function resolveElements(
   history: TransactionHistory,

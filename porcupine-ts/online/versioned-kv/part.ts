@@ -37,9 +37,9 @@ interface Proof {
 }
 
 /**
- * The inputs of an advance to the next version, saved because that version's value was not known
- * yet. Once a get reveals the value, the advance is repeated with only the puts that wrote that
- * value.
+ * The data needed to recompute when a version was created. It is saved if puts with different
+ * values may have created that version. Once a get reveals the value, the computation is repeated
+ * with only the puts that wrote that value.
  */
 interface Tentative {
   readonly gapsBefore: Intervals;
@@ -83,7 +83,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
    */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
-  /** The operation that proved that the version which the checker has reached (`top`) existed. */
+  /** The operation whose result proved that the key reached its current version (`top`). */
   private passedBy: KvOperation | undefined;
   /** The latest-called operation that observed a version older than the current one (`top`). */
   private keptBy: KvOperation | undefined;
@@ -147,7 +147,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private settlePut(put: KvOperation, { version, value }: VersionedPut): void {
     const { top } = this;
     const past = version < top;
-    // Treat an invalid version number like a very high one, because neither can ever match.
+    // False if the put's version is not a non-negative integer. Such a put can never succeed, so it
+    // is treated like a put at a version that is too high.
     const named = isVersion(version);
     switch (put.output?.err) {
       case 'OK':
@@ -198,8 +199,9 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
 
   private settleRefusal(put: KvOperation, version: number): void {
     this.note(version, (record) => record.refused.push(put));
-    // The put was called after its version had been created. It can only have been rejected if that
-    // version was replaced, so the next version must exist.
+    // If the put was called after the version that it specified had been created, it can only have
+    // been rejected because that version had been replaced. This proves that the next version
+    // exists.
     if (version === this.top && put.call > this.lastCreation) this.prove(version + 1, put);
   }
 

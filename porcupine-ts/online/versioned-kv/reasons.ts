@@ -38,7 +38,7 @@ import { type KvOperation, lastGap, type VersionRecord } from './version-record.
 
 type KvEvidence = OnlineEvidence<VersionedKvInput, VersionedKvOutput>;
 
-/** Maximum number of operations that the fallback explanation names. */
+/** The maximum number of operations to name when an explanation lists conflicting constraints. */
 const MAX_NAMED = 6;
 
 /** The facts that the checker has when it advances from one version of a key to the next. */
@@ -87,7 +87,8 @@ export function explainStale(operation: KvOperation, passedBy: KvOperation): KvE
 export function explainContradiction(first: KvOperation, second: KvOperation): KvEvidence {
   const [earlier, later] = [withClaim(first), withClaim(second)];
   if (earlier.claim === UNSURE || earlier.claim === MAY_WRITE) {
-    // Only the earlier put can have created the version that was read, but it wrote another value.
+    // The put `earlier` is the only one that can have created the version that `later` read, but
+    // the put has a different value than the read returned.
     return evidence(missingReason(later, later.version, [earlier]), second, first);
   }
   // If a get and a put disagree about a version's value, report the get as the culprit.
@@ -162,7 +163,10 @@ function wrongRefusal(step: Step): KvEvidence | undefined {
   return undefined;
 }
 
-/** The fallback explanation, which lists the operations that constrain the next version. */
+/**
+ * Explains why the key's next version cannot have been created, by listing the operations that
+ * limit its creation time. This is the fallback if no simpler explanation applies.
+ */
 function explainConstraints(step: Step, get?: KvOperation): KvEvidence {
   const { version, record, earliest, writers, proof, passedBy } = step;
   const { firstSeen, lastSeen, left, refused } = record;
