@@ -371,7 +371,7 @@ const planted: readonly Planted[] = [
   {
     bug: 'the mutex is briefly released between start and registration',
     file: kvraft,
-    find: '    // Do not await before registering, or the reader could apply it first.\n',
+    find: '    // committed commands could apply this one first, and this task would never wake.\n',
     replace: '    this.mu.unlock();\n    await this.env.sleep(0);\n    await this.mu.lock();\n',
     shows: ['kvraft/chaos-3', 1, 'clients finish once the world has healed'],
     schedule: 'late-wakes',

@@ -15,13 +15,15 @@ export const makeNameNode: MakeNameNode = (env, config) => {
       await env.sleep(config.blockMs);
     }
   });
-  // Your code here: return the real levels and names.
+  // Your code here: return the height that this node has processed, and the consensus data
+  // (`Level`) and registered names at each height.
   return { height: () => 0, levelAt: (_height) => FIRST_LEVEL, namesAt: (_height) => new Map() };
 };
 
 export const makeThinClient: MakeThinClient = (_config) => ({
   async operationsAt(_height, _trusted, _fetchLevel) {
-    // Your code here: follow the hashes from the trusted level back to the requested one.
+    // Your code here: start from the trusted consensus hash, and follow the hash links back to the
+    // requested height. Verify everything that `fetchLevel` returns.
     return undefined;
   },
 });

@@ -11,12 +11,13 @@ export const makeCtBrowser: MakeCtBrowser = (env, config) => {
     for (;;) {
       await env.sleep(config.gossipMs);
       await log.call('getHead', {});
-      // Your code here: check the head and the overdue SCTs, and gossip with a peer.
+      // Your code here: verify the log's signed tree head, check that the log includes each
+      // certificate whose signed timestamp (SCT) is overdue, and gossip with a peer.
     }
   });
   return {
     accept(_certificate, _sct) {
-      // Your code here: check the SCT, and remember it.
+      // Your code here: verify the signed certificate timestamp (SCT), and save it for auditing.
       return false;
     },
   };

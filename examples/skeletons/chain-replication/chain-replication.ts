@@ -24,7 +24,7 @@ class ChainServer {
 
   /** Called when the master has changed the chain. */
   adopt(_view: View, _before: View): void {
-    // Your code here (§3.1).
+    // Your code here: adapt to a new predecessor or successor, or to becoming the tail (§3.1).
   }
 
   private query(_request: Request, _client: string): void {

@@ -40,7 +40,7 @@ class RangeServer {
   }
 
   lockedKeys(): string[] {
-    // Your code here.
+    // Your code here: return the keys that are locked at this replica.
     return [];
   }
 }

@@ -3,7 +3,8 @@ import type { MakeRegisterClient, MakeRegisterReplica } from 'faultlab/systems/c
 
 export const makeRegisterReplica: MakeRegisterReplica = (env, _config) => {
   const values = new Map<string, string>();
-  // Your code here: this replica shares nothing with the others yet, whatever config.strength is.
+  // Your code here: replicate the writes, to provide the consistency level in config.strength. So
+  // far, this replica does not communicate with the other replicas.
   env.serve({
     read: ({ key }: { key: string }) => ({ value: values.get(key) ?? null }),
     write({ key, value }: { key: string; value: string }) {

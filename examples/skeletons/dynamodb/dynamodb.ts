@@ -26,7 +26,7 @@ class Partition extends JsonMachine<State> implements dynamo.DynamoPartition {
 
   /** Returns the ID of the prepared transaction on each key that has one. */
   pending(): ReadonlyMap<string, string> {
-    // Your code here.
+    // Your code here: map each key to the transaction that is prepared on it.
     return new Map();
   }
 }
@@ -41,7 +41,8 @@ class Coordinator {
     this.env = env;
     this.config = config;
     this.caller = new GroupCaller(env, config.table.repeatMs);
-    // Your code here: call answer(result) on a LaterReply, or make the handlers async instead.
+    // Your code here: implement these handlers. To reply after a handler has returned, return a
+    // LaterReply and call its answer(result) method later. A handler may also be async.
     env.serve({
       'write items': (_request: dynamo.TransactionRequest) => new LaterReply(), // §3.3
       'read items': (_request: { keys: readonly string[] }) => new LaterReply(), // §3.4

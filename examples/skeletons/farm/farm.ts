@@ -25,7 +25,7 @@ class Coordinator implements FarmCoordinator {
   }
 
   onLockReply(_reply: LockReply): void {
-    // Your code here.
+    // Your code here: handle a primary's reply to a LOCK record (§4).
   }
 
   onNewConfiguration(): void {
@@ -33,11 +33,12 @@ class Coordinator implements FarmCoordinator {
   }
 
   onConfigurationCommitted(): void {
-    // Your code here: start the attempts that were waiting for this.
+    // Your code here: start the transactions that were waiting for the new configuration.
   }
 
   undecided(): WriteRecord[] {
-    // Your code here.
+    // Your code here: return one LOCK record for each transaction attempt that recovery must
+    // decide.
     return [];
   }
 
@@ -46,7 +47,7 @@ class Coordinator implements FarmCoordinator {
   }
 
   unfinished(): string[] {
-    // Your code here.
+    // Your code here: return the IDs of the transaction attempts that are still in progress.
     return [];
   }
 }

@@ -4,7 +4,7 @@ import type { MakeGroveReplica, ReconfigurationRpcs } from 'faultlab/systems/gro
 
 /** The state that moves from one configuration to the next. It must be JSON. */
 interface State {
-  // Your code here: add the strings, and whatever else all replicas must agree on.
+  // Your code here: add the value of each key, and any other state that the replicas share.
   readonly next: number;
 }
 

@@ -3,7 +3,7 @@ import type { MakeLambdaPublisher, MakeLambdaWorker } from 'faultlab/systems/lam
 
 export const makeLambdaPublisher: MakeLambdaPublisher = (_env, _config) => ({
   async publish(_image) {
-    // Your code here: seal the chunks, upload the missing ones, and save the manifest.
+    // Your code here: encrypt the image's chunks, upload the missing ones, and save the manifest.
   },
 });
 

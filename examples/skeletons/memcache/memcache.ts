@@ -55,6 +55,7 @@ export const makeWebServer: MakeWebServer = (env, config) => {
 };
 
 export const makeInvalidationDaemon: MakeInvalidationDaemon = (_env, _config) => {
-  // Your code here: follow the log with "tail", delete each key, and remove its marker (§4.1, §5).
+  // Your code here: read the database's commit log with the "tail" RPC. Delete each changed key
+  // from the caches, and remove its remote marker (§4.1, §5).
   return {};
 };

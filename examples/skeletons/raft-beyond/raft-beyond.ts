@@ -1,4 +1,6 @@
-/** Your node of production Raft. README.md describes the task. */
+/**
+ * Your Raft node, with the extensions that production systems use. README.md describes the task.
+ */
 import type {
   AdminRequest,
   AppendRequest,
@@ -12,15 +14,15 @@ export const makeRaftNode: MakeRaftNode = (env, config) => {
   env.serve({
     // Your code here: the RPCs between nodes.
     async read(_request: ReadRequest): Promise<Outcome> {
-      // Your code here (§6.4).
+      // Your code here: return the key's value without writing a log entry (§6.4).
       return { status: 'retry' };
     },
     async append(_request: AppendRequest): Promise<Outcome> {
-      // Your code here.
+      // Your code here: append the text to the key's value, exactly once even if it is retried.
       return { status: 'retry' };
     },
     async admin(_request: AdminRequest): Promise<Outcome> {
-      // Your code here (§3.10, §4).
+      // Your code here: add or remove a voter (§4), or transfer the leadership (§3.10).
       return { status: 'retry' };
     },
   });

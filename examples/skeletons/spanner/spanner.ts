@@ -42,31 +42,31 @@ class Replica {
   }
 
   leaseEnd(): number | undefined {
-    // Your code here.
+    // Your code here: if this replica holds the leader lease, return its expiry time in µs.
     return undefined;
   }
 
   lockedKeys(): string[] {
-    // Your code here.
+    // Your code here: return the keys that are locked at this replica.
     return [];
   }
 
   private async read(_request: ReadRequest): Promise<ReadReply | undefined> {
-    // Your code here (§4.2.1).
+    // Your code here: take a read lock on the key, and return its value (§4.2.1).
     return undefined;
   }
 
   private async commit(_request: CommitRequest): Promise<Outcome | undefined> {
-    // Your code here (§4.1.2, §4.2.1).
+    // Your code here: run two-phase commit, and return the commit timestamp (§4.1.2, §4.2.1).
     return undefined;
   }
 
   private abandon(_tid: string): void {
-    // Your code here.
+    // Your code here: release the locks of this aborted transaction, unless it is prepared.
   }
 
   private async snapshot(_request: SnapshotRequest): Promise<readonly number[] | undefined> {
-    // Your code here (§4.1.3).
+    // Your code here: return the value of each key at the requested timestamp (§4.1.3).
     return undefined;
   }
 }

@@ -16,13 +16,14 @@ export const makeSundrClient: MakeSundrClient = (env, config) => {
   return {
     async fetch(_owner, _name) {
       await lock();
-      // Your code here: check the list, read the file, and commit a new version structure.
-      // Throw new ServerMisbehaved(reason) if a check fails.
+      // Your code here: verify the version structure list that `lock` returns, read the file, and
+      // commit a new version structure. Throw new ServerMisbehaved(reason) if a check fails.
       return '';
     },
     async modify(_name, _content) {
       await lock();
-      // Your code here: check the list, store the new blocks, and commit a new version structure.
+      // Your code here: verify the version structure list that `lock` returns, store the new
+      // blocks, and commit a new version structure.
     },
   };
 };

@@ -44,9 +44,10 @@ function makeClient(env: Env): TextClerk {
 
 export default defineSystem({
   name: '{{NAME}}',
-  // The code that --impl and known bugs can replace.
+  // The functions that `--impl FILE` or a known bug can replace. Faultlab calls them layers.
   layers: { startServer, makeClient },
-  // The functions that another implementation must export, with the methods of their results.
+  // The functions that an `--impl` file must export, each with the methods of the object it
+  // returns.
   contract: { startServer: [], makeClient: ['get', 'append'] },
   workload: stringWorkload(),
   // Faultlab generates the standard scenarios from the roles and the timeouts.
@@ -59,7 +60,7 @@ export default defineSystem({
   },
   client: (env, { layers }) => layers.makeClient(env),
   timeouts: () => ({ retry: RETRY_MS }),
-  // A known bug replaces a layer, and names the scenarios that catch it.
+  // Each known bug replaces a function in `layers`, and names the scenarios that catch the bug.
   bugs: [
     // {
     //   id: 'OWN1',

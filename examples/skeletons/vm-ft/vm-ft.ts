@@ -2,7 +2,8 @@
 import { type Devices, Guest, type MakeFtHost, type Packet } from 'faultlab/systems/vm-ft';
 
 export const makeFtHost: MakeFtHost = (env, _config) => {
-  // Your code here: the primary logs each result and holds each output. The backup replays the log.
+  // Your code here: on the primary, log the result of each nondeterministic operation, and delay
+  // each output until the backup has acknowledged the log. On the backup, replay the log.
   const devices: Devices = {
     clock: () => 0,
     random: () => 0,

@@ -26,7 +26,7 @@ class Server implements ZooKeeperServer {
 
   /** Called when a client has closed its connection. */
   onClosed(_connection: ClientConnection): void {
-    // Your code here.
+    // Your code here: discard the state that you keep for this connection.
   }
 
   /** Called just after the tree has applied a log entry. */
@@ -36,12 +36,14 @@ class Server implements ZooKeeperServer {
 
   /** Called when a snapshot has replaced the tree. */
   onRestored(): void {
-    // Your code here.
+    // Your code here: `onApplied` is not called for the log entries that the snapshot covers, so
+    // deal with the watches and requests that were waiting for them.
   }
 
   /** Called periodically. Returns the sessions whose clients were heard from recently. */
   checkConnections(): readonly number[] {
-    // Your code here: also close the connections that are stuck.
+    // Your code here: also close each connection whose client has gone silent, or whose oldest
+    // request has waited too long.
     return [];
   }
 }

@@ -44,7 +44,7 @@ export const edits: readonly Bug[] = [
       'the handler waits forever.',
     scenarios: SCENARIOS,
     ...edited(
-      '    // Do not await before registering, or the reader could apply it first.\n',
+      '    // committed commands could apply this one first, and this task would never wake.\n',
       '    this.mu.unlock();\n' +
         '    await this.env.sleep(this.env.random.between(0, 3));\n' +
         '    await this.mu.lock();\n',

@@ -23,7 +23,7 @@ const (
 	heartbeatTicks = 4
 	// The library draws each election timeout between this value and twice this value.
 	electionTicks = 12
-	// A small limit makes the library split a long repair into several messages.
+	// With this small limit, the leader needs several messages to catch up a lagging follower.
 	maxMessageBytes = 1024
 )
 
@@ -49,7 +49,8 @@ type Raft struct {
 	// queue holds the messages that the service has not received yet.
 	queue     []ApplyMsg
 	hasQueued *sync.Cond
-	// lastQueued is the lab's index of the last command that was queued or is in a snapshot.
+	// lastQueued is the index of the last command that was queued for the service or is in a
+	// snapshot. It counts commands only, and not the library's empty entries.
 	lastQueued int
 }
 
@@ -65,8 +66,8 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		ElectionTick:    electionTicks,
 		MaxSizePerMsg:   maxMessageBytes,
 		MaxInflightMsgs: 16,
-		// The library's defaults are false. Without these options it departs from the paper's
-		// liveness rules, and two scenarios fail.
+		// PreVote and CheckQuorum are off by default in the library. Without them, the library
+		// departs from the Raft paper's liveness rules, and two of Faultlab's scenarios fail.
 		PreVote:     os.Getenv("ETCD_PRE_VOTE") != "0",
 		CheckQuorum: os.Getenv("ETCD_CHECK_QUORUM") != "0",
 		// The library's log appears in Faultlab's trace.
@@ -156,8 +157,8 @@ func (rf *Raft) queueCommand(data []byte) {
 	rf.hasQueued.Signal()
 }
 
-// runApplier sends without holding rf.mu, because the service may call Snapshot before it receives
-// the next message.
+// runApplier delivers the queued messages on applyCh. It sends without holding rf.mu, because the
+// service may call Snapshot, which needs rf.mu, before it receives the next message.
 func (rf *Raft) runApplier(applyCh chan<- ApplyMsg) {
 	for {
 		rf.mu.Lock()

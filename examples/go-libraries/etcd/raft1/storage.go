@@ -11,8 +11,8 @@ import (
 	tester "etcdadapter/tester1"
 )
 
-// checkpoint is a snapshot of the service, with the lab's index of its last command. It is the
-// payload of the library's snapshots.
+// checkpoint is a snapshot of the service, with the number of commands that the snapshot covers.
+// The etcd library stores it as the data of its own snapshots.
 type checkpoint struct {
 	Index int
 	Data  []byte
@@ -60,7 +60,7 @@ func (s *storage) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
 	return hardState, s.members, err
 }
 
-// store makes the snapshot, the entries and the term and vote in ready durable.
+// store persists the snapshot, the log entries, the term and the vote that ready contains.
 func (s *storage) store(ready etcd.Ready) {
 	hasSnapshot := !etcd.IsEmptySnap(ready.Snapshot)
 	if hasSnapshot {
@@ -77,7 +77,7 @@ func (s *storage) store(ready etcd.Ready) {
 	}
 }
 
-// compact replaces the entries that c covers. It ignores a checkpoint that is out of date.
+// compact discards the log entries that the snapshot c covers. It does nothing if c is out of date.
 func (s *storage) compact(c checkpoint) {
 	if c.Index <= s.checkpoint.Index {
 		return
@@ -89,12 +89,13 @@ func (s *storage) compact(c checkpoint) {
 	s.save()
 }
 
-// lastCommandIndex returns the lab's index of the last command in the log.
+// lastCommandIndex returns the index of the last command as the service sees it, which does not
+// count the empty entries that new leaders append.
 func (s *storage) lastCommandIndex() int {
 	return s.checkpoint.Index + len(s.commandIndexes())
 }
 
-// commandIndexes returns the library's index of each command after the checkpoint.
+// commandIndexes returns the etcd log index of each command that follows the latest snapshot.
 func (s *storage) commandIndexes() []uint64 {
 	var indexes []uint64
 	for _, entry := range s.entries() {

@@ -61,7 +61,8 @@ func (rf *Raft) call(request raftpb.Message) {
 		rf.node.ReportUnreachable(request.To)
 	}
 	if request.Type == raftpb.MsgSnap {
-		// A leader sends no entries to a follower until it knows the outcome of the snapshot.
+		// Report to the library whether the snapshot arrived. Until then, the leader sends no
+		// entries to this follower.
 		status := etcd.SnapshotFinish
 		if !ok {
 			status = etcd.SnapshotFailure

@@ -23,7 +23,7 @@ type ApplyMsg struct {
 // applied entry, but the lab's service may be behind. The state is therefore the service's latest
 // snapshot together with the commands that follow it.
 type machineState struct {
-	// Index is the lab's index of the last command in Data.
+	// Index is the number of commands that the service's snapshot (Data) covers.
 	Index    int
 	Data     []byte
 	Commands [][]byte
@@ -60,8 +60,9 @@ func newMachine(index int, applyCh chan<- ApplyMsg) *machine {
 	return m
 }
 
-// messageAfter waits until the state goes beyond index, and returns the service's next message. If
-// the library restores an older snapshot, the service waits until the library has caught up again.
+// messageAfter waits until the state machine has applied a command beyond index, and returns the
+// next command or snapshot for the service. If the library restores an older snapshot, the wait
+// lasts until the library has applied the commands up to index again.
 func (m *machine) messageAfter(index int) ApplyMsg {
 	m.mu.Lock()
 	defer m.mu.Unlock()

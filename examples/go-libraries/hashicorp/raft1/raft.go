@@ -107,7 +107,8 @@ func (rf *Raft) Start(command interface{}) (int, int, bool) {
 // Snapshot records the service's snapshot, and asks the library to compact its log.
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	if rf.machine.compact(index, snapshot) {
-		// The library logs a failure, and the next snapshot makes up for it.
+		// Ignore the result. If this snapshot fails, the library logs the error, and the next
+		// snapshot compacts the same entries.
 		go rf.node.Snapshot()
 	}
 }

@@ -22,7 +22,8 @@ type savedState struct {
 	Snapshot snapshot
 }
 
-// position is where a command was stored, with the index that it has in the lab.
+// position holds the index and term of a stored command. The index counts commands only, and not
+// the library's internal log entries.
 type position struct{ index, term int }
 
 // store implements the library's StableStore, LogStore and SnapshotStore. Each write is atomic, and
@@ -33,9 +34,11 @@ type store struct {
 
 	mu    sync.Mutex
 	saved savedState
-	// snapshots holds the snapshots of this incarnation by ID, because the library may open an old one.
+	// snapshots holds every snapshot since the last restart by ID, because the library may open one
+	// that is no longer the newest.
 	snapshots map[string]snapshot
-	// watchers holds a channel for each call of Start that is waiting, by the address of its data.
+	// watchers has one channel for each call of Start that is waiting for its command to be stored.
+	// The key is the address of the command's first byte.
 	watchers map[*byte]chan position
 }
 
@@ -139,7 +142,8 @@ func (s *store) StoreLogs(entries []*hashicorp.Log) error {
 	}
 	for _, entry := range entries {
 		stored := *entry
-		stored.AppendedAt = time.Time{} // Only metrics use it, and the lab limits the state's size.
+		// Drop the timestamp to keep the persisted state small. It is used only for metrics.
+		stored.AppendedAt = time.Time{}
 		if at, found := s.search(entry.Index); found {
 			s.saved.Entries[at] = stored
 		} else {
@@ -178,7 +182,8 @@ func (s *store) watch(data []byte) <-chan position {
 	return watcher
 }
 
-// abandon closes the channel that watch has returned, unless data has been stored.
+// abandon closes the channel that watch returned for data, to signal that the command will not be
+// stored. It does nothing if the command has already been stored.
 func (s *store) abandon(data []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -198,7 +203,8 @@ func (s *store) notifyWatcher(entry *hashicorp.Log) {
 	}
 }
 
-// commandsUpTo converts an index of the library to an index of the lab.
+// commandsUpTo converts an index in the library's log to the index that the service sees, which is
+// the number of commands up to and including that entry.
 func (s *store) commandsUpTo(index uint64) int {
 	count := s.saved.Snapshot.State.lastIndex()
 	for _, entry := range s.saved.Entries {
