@@ -21,7 +21,9 @@ const withoutVolatileText = (text: string): string =>
   text.replaceAll(/(?<=simulated in ).+/g, '').replaceAll(/ {2}# faultlab .+/g, '');
 
 function expectCurrent(page: string, current: string): void {
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(path.join(root, page), current);
+  // Wall-clock times differ in every run, so they alone are no reason to rewrite a page.
+  const isStale = withoutVolatileText(readPage(page)) !== withoutVolatileText(current);
+  if (isStale && process.env['UPDATE_DOCS'] === '1') writeFileSync(path.join(root, page), current);
   expect(
     withoutVolatileText(readPage(page)),
     `${page} is out of date. Regenerate it with: ${UPDATE_COMMAND}`,
