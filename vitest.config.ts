@@ -59,6 +59,8 @@ export default defineConfig({
     pool: 'threads',
     // By default vitest leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
+    // Hooks start processes and run simulations too, so the default of 10 s is too short.
+    hookTimeout: testTimeout,
     setupFiles: ['./vitest.setup.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
