@@ -1,4 +1,6 @@
-/** Solves every challenge of every pack with the playground's own controls. */
+/**
+ * Solves every system's find-the-bug challenges in a browser, through the playground's controls.
+ */
 /* oxlint-disable no-await-in-loop -- a user makes one move after the other */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -50,7 +52,10 @@ async function sendTime(
   return sent!.timeUs / 1000;
 }
 
-/** Opens the menu of a node or message. Uses the keyboard, because another element may cover it. */
+/**
+ * Opens the menu of a node or message with the keyboard. A click could miss, because another
+ * element may cover the node or message.
+ */
 async function openMenu(page: Page, selector: string): Promise<void> {
   expect(await page.locator(selector).count(), `${selector} is on screen`).toBeGreaterThan(0);
   await page.locator(selector).first().press('Enter');
@@ -95,7 +100,7 @@ describePages('the challenge', (pages) => {
     let page: Page | undefined;
     for (const [i, move] of solution.entries()) {
       const atMs = isMessageMove(move) ? await sendTime(challenge, fragment, move) : move.atMs;
-      // The URL places the cursor more exactly than the slider can.
+      // Set the playback time through the URL, which is more precise than dragging the slider.
       page = await open(`t=${atMs}&${fragment.replace(/&t=[^&]*/, '')}`);
       await makeMove(page, challenge, move);
       await page.locator('.moves li').nth(i).waitFor();

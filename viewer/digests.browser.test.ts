@@ -18,9 +18,10 @@ const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
 /**
- * Returns the runs of a pack to compare: the one that the playground opens, each challenge's
- * solution, which adds moves and a known bug, and one chaos scenario, which adds random faults. The
- * other scenarios take much longer, and are compared only if FAULTLAB_DEEP is 1.
+ * Returns the runs of one system whose digests must be equal in Node.js and in the browser. They
+ * are the playground's default run, the solution of each challenge (a known bug with scripted
+ * faults), and one chaos scenario (random faults). The other scenarios take much longer, and are
+ * included only if FAULTLAB_DEEP is 1.
  */
 function specsOf(pack: Pack): RunSpec[] {
   const solutions = (pack.lessons ?? []).flatMap(({ challenge }) =>

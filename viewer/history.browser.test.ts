@@ -62,7 +62,7 @@ describePages('the page of a history', (pages) => {
   const stateOf = (page: Page): Promise<string> => page.locator('.state-now').innerText();
   const names = (page: Page): Promise<string> => page.locator('.gutter').innerText();
   const press = async (page: Page, ...keys: readonly string[]): Promise<void> => {
-    // One after the other, as a person would.
+    // Press the keys one at a time, as a user would.
     // oxlint-disable-next-line no-await-in-loop
     for (const key of keys) await page.keyboard.press(key);
   };

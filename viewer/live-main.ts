@@ -11,7 +11,8 @@ import { showRun } from './play/show-run.tsx';
 start(async (root) => {
   const data = takeElementText(DATA_ID);
   const encoded = takeElementText(CONFIG_ID);
-  // If the file was truncated after its recording, the recording can still be shown.
+  // The simulator's configuration is missing, so the HTML file was probably truncated. The recorded
+  // run comes earlier in the file and can still be shown.
   if (encoded === undefined) return showRun(root, await readData(data));
   const config = JSON.parse(new TextDecoder().decode(fromBase64(encoded))) as PlaygroundConfig;
   await showPlayground(root, config, config.recorded && (await readData(data)));

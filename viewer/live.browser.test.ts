@@ -102,7 +102,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
 
   test('a long run can be stopped, and the page still works', async () => {
     const page = await opened('Try');
-    // This run has millions of events, so it cannot end before the click.
+    // These parameters give millions of events, so the run is still going when the test stops it.
     const params = { chaosMs: 3_000_000, servers: 9, clients: 5, operations: 10_000, pumpMs: 5 };
     const long = { ...spec, params };
     await page.goto(`${page.url().split('#')[0]}${await linkTo(long, '0')}`);

@@ -18,7 +18,9 @@ start(async (root) => {
   else showChecker(root, checker);
 });
 
-/** @throws PageError if the file is damaged or of an unknown kind */
+/**
+ * Renders the run or history in `file`. Throws PageError if it is damaged or of an unknown kind.
+ */
 function show(root: Element, file: PageFile): void {
   switch (file.kind) {
     case 'run':

@@ -136,7 +136,7 @@ function load(name) {
 }
 `;
 
-/** Returns the name under which a pack's `file` exports it. */
+/** Returns the name of the export through which the module `pack.file` provides `pack`. */
 async function exportOf(pack) {
   const exported = pack.file === undefined ? {} : await importBuilt(pack.file);
   const name = Object.keys(exported).find((key) => exported[key] === pack);
@@ -164,7 +164,8 @@ async function writeWorkerScripts() {
   const define = (file) =>
     `factories['./${file}'] = (require, module, exports) => {` +
     `'use strict';${byFile.get(file).code}\n};\n`;
-  // The core also holds the chunks that the labs and nearly every system need, such as the checker.
+  // Put widely shared chunks, such as the checker, into the worker's core script. These are the
+  // chunks that the labs and nearly every system need.
   const needed = packs.map(({ name }) => filesOf(name));
   const isCommon = (file) =>
     needed.filter((files) => files.includes(file)).length > packs.length * 0.9;

@@ -23,7 +23,7 @@ describePages('the timeline', (pages) => {
     const page = await opened(await pageOf(scenario, '1'));
     expect(await page.locator('header').innerText()).toContain(scenario);
     expect(await page.getByRole('region', { name: 'Story' }).innerText()).toContain(told);
-    // By the end of the run, every node has shown its state.
+    // Jump to the last line of the run's summary. By then, every node has published its state.
     await page.locator('.story-row:not(.rest)').last().click();
     await tab(page, 'State');
     expect(await page.getByRole('tabpanel').innerText()).toContain(known);
@@ -109,7 +109,7 @@ describePages('the timeline', (pages) => {
     await expect.poll(() => where(page)).not.toBe(start);
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.keyboard.press('0');
-    // The first story line is a message of c3 that a partition has cut off.
+    // The first line of the run's summary is about a message from c3 that a partition blocked.
     await page.keyboard.press('/');
     await page.keyboard.type('LOST');
     await page.keyboard.press('Enter');
@@ -128,7 +128,9 @@ describePages('the timeline', (pages) => {
       .toBe('true');
   });
 
-  /** Returns a point in a node's lane at which there is an item. */
+  /**
+   * Returns the [x, y] of a point in a node's timeline row at which an event or message is drawn.
+   */
   async function message(page: Page): Promise<[number, number]> {
     const lane = await page.locator('.gutter-row', { hasText: 'server' }).boundingBox();
     const box = (await page.locator('canvas.diagram').boundingBox())!;

@@ -14,7 +14,9 @@ describePages('node state over time', (pages) => {
     (await page.locator('.gutter-row.fact').allInnerTexts()).map((name) => name.trim());
   const where = (page: Page): Promise<string> => page.locator('.where').innerText();
 
-  /** Returns a point in the named row, at a share of the diagram's width. */
+  /**
+   * Returns the [x, y] of a point in the row `name`. `share` is a fraction of the diagram's width.
+   */
   async function placeIn(page: Page, name: string, share: number): Promise<[number, number]> {
     const row = page.locator('.gutter-row.fact').filter({ hasText: name }).first();
     const [box, canvas] = [
@@ -40,7 +42,7 @@ describePages('node state over time', (pages) => {
     const log = await told(page, 'Log');
     expect(log).toMatch(/^Log: 340 to 35\d\s+a snapshot covers entries up to 339\s/);
     expect(log).toMatch(/committed 35\d, applied 35\d\s+term 5 from 340\s/);
-    // A click selects the event that set the value.
+    // Clicking a value in a node's state row selects the event that set that value.
     await page.mouse.click(...(await placeIn(page, 'voted for', 0.95)));
     expect(await page.getByRole('tabpanel').innerText()).toMatch(/^s1 .*RequestVote/);
     await page.keyboard.press('l');
@@ -69,7 +71,7 @@ describePages('node state over time', (pages) => {
     const page = await opened(await pageOf('mapreduce/chaos-shared', '1'));
     // Show the whole run with idle time to scale.
     for (const key of ['i', '0']) await page.keyboard.press(key);
-    // The coordinator is the only node that shows anything.
+    // The coordinator is the only node that publishes any state.
     expect((await names(page)).slice(0, 3)).toEqual([
       'maps done',
       'reduces done',

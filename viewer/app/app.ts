@@ -16,9 +16,14 @@ import type { Store } from './store.ts';
 /** The state of the user interface that the run page and the history page share. */
 export interface AppState {
   readonly window: TimeWindow;
-  /** The index of the selected record or operation, or -1 if nothing is selected. */
+  /**
+   * The index of the selected trace record (in a run) or operation (in a history), or -1 if nothing
+   * is selected.
+   */
   readonly selected: number;
-  /** The pointer's position on the time axis, or NaN if it is outside the diagram. */
+  /**
+   * The time that the mouse pointer is over, in µs, or NaN if the pointer is outside the diagram.
+   */
   readonly pointerUs: number;
   readonly isPlaying: boolean;
   readonly speed: number;
@@ -28,7 +33,7 @@ export interface AppState {
   readonly found: readonly number[];
   /** The vertical scroll offset of the diagram's rows, in px. */
   readonly scroll: number;
-  /** The visible height of the rows, in px. */
+  /** The height of the scrollable area in which the diagram's rows are visible, in px. */
   readonly viewHeight: number;
   readonly open: 'none' | 'help' | 'filter';
 }
@@ -50,10 +55,10 @@ export interface Head {
   readonly verdict: string;
   readonly name: string;
   readonly note: string;
-  /** A tooltip with the full form of the name. */
+  /** The full form of `name`, which is shown as a tooltip. */
   readonly title?: string;
   readonly violation?: { readonly kind: string; readonly reason: string } | undefined;
-  /** The reason why there is no verdict, if there is none. */
+  /** The reason why the checker reached no verdict. Undefined if it reached one. */
   readonly undecided?: string | undefined;
 }
 
@@ -63,22 +68,25 @@ export interface Head {
  */
 const EDGE = 0.1;
 
-/** The actions of a timeline page. Keys, buttons and the diagram all call these methods. */
+/**
+ * The base class for the state and actions of a timeline page. Keyboard shortcuts, buttons and
+ * clicks in the diagram all call its methods.
+ */
 export abstract class App<R extends PlacedRow = PlacedRow> {
   abstract readonly store: Store<AppState>;
   abstract readonly head: Head;
   abstract readonly axis: Axis;
   abstract readonly rows: readonly R[];
-  /** The time of the cursor in µs. NaN if there is none, as before the first step of a history. */
+  /** The playback time in µs, or NaN if there is none, as before a history's first operation. */
   abstract readonly cursorUs: number;
   abstract readonly isAtEnd: boolean;
-  /** The intervals that the overview shades, such as faults. */
+  /** The time intervals, such as those of faults, that are shaded in the page's overview strip. */
   abstract readonly shades: readonly TimeWindow[];
   abstract readonly violations: readonly number[];
   /** The available playback speeds, in ascending order. */
   protected abstract readonly speeds: readonly number[];
 
-  /** Returns the time of a selectable item. */
+  /** Returns the time of the trace record or operation with the index `item`. */
   abstract momentOf(item: number): number;
   /** Formats the cursor's time, with just enough digits to distinguish times `stepUs` apart. */
   abstract cursorText(stepUs: number): string;
@@ -101,7 +109,10 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.store.set({ window: within(window, this.axis.bounds) });
   }
 
-  /** Zooms around a time. The default is the cursor if it is visible, and otherwise the centre. */
+  /**
+   * Zooms the time axis around `aroundUs`. By default it zooms around the playback cursor, or
+   * around the centre of the diagram if the cursor is off screen.
+   */
   zoom(factor: number, aroundUs?: number): void {
     const { window } = this.state;
     const { fromUs, untilUs } = window;
@@ -120,7 +131,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.setWindow(this.axis.bounds);
   }
 
-  /** Centres the window on a time. By default the window keeps its length. */
+  /** Centres the visible time range on `momentUs`. By default the zoom level stays the same. */
   showAround(momentUs: number, length: number = lengthOf(this.state.window)): void {
     this.setWindow(around(momentUs, length, this.axis.bounds));
   }
@@ -128,7 +139,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
   /** Scrolls or zooms out to an interval if little or none of it is visible. */
   protected reveal(fromUs: number, untilUs: number = fromUs): void {
     const { window } = this.state;
-    // Convert both ends of the interval to fractions of the window's width.
+    // Convert both ends of the interval to screen positions, from 0 (left edge) to 1 (right edge).
     const [from, until] = [toX(fromUs, window, 1), toX(untilUs, window, 1)];
     const seen = Math.min(until, 1) - Math.max(from, 0);
     if (seen >= Math.min(until - from, EDGE)) return;
@@ -150,7 +161,7 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
     this.setWindow(panned(window, to * lengthOf(window), this.axis.bounds));
   }
 
-  /** Sets the visible height of the rows, in px. */
+  /** Sets the height of the scrollable area in which the diagram's rows are visible, in px. */
   setViewHeight(viewHeight: number): void {
     this.store.set({ viewHeight });
     this.scrollBy(0);

@@ -14,7 +14,10 @@ interface HeaderProps<A> {
   readonly views: readonly Tool<A>[];
 }
 
-/** The header of a timeline page: the verdict and its reason, the search box and the toggles. */
+/**
+ * The header of a timeline page. It shows the checker's verdict with its reason, the search box,
+ * and the buttons that toggle optional parts of the page.
+ */
 export function Header<A extends App>({ app, bindings, search, views }: HeaderProps<A>): VNode {
   const { verdict, name, note, title = name, violation, undecided } = app.head;
   return (

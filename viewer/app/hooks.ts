@@ -1,13 +1,18 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Store } from './store.ts';
 
-/** Returns a store's state, and renders the component again when one of the fields changes. */
+/**
+ * Returns a store's state, and renders the calling component again when any of `fields` changes.
+ */
 export function useStore<T extends object>(store: Store<T>, ...fields: readonly (keyof T)[]): T {
   useValues(store, () => fields.map((field) => store.get()[field]));
   return store.get();
 }
 
-/** Renders the component again when a change of the store changes one of the values from `read`. */
+/**
+ * Calls `read` after each update of the store, and renders the calling component again if any of
+ * the returned values has changed.
+ */
 export function useValues<T extends object>(store: Store<T>, read: () => readonly unknown[]): void {
   const [, redraw] = useState(0);
   const latest = useRef(read);

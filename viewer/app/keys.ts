@@ -8,7 +8,7 @@ export interface Binding<A> {
   readonly run: (app: A, key: string) => void;
 }
 
-/** The bindings that all timeline pages have. */
+/** The keyboard shortcuts that the run page and the history page have in common. */
 export const COMMON_KEYS: readonly Binding<App>[] = [
   { keys: ['space'], does: 'play or pause', run: (app) => app.play() },
   {
@@ -43,7 +43,7 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   { keys: ['?'], does: 'show this help', run: (app) => app.store.set({ open: 'help' }) },
   {
     keys: ['Esc'],
-    does: 'close, or clear the selection',
+    does: 'close the open dialog, or clear the selection',
     run: (app) => {
       if (app.state.open === 'none') app.clearSelection();
       else app.store.set({ open: 'none' });
@@ -51,7 +51,7 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   },
 ];
 
-/** Binds the keys 1, 2, 3 and so on to the tabs. */
+/** Binds the keys 1, 2, 3 and so on to the tabs of the page's side panel. */
 export function tabKeys(tabs: readonly string[]): Binding<App> {
   return {
     keys: tabs.map((_, i) => String(i + 1)),

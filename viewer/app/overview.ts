@@ -4,7 +4,7 @@ import { onTheme } from '../parts/theme.ts';
 import { toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
-/** The maximum number of search results, and of violations, that are marked. */
+/** The overview strip highlights at most this many search results, and this many violations. */
 const MARKS = 4000;
 
 /** A narrow strip that shows a whole run or history, and which part of it is currently visible. */
@@ -37,7 +37,7 @@ export class Overview {
     this.strip.close();
   }
 
-  /** Redraws the strip if any state that it shows has changed. */
+  /** Redraws the overview strip if any of the page state that it displays has changed. */
   private follow(): void {
     const { axis, cursorUs, state } = this.app;
     const now = [axis, cursorUs, state.window, state.found];

@@ -14,7 +14,7 @@ import { Transport } from './transport.tsx';
 
 type Part<A> = (props: { readonly app: A }) => VNode | null;
 
-/** The parts in which the run page and the history page differ. */
+/** The components and texts that differ between the run page and the history page. */
 export interface PageParts<A, R, F extends Frame, H> extends StageParts<A, R, F, H> {
   readonly search: SearchWords;
   readonly keys: readonly Binding<A>[];
@@ -54,7 +54,7 @@ export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>(
   const bindings = useMemo(() => [...keys, ...COMMON_KEYS, tabKeys(names)], [keys]);
   useEffect(() => listenToKeys(app, bindings), [app, bindings]);
   const { open, tab } = useStore(app.store, 'open', 'tab');
-  // The header changes when another run is shown.
+  // Render again when the header's content changes, which happens when another run is loaded.
   useValues(app.store, () => [app.head]);
   const Panel = tabs[tab];
   return (

@@ -11,11 +11,14 @@ import { Timeline, type Drawing } from './timeline.ts';
 /** Row names up to this many px outside the visible area are rendered too, for smooth scrolling. */
 const SPARE_PX = 200;
 
-/** The parts that define a stage, which is a diagram of named rows over time. */
+/**
+ * The components and callbacks that configure a {@link Stage}, the main area of a timeline page.
+ * That area is a diagram with named rows and a horizontal time axis.
+ */
 export interface StageParts<A, R, F extends Frame, H> {
   readonly labels: {
     readonly stage: string;
-    /** The caption to the left of the overview. */
+    /** The caption in the top left corner, next to the overview of the whole run or history. */
     readonly corner: string;
     readonly strip: string;
     readonly picture: string;
@@ -23,7 +26,10 @@ export interface StageParts<A, R, F extends Frame, H> {
   readonly drawing: Drawing<A, F, H>;
   readonly RowName: (props: { readonly app: A; readonly row: R }) => VNode;
   readonly classOf: (row: R) => string;
-  /** Returns the lines of the tooltip. The first is bold, and an empty list shows no tooltip. */
+  /**
+   * Returns the lines of the tooltip for `hit`, the item under the pointer. The first line is bold.
+   * An empty list shows no tooltip.
+   */
   readonly linesOf: (app: A, hit: H) => readonly string[];
   /**
    * Extra rows below the diagram. Each has a name, and a plot that shares the diagram's time axis.
@@ -38,7 +44,7 @@ interface StageProps<A, R, F extends Frame, H> {
   readonly parts: StageParts<A, R, F, H>;
 }
 
-/** The overview, the row names, and the diagram with its tooltip. */
+/** The main area of a timeline page: an overview strip, the row names and the diagram. */
 export function Stage<A extends App<R>, R extends PlacedRow, F extends Frame, H>({
   app,
   parts,
@@ -93,7 +99,7 @@ interface TooltipProps {
   readonly lines: readonly string[];
 }
 
-/** A tooltip on the side of the pointer that has more room. */
+/** A tooltip next to the pointer. It opens in the direction that has more room. */
 function Tooltip({ at: { x, y }, box, lines: [head, ...lines] }: TooltipProps): VNode | null {
   if (head === undefined) return null;
   const { clientWidth: width, clientHeight: height } = box;

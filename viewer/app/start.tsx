@@ -2,7 +2,7 @@ import { render } from 'preact';
 import { PageError } from '../../report/page/page-file.ts';
 import { Message } from '../parts/message.tsx';
 
-/** Renders the page with `fill`, or an error message if that fails. */
+/** Calls `fill` to render the page into its root element. Shows an error page if `fill` fails. */
 export function start(fill: (root: Element) => Promise<void>): void {
   const root = document.getElementById('app') ?? document.body;
   fill(root).catch((error: unknown) => {

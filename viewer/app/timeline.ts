@@ -6,14 +6,17 @@ import { onTheme } from '../parts/theme.ts';
 import { lengthOf, toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
-/** The content below a time axis: the lanes of a run, or the clients of a history. */
+/**
+ * Draws the rows below a time axis (one per node of a run, or one per client of a history), and
+ * finds the item under the pointer.
+ */
 export interface Drawing<A, F extends Frame, H> {
   frameOf(app: A, frame: Frame): F;
   draw(frame: F): void;
   /** Returns the item at a point, if there is one. */
   hitAt(frame: F, x: number, y: number): H | undefined;
   click(app: A, hit: H): void;
-  /** Returns the item that a drag from a point moves. By default a drag pans the diagram. */
+  /** Returns the draggable item at (x, y). If there is none, dragging pans the diagram. */
   grabAt?(frame: F, x: number, y: number): Grip | undefined;
 }
 
@@ -104,7 +107,7 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     return this.last && this.drawing.hitAt(this.last, x, y);
   }
 
-  /** Draws the vertical lines of the cursor and the pointer. */
+  /** Draws one vertical line at the playback cursor and one at the mouse pointer. */
   private drawLines({ context, palette, height, window, width }: Frame): void {
     const line = (us: number, colour: string, thick: number): void => {
       context.fillStyle = colour;
@@ -116,10 +119,10 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     line(this.app.cursorUs, palette.select, 1.5);
   }
 
-  /** Draws the axis, with flags for the times of the cursor and the pointer. */
+  /** Draws the time axis, with highlighted labels for the playback cursor and the mouse pointer. */
   private drawHead({ context, palette, width, window }: Frame): void {
     const { axis, cursorUs, state } = this.app;
-    // Show only as many digits as one pixel can distinguish.
+    // Round the time labels to the duration of one pixel, because further digits would be noise.
     let step = axis.least;
     while (step * 10 <= lengthOf(window) / width) step *= 10;
     const flagAt = (us: number, text: string): Flag => ({ x: toX(us, window, width), width, text });

@@ -8,7 +8,7 @@ export interface Tool<A> {
   readonly text: string;
   readonly title: string;
   readonly key: string;
-  /** For a toggle, returns true if it is on. */
+  /** Set only for toggle buttons. Returns true if the button's option is currently on. */
   readonly isOn?: (app: A) => boolean;
   readonly isDisabled?: (app: A) => boolean;
 }

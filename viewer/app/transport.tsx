@@ -7,7 +7,10 @@ import { Tools, type Tool } from './tools.tsx';
 interface TransportProps<A> {
   readonly app: A;
   readonly bindings: readonly Binding<A>[];
-  /** The step buttons. The first half goes before the play button, and the rest after it. */
+  /**
+   * The buttons that step backward and forward. The first half of the list is shown to the left of
+   * the play button, and the second half to its right.
+   */
   readonly steps: readonly Tool<A>[];
   readonly tools: readonly Tool<A>[];
   /** Shows the cursor's position as text. */

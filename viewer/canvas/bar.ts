@@ -12,7 +12,10 @@ export interface Box {
   readonly height: number;
 }
 
-/** The appearance of a bar. Its outline and text should also convey what its colour does. */
+/**
+ * The appearance of a bar in a timeline. For colour-blind users, any meaning that the colour
+ * carries should also be visible in the bar's outline or text.
+ */
 export interface BarLook {
   readonly hue: string;
   readonly alpha: number;
@@ -21,10 +24,10 @@ export interface BarLook {
   readonly textHue?: string | undefined;
   readonly edgeHue?: string;
   readonly dash?: readonly number[] | undefined;
-  /** If true, the bar is opaque and has an outline at any width. */
+  /** If true, the bar is emphasized: it is opaque, and it has an outline even if it is narrow. */
   readonly isSpecial?: boolean;
   readonly isBold?: boolean;
-  /** If true, the bar has no end, and its outline is open on the right. */
+  /** If true, the bar's interval never ended, so the right edge of its outline is left out. */
   readonly isOpen?: boolean;
 }
 

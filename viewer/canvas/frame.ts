@@ -75,7 +75,7 @@ export function rowAt<R extends PlacedRow>(
   return rows[low];
 }
 
-/** Draws text, shortened with an ellipsis to fit `room` px. Draws nothing if the room is tiny. */
+/** Draws text, shortened with an ellipsis to fit `room` px. Draws nothing if `room` is tiny. */
 export function fitted({ context }: Frame, text: string, x: number, y: number, room: number): void {
   if (room < 12) return;
   // Measuring is slow, so first drop the characters that cannot fit even at 2.5 px each.

@@ -3,11 +3,11 @@ import { lengthOf, zoomed, panned, toUs, type TimeWindow } from '../time/time-wi
 /** Draws on a {@link Surface} and receives its pointer events. Coordinates are in CSS pixels. */
 export interface Painter {
   draw(context: CanvasRenderingContext2D, width: number, height: number): void;
-  /** Called when the pointer moves, and with undefined when it leaves. */
+  /** Called with the mouse position when it moves, and with undefined when it leaves the canvas. */
   hover?(at: Place | undefined): void;
   click?(at: Place, event: MouseEvent): void;
   doubleClick?(at: Place): void;
-  /** Returns the item that a drag from a point moves. If undefined, the drag pans the canvas. */
+  /** Returns the draggable item at a point. If there is none, dragging pans the canvas. */
   grab?(at: Place): Grip | undefined;
   /** Called to scroll vertically, after a drag or a turn of the wheel. */
   scroll?(byPx: number): void;
@@ -24,7 +24,7 @@ export interface Place {
   readonly y: number;
 }
 
-/** Reads and changes the time window that a surface shows. */
+/** Reads and changes the time range that is visible on a {@link Surface} canvas. */
 export interface WindowControl {
   window(): TimeWindow;
   bounds(): TimeWindow;

@@ -9,12 +9,12 @@ export const AXIS_PX = 24;
 /** The minimum distance between labelled ticks, in px. */
 const LABEL_PX = 104;
 
-/** Idle gaps that are narrower than this are not drawn, in px. */
+/** The minimum width, in px, at which a compressed idle period is marked on the time axis. */
 const GAP_PX = 4;
 
 /**
  * Draws the time axis with its ticks and labels.
- * @param flag a flag that will be drawn on the axis; labels leave room for it
+ * @param flag a highlighted label, such as the cursor's time, that tick labels must not overlap
  */
 export function drawAxis(
   context: CanvasRenderingContext2D,
@@ -60,8 +60,8 @@ export function drawAxis(
     if (!texts.has(text)) write(text, x(us) + 4);
     texts.add(text);
   };
-  // First label the times at which shortened idle gaps end. They are more informative than the
-  // round numbers of the regular ticks.
+  // The axis may compress idle periods. Label the end of each such period first, because the time
+  // at which activity resumes is more informative than a regular tick's round number.
   for (const us of afterGaps) drawLabel(us, Math.min(stepUs, 1000));
   for (const us of majors) drawLabel(us, stepUs);
 }
@@ -72,7 +72,7 @@ interface LabelExtent {
   readonly until: number;
 }
 
-/** Draws a shortened idle gap as a grey band between dashed lines. */
+/** Draws an idle period that the time axis compresses, as a grey band between dashed lines. */
 function drawGap(
   context: CanvasRenderingContext2D,
   x: number,
@@ -90,7 +90,9 @@ function drawGap(
   context.setLineDash([]);
 }
 
-/** Returns the visible gaps with the x coordinates of their edges. */
+/**
+ * Returns the compressed idle periods that are on screen, with the x coordinates of their edges.
+ */
 function gapsIn(
   window: TimeWindow,
   width: number,
@@ -102,7 +104,7 @@ function gapsIn(
   });
 }
 
-/** Draws the vertical grid lines and the idle gaps across the whole diagram. */
+/** Draws the vertical grid lines and the bands for compressed idle periods across the diagram. */
 export function drawGrid(
   context: CanvasRenderingContext2D,
   window: TimeWindow,
@@ -126,7 +128,7 @@ export interface Flag {
   readonly text: string;
 }
 
-/** Draws a flag on the axis. */
+/** Draws a highlighted label, such as the cursor's time, on the time axis. */
 export function drawFlag(
   context: CanvasRenderingContext2D,
   flag: Flag,
@@ -145,7 +147,10 @@ export function drawFlag(
   context.fillText(flag.text, from + 6, AXIS_PX / 2 - 0.5);
 }
 
-/** Returns the extent of a flag, which is empty if the flag is off screen. */
+/**
+ * Returns the horizontal extent of a highlighted axis label. It is empty if the label is off
+ * screen.
+ */
 function boxOf(
   context: CanvasRenderingContext2D,
   { x, width, text }: Flag,

@@ -2,17 +2,23 @@ import { lowerBound } from '../../report/lists.ts';
 import { clamp, lengthOf, panned, toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import { Palette } from './palette.ts';
 
-/** Provides the content of a {@link WindowStrip}, and receives changes of its window. */
+/**
+ * Provides the content of an overview strip ({@link WindowStrip}), and is notified when the user
+ * selects another time range in the strip.
+ */
 export interface StripSource {
   window(): TimeWindow;
   bounds(): TimeWindow;
   setWindow(window: TimeWindow): void;
   showAll(): void;
-  /** Draws the content, on top of which the window is drawn. */
+  /** Draws the strip's background. The box that marks the visible time range is drawn over it. */
   draw(context: CanvasRenderingContext2D, size: StripSize, palette: Palette): void;
-  /** Returns the time of the cursor, or undefined if there is none. */
+  /** Returns the current playback time, which the strip marks, or undefined if there is none. */
   cursor(): number | undefined;
-  /** Called for a click without a drag. `isInside` is true if it was within the window. */
+  /**
+   * Called for a click without a drag. `isInside` is true if the click was inside the box that
+   * marks the visible time range.
+   */
   click(us: number, isInside: boolean): void;
 }
 
@@ -24,7 +30,7 @@ export interface StripSize {
 const EDGE_PX = 6;
 const COLUMN_PX = 2;
 
-/** A drag that moves the window or one of its edges, or selects a new window. */
+/** A mouse drag in the overview strip, which moves, resizes or replaces the visible time range. */
 interface Drag {
   readonly kind: 'move' | 'from' | 'until' | 'new';
   readonly startX: number;
@@ -34,7 +40,10 @@ interface Drag {
 
 const CURSORS = { move: 'grab', from: 'ew-resize', until: 'ew-resize', new: 'crosshair' } as const;
 
-/** An overview strip in which the user can move, resize or select the visible window. */
+/**
+ * A strip that gives an overview of a whole run. A box in it marks the time range that the main
+ * diagram shows, and the user can move, resize or redraw that box.
+ */
 export class WindowStrip {
   private readonly canvas: HTMLCanvasElement;
   private readonly whole: StripSource;
@@ -147,7 +156,7 @@ export class WindowStrip {
   };
 }
 
-/** Counts the sorted times that fall into each column of a strip. */
+/** Returns a histogram of the times in `sorted`, with one bucket per pixel column of the strip. */
 export function countsIn(sorted: Float64Array, bounds: TimeWindow, width: number): Uint32Array {
   const counts = new Uint32Array(Math.ceil(width / COLUMN_PX));
   let before = 0;

@@ -23,7 +23,7 @@ interface DiagramProps {
   readonly onPick: ((picked: Picked, target: Element) => void) | undefined;
 }
 
-/** The nodes and messages of the cluster at the cursor. */
+/** Draws the cluster's nodes and in-flight messages at the current playback time. */
 export function Diagram({ player, onPick }: DiagramProps): VNode {
   useStore(player.store, 'position', 'revision', 'names', 'emphasis', 'isPlaying');
   const frame = useRef<HTMLDivElement>(null);
@@ -85,7 +85,7 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
   );
 }
 
-/** Returns the places of the nodes and the state of the network at the cursor. */
+/** Returns the nodes' screen positions and the network faults at the current playback time. */
 function useNetwork(player: Player, size: Pick<Box, 'width' | 'height'>): Network {
   const { scene, record } = player;
   const { servers, clients, cluster } = scene;
@@ -104,7 +104,9 @@ function useNetwork(player: Player, size: Pick<Box, 'width' | 'height'>): Networ
   return { arrangement, cuts, sides, sideIndexes, isRegions, clients: clientIds };
 }
 
-/** Returns a node's look. A client without a role is captioned with its pending operation. */
+/**
+ * Returns a node's appearance. If a client reports no role, its caption is its pending operation.
+ */
 function nodeLook(player: Player, { id, isClient, looks }: ClusterNode): NodeLook {
   const { scene, record, cursorUs } = player;
   const look = scene.valueAfter<NodeLook>(looks, record) ?? {};

@@ -1,4 +1,4 @@
-/** Helpers that the diagram and the panels share. */
+/** Text, colour and event helpers for the cluster diagram and the state panels next to it. */
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Styled } from '../../harness/define/panels.ts';
@@ -53,7 +53,8 @@ export function buttonProps(label: string, activate: (target: Element) => void):
     role: 'button',
     tabindex: 0,
     'aria-label': label,
-    // Act on the press, because a moving target may have left the pointer before the release.
+    // React when the mouse button goes down. The element may be animated, so it may no longer be
+    // under the pointer when the button is released.
     onPointerDown: (event: PointerEvent) => {
       event.preventDefault();
       activate(event.currentTarget as Element);

@@ -1,4 +1,4 @@
-/** Finds the things on screen that a lesson's highlights or a violation refer to. */
+/** Decides which nodes and messages to highlight for a tutorial lesson or for a failed check. */
 import type { MessageHighlight } from '../../harness/live/lesson.ts';
 import { groupBy } from '../../report/lists.ts';
 import type { VisibleMessage } from './message-marks.tsx';
@@ -7,15 +7,15 @@ import type { Ring } from './member-mark.tsx';
 import type { Emphasis, Player } from './player.ts';
 import type { Scene } from './scene.ts';
 
-/** Returns true if the run failed and the cursor has reached the failure. */
+/** Returns true if the run failed and playback has reached the moment of the failure. */
 export function isAtFailure({ scene, record, isAtEnd }: Player): boolean {
   const { violation, data } = scene.model;
   return data.about.result.verdict !== 'pass' && (isAtEnd || record >= (violation ?? Infinity));
 }
 
 /**
- * Returns the kind of ring to draw around each node that is highlighted or is part of the
- * violation.
+ * Returns the highlight ring to draw around each node, by node ID. A node gets a ring if the
+ * current lesson step points it out, or if it is involved in the run's violation.
  */
 export function ringsOf(player: Player): Map<string, Ring> {
   const rings = new Map<string, Ring>();
@@ -30,8 +30,9 @@ export function ringsOf(player: Player): Map<string, Ring> {
 }
 
 /**
- * Returns the messages that are in flight at the cursor. At the end of a lesson step that has
- * highlights, it returns only the highlighted messages.
+ * Returns the messages to draw, which are normally those in flight at the current playback time. If
+ * a lesson step has just ended and highlights something, only its highlighted messages are
+ * returned.
  */
 export function visibleMessages(player: Player): VisibleMessage[] {
   const { scene, state } = player;
@@ -57,8 +58,8 @@ export function visibleMessages(player: Player): VisibleMessage[] {
 }
 
 /**
- * Returns the messages that a lesson step highlights. If the step has several message highlights,
- * the messages are numbered in order of time.
+ * Returns the messages that a lesson step points out, which are drawn as fixed arrows. If the step
+ * has several message highlights, the arrows are numbered in order of time.
  */
 export function pinnedMessages(scene: Scene, emphasis: Emphasis): VisibleMessage[] {
   const highlights = emphasis.highlights.filter((highlight) => 'message' in highlight);
@@ -88,8 +89,9 @@ export function pinnedMessages(scene: Scene, emphasis: Emphasis): VisibleMessage
 }
 
 /**
- * Returns the messages of a step that match a highlight, grouped by link. Routine messages, such as
- * heartbeats, and messages that are still in flight are included only if a link has no others.
+ * Returns the messages that a lesson step should highlight, grouped by sender and receiver. Routine
+ * messages, such as heartbeats, and messages that are still in flight are used only if no other
+ * message between the same two nodes matches.
  */
 function linksOf(
   { messages, model: { flights } }: Scene,
@@ -113,7 +115,7 @@ function prefer<T>(items: T[], matches: (item: T) => boolean): T[] {
   return items.some(matches) ? items.filter(matches) : items;
 }
 
-/** Returns the messages that were sent at the same time as the last one. */
+/** Returns the last of `messages`, together with all that were sent at the same virtual time. */
 function lastBatchOf({ model }: Scene, messages: readonly DrawnMessage[]): DrawnMessage[] {
   const { fromUs } = model.flights;
   return messages.filter(({ flight }) => fromUs[flight] === fromUs[messages.at(-1)!.flight]);

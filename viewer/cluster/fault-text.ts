@@ -1,4 +1,6 @@
-/** Rewrites the terse description of a fault for a reader who does not know its notation. */
+/**
+ * Converts the trace's short notation for a fault to plain words, such as `drop ... from a to b`.
+ */
 export function faultText(text: string): string {
   return text
     .replace(

@@ -15,13 +15,15 @@ export interface Box extends Point {
 /** The centre and radius of a node. */
 export interface Place extends Point {
   readonly radius: number;
-  /** True if the caption goes above the node, where no link crosses it. */
+  /** True if the node's caption is drawn above it instead of below, to stay clear of arrows. */
   readonly isCaptionAbove?: boolean;
-  /** The width that the caption may take without touching its neighbours' captions. */
+  /**
+   * The maximum width in px at which this node's caption does not touch its neighbours' captions.
+   */
   readonly captionWidth?: number;
 }
 
-/** The facts about a node that determine its place. */
+/** The properties of a node that determine its position in the diagram. */
 export interface Placeable {
   readonly id: string;
   readonly group?: string | undefined;
@@ -35,26 +37,32 @@ export interface Arrangement {
   readonly height: number;
   readonly places: ReadonlyMap<string, Place>;
   readonly boxes: readonly (Box & { readonly title: string })[];
-  /** The servers of a chain, from head to tail. */
+  /** The IDs of the servers from head to tail, if the system uses chain replication. */
   readonly chain: readonly string[];
 }
 
 const MAX_RADIUS = 41;
 const MIN_RADIUS = 22;
 const CLIENT_RADIUS = 21;
-/** The height of the row of clients, and of the row of servers that belong to no group. */
+/**
+ * The height of the bottom row, which holds the clients. `TOP_ROW` is the minimum height of the top
+ * row, which holds the servers that belong to no replica group.
+ */
 const CLIENT_ROW = 84;
 const TOP_ROW = 112;
-/** The space below the lowest servers for a lesson's note, if there are no clients. */
+/**
+ * Extra space at the bottom of a diagram without clients, in px. It leaves room for the text that a
+ * lesson may attach to one of the lowest servers.
+ */
 const NOTE_ROW = 14;
-/** The space around a node for its timer and caption. */
+/** The space around a node, in px, for its caption and the arc that shows its timer. */
 const MARGIN = 36;
 const TITLE = 22;
 const GAP = 14;
 
 type Places = [string, Place][];
 
-/** Places the nodes in a diagram of the given size, which is scaled up until they fit. */
+/** Computes the position of every node. The diagram is enlarged if the nodes do not fit in it. */
 export function arrange(
   layout: Layout,
   servers: readonly Placeable[],
@@ -105,7 +113,8 @@ function arrangeServers(
     layout === 'chain' ? place !== undefined : layout !== 'ring' && group !== undefined,
   );
   if (layout !== 'chain' && inside.length === 0) {
-    // One or two servers sit high up, which leaves room for their messages to the clients.
+    // With only one or two servers, use the upper part of the area. This leaves room below for the
+    // messages between the servers and the clients.
     const height = servers.length <= 2 ? area.height * 0.6 : area.height;
     return { places: ring(idsOf(servers), { ...area, height }), boxes: [], chain: [] };
   }
@@ -119,8 +128,8 @@ function arrangeServers(
   }
   const groups = [...groupBy(inside, ({ group }) => group!)];
   const columns = layout === 'regions' ? groups.length : columnsFor(groups.length, rest);
-  // Lay out a single group below other servers as a row, so that no member blocks the links from
-  // those servers to another member.
+  // If there is only one replica group and other servers are drawn above it, put the group's
+  // members in a row. No member then hides the arrows from the servers above to another member.
   const isRow = groups.length === 1 && outside.length > 0 && inside.length <= 5;
   const isFlat = isRow || groups.every(([, members]) => members.length === 1);
   const cells = grid(groups.length, columns, rest, isFlat ? 200 : layout === 'regions' ? 600 : 400);
@@ -144,7 +153,7 @@ function idsOf(servers: readonly Placeable[]): string[] {
   return servers.map(({ id }) => id);
 }
 
-/** Returns the number of columns for which the cells of a grid are largest. */
+/** Returns how many columns a grid of `count` squares needs for the squares to be largest. */
 function columnsFor(count: number, { width, height }: Box): number {
   const side = (columns: number): number =>
     Math.min(width / columns, height / Math.ceil(count / columns));
@@ -184,7 +193,7 @@ function row(
   });
 }
 
-/** Places nodes below each other, alternately left and right so that their links do not overlap. */
+/** Stacks nodes vertically in a zigzag, so that the arrows between them do not overlap. */
 function column(ids: readonly string[], area: Box): Places {
   const step = (area.height - TITLE) / ids.length;
   const radius = Math.min(34, step * 0.28, area.width * 0.26);

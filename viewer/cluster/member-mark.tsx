@@ -4,7 +4,7 @@ import type { Status } from '../model/states.ts';
 import { buttonProps, fitted, styleClass, textWidth } from './drawing.ts';
 import type { Box, Place, Point } from './layout.ts';
 
-/** A ring around a node, with an optional note. */
+/** A highlight that is drawn as a ring around a node, with an optional text next to it. */
 export interface Ring {
   readonly note?: string | undefined;
   /** True if the node takes part in a violation. */
@@ -22,7 +22,7 @@ export interface NodeProps {
   readonly isIsolated: boolean;
   readonly nowMs: number;
   readonly ring: Ring | undefined;
-  /** The width of the diagram, which captions must not leave. */
+  /** The width of the whole diagram, in px. Captions are kept inside this width. */
   readonly width: number;
   readonly onPick: ((target: Element) => void) | undefined;
 }
@@ -98,7 +98,7 @@ interface PlacedText extends Point {
   readonly text: string;
 }
 
-/** Returns the caption of a node, and the note of its ring if it has one. */
+/** Positions a node's caption, and the text of its highlight ring if it has such a text. */
 function textsOf(props: NodeProps): { caption: PlacedText; note: PlacedText | undefined } {
   const { isClient, place, look, status, isIsolated, ring, width } = props;
   const { x, radius, isCaptionAbove = false, captionWidth = 190 } = place;
@@ -114,7 +114,7 @@ function textsOf(props: NodeProps): { caption: PlacedText; note: PlacedText | un
   return { caption: placed(caption, captionY), note };
 }
 
-/** Returns the boxes that a node and its texts cover. `x` and `y` are the boxes' centres. */
+/** Returns the bounding boxes of a node and its captions. `x` and `y` are each box's centre. */
 export function boxesOf(props: NodeProps): Box[] {
   const { x, y, radius } = props.place;
   const texts = Object.values(textsOf(props)).flatMap((one) => (one?.text ? [one] : []));
@@ -127,8 +127,8 @@ export function boxesOf(props: NodeProps): Box[] {
 }
 
 /**
- * Returns the y coordinate of a highlight's note, relative to the node's centre. The note goes on
- * the far side of the node's caption, or below the node if there is no room at the top.
+ * Returns the y coordinate, relative to a node's centre, of the text that a lesson attaches to the
+ * node. The text goes beyond the node's caption, or below the node if there is no room above it.
  */
 function noteY({ y, radius }: Place, captionY: number, caption: string): number {
   if (caption === '') return captionY;
@@ -142,7 +142,7 @@ interface TimerProps {
   readonly outline: Outline;
 }
 
-/** An arc whose length is the share of a timer that remains. */
+/** Draws a countdown arc around a node. Its length is the fraction of the timeout that remains. */
 function TimerArc({ timer, nowMs, outline }: TimerProps): VNode | null {
   const { label, fromMs, untilMs } = timer;
   const left = Math.min(1, (untilMs - nowMs) / (untilMs - fromMs));

@@ -8,23 +8,30 @@ import type { DrawnMessage } from './messages.ts';
 export interface VisibleMessage {
   readonly message: DrawnMessage;
   readonly label: string;
-  /** How far the message has travelled, from 0 to 1. Undefined for a fixed, highlighted arrow. */
+  /**
+   * The fraction of its path that the message has travelled, from 0 to 1. Undefined if a lesson
+   * highlights the message, because it is then drawn as a fixed arrow.
+   */
   readonly progress: number | undefined;
-  /** The number that is shown on a highlighted arrow: 1 for the earliest message, and so on. */
+  /** The sequence number shown on a message that a lesson highlights. The earliest one is 1. */
   readonly order?: number | undefined;
 }
 
 interface MarksProps {
   readonly visible: readonly VisibleMessage[];
   readonly arrangement: Arrangement;
-  /** The nodes and texts that a label should not cover. `x` and `y` are their centres. */
+  /**
+   * The boxes of nodes and captions, which message labels should avoid. `x` and `y` are centres.
+   */
   readonly obstacles: readonly Box[];
   /**
    * True while playback is paused. Only then are labels moved to avoid overlaps, because they would
    * jitter during playback.
    */
   readonly isStill: boolean;
-  /** The nodes, which are drawn above the lines and below the labels. */
+  /**
+   * The SVG elements of the nodes. They are drawn over the messages' lines but under their labels.
+   */
   readonly children: ComponentChildren;
   readonly named: (text: string) => string;
   readonly onPick: ((message: DrawnMessage, target: Element) => void) | undefined;
@@ -46,13 +53,13 @@ const MAX_LABELS = 9;
 const FONT_PX = 12.5;
 const MAX_LABEL_PX = 230;
 const PILL_HEIGHT = 22;
-/** The width that the number of a highlighted arrow adds to its label. */
+/** The extra width, in px, of a message label that starts with a sequence number. */
 const ORDER_PX = 17;
 const LINE_SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20);
 /** The fraction of the distance to the receiver at which a lost message stops. */
 const LOST_AT = 0.35;
 
-/** The messages of the diagram: a line along the link, and a label or a dot that moves on it. */
+/** Draws each message as a line between two nodes, with a label or a dot that moves along it. */
 export function MessageMarks(props: MarksProps): VNode {
   const marks = placeMarks(props);
   return (
@@ -114,7 +121,7 @@ function Label({ mark, named, onPick }: MarksProps & { readonly mark: Mark }): V
   );
 }
 
-/** Returns the messages that get a label if there is room for it. */
+/** Chooses which messages get a text label. The others are drawn as dots, to limit clutter. */
 function chooseLabelled(visible: readonly VisibleMessage[]): Set<VisibleMessage> {
   const pinned = visible.filter(({ progress }) => progress === undefined);
   if (pinned.length > 0) return new Set(pinned);
@@ -149,7 +156,7 @@ function placeMarks({ visible, arrangement, obstacles, isStill, named }: MarksPr
     const text = fitted(`${isLost ? '✕ ' : ''}${named(label)}`, FONT_PX, MAX_LABEL_PX);
     const width = textWidth(text, FONT_PX) + 18 + (order === undefined ? 0 : ORDER_PX);
     const size = { width, height: PILL_HEIGHT };
-    // The labels of a broadcast start at different distances, so that they overlap less.
+    // Stagger the labels along their arrows, so that the labels of a broadcast overlap less.
     const start = progress === undefined ? 0.16 : 0.16 + 0.14 * (message.flight % 2);
     const share = start + (0.84 - start) * travelled;
     const boxes = (isStill ? spotsAlong(path, share, size) : [path.at(share)]).map(({ x, y }) => {

@@ -8,28 +8,32 @@ export interface Path {
   at(share: number): Point;
 }
 
-/** The offsets of a curve's control point that are tried, in px. Positive is to the right. */
+/**
+ * The candidate curvatures of a message's arrow. Each is the sideways offset of the curve's control
+ * point in px, and positive values bend to the right of the direction of travel.
+ */
 const BENDS = [26, 80, -70, 135, -130, 190, -190];
-/** The extra offset for each earlier arrow in the same direction on the same link, in px. */
+/** The extra sideways offset, in px, that separates parallel arrows between the same two nodes. */
 const LANE_BEND = 100;
 const SAMPLES = [0.15, 0.25, 0.35, 0.45, 0.55, 0.65, 0.75, 0.85];
 
 /**
- * Returns a curve between the edges of two nodes. It bends to its right, so that the two directions
- * of a link are separate, and it bends further or to the left if another node is in the way.
- * @param lane how many lanes further out the curve runs, to make room for other arrows and labels
+ * Returns the curve of a message's arrow between two nodes. The curve bends to its right, so that a
+ * request and its reply do not overlap. It bends further, or to the left, if another node is in the
+ * way.
+ * @param lane the extra bend, in multiples of `LANE_BEND`, that keeps parallel arrows apart
  */
 export function pathOf(from: Place, to: Place, arrangement: Arrangement, lane: number): Path {
   const others = [...arrangement.places.values()].filter((one) => one !== from && one !== to);
   const isBlocked = ({ x, y }: Point): boolean =>
     Math.min(x, y, arrangement.width - x, arrangement.height - y) < 0 ||
     others.some((other) => Math.hypot(other.x - x, other.y - y) < other.radius + 12);
-  // A label does not fit between two close nodes, so the curve must bulge out beyond them.
+  // If the nodes are too close for a label to fit between them, the arrow needs a wider curve.
   const isShort = Math.hypot(to.x - from.x, to.y - from.y) < from.radius + to.radius + 110;
   const extra = lane * LANE_BEND + (isShort ? 70 : 0);
   let best = { path: curveOf(from, to, 0), blocked: Infinity };
   const bends = BENDS.map((bend) => bend + Math.sign(bend) * extra);
-  // The second arrow on a link can also pass on the left of the first.
+  // For the second arrow between the same two nodes, also try a bend to the left.
   if (lane === 1) bends.splice(1, 0, -45);
   // Between neighbouring nodes in a row, curve the arrows of both directions above the nodes,
   // because the nodes' captions are below them.
@@ -80,8 +84,9 @@ export function overlapOf(box: Box, others: readonly Box[]): number {
 }
 
 /**
- * Returns the positions at which a label may be drawn, best first: on the path near `share`, then
- * touching the path with one end, and then above or below the path.
+ * Returns candidate positions for a message's label, best first. The best are centred on the arrow,
+ * next come those that touch the arrow with one end, and last those above or below it.
+ * @param share the preferred position along the arrow, from 0 (sender) to 1 (receiver)
  */
 export function spotsAlong(path: Path, share: number, size: Omit<Box, 'x' | 'y'>): Point[] {
   const onPath = Array.from({ length: 15 }, (_, i) => 0.15 + i * 0.05)

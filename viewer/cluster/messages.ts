@@ -3,12 +3,12 @@ import { isReply, withoutReply, type RunModel } from '../model/run-model.ts';
 
 /** A message between two nodes of the cluster view. */
 export interface DrawnMessage {
-  /** The message's index in the run's `flights`. */
+  /** The index of this message in `RunModel.flights`, the table of all messages of the run. */
   readonly flight: number;
   readonly from: string;
   readonly to: string;
   readonly type: string;
-  /** The message's number among those of its type on its link. */
+  /** The message's sequence number among messages with the same sender, receiver and type. */
   readonly n: number;
   readonly label: string;
   readonly hue: number;
@@ -25,11 +25,14 @@ export interface DrawnMessage {
   readonly ended: number;
 }
 
-/** Returns the messages of a run whose sender and receiver are both drawn. */
+/** Returns the messages of a run whose sender and receiver are both in the node set `drawn`. */
 export function drawnMessages(model: RunModel, drawn: ReadonlySet<string>): DrawnMessage[] {
   const { data, flights } = model;
   const background = new Set(data.cluster.background);
-  /** The delivered requests by link and type. A reply is routine if the last request was. */
+  /**
+   * The delivered requests, keyed by sender, receiver and type. Used to find the request that a
+   * reply belongs to, because a reply to routine traffic such as a heartbeat is routine too.
+   */
   const requests = new Map<string, DrawnMessage[]>();
   const messages: DrawnMessage[] = [];
   for (let flight = 0; flight < flights.length; flight++) {

@@ -9,7 +9,10 @@ import { isAtFailure } from './emphasis.ts';
 import { faultText } from './fault-text.ts';
 import type { Player } from './player.ts';
 
-/** The sentence about the latest event, or the explanation of the failure once it is reached. */
+/**
+ * Shows a sentence that describes the latest event. When playback reaches the run's failure, it
+ * shows an explanation of the failure instead.
+ */
 export function NarrationBox({ player }: { readonly player: Player }): VNode {
   const { isPlaying, emphasis } = useStore(
     player.store,
@@ -21,14 +24,15 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   useValues(player.store, () => [player.record, player.isAtEnd]);
   if (isAtFailure(player)) return <FailureBox player={player} />;
   const { scene, record, isAtEnd } = player;
-  // At the end of a lesson step, a sentence about a single message would distract from the outcome.
+  // True when a lesson step has ended. A sentence about a single message would then distract from
+  // the lesson's own explanation.
   const isOutcome = emphasis !== undefined;
   const past = scene.notes.filter((note) => note.record <= record && !(isOutcome && note.isMinor));
   const ending = 'The run has ended, and all checks passed.';
   const note = isAtEnd && !isOutcome ? undefined : past.pop();
   const latest = note?.text ?? (isAtEnd ? ending : 'The nodes have just started.');
-  // Find the previous sentence to show. Skip the start of the operation whose end the latest
-  // sentence reports, because it would add nothing.
+  // The box also shows the sentence before the latest one. If the latest sentence says that an
+  // operation finished, skip the one that says it started, because that would be redundant.
   const earlier = past.findLast(
     ({ isMinor, text, operation = -1 }) =>
       !isMinor && text !== latest && operation !== note?.operation,
@@ -43,7 +47,7 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   );
 }
 
-/** Returns one row per operation, and one row for all faults that started at the same time. */
+/** Returns the list entries for a failure's causes. Faults that started together share an entry. */
 function rowsOf(causes: readonly Cause[]): Cause[] {
   const groups = groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
   return [...groups.values()].map((same) => {

@@ -1,4 +1,4 @@
-/** The sentences that appear under "What just happened". */
+/** Generates the sentences that describe a run's events during playback ("What just happened"). */
 import { groupBy } from '../../report/lists.ts';
 import { operationPhrase, resultText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
@@ -8,7 +8,7 @@ import type { DrawnMessage } from './messages.ts';
 
 /** A sentence about one event. */
 export interface Note {
-  /** The last record of the event. */
+  /** The index of the last trace record of the event that the sentence describes. */
   readonly record: number;
   readonly text: string;
   /** True if the sentence only says that a message was sent or lost. */
@@ -26,7 +26,7 @@ const STATUS_CHANGES: Readonly<Record<string, string>> = {
   resume: 'resumed',
 };
 
-/** Returns at most one note per event, in order. */
+/** Returns the sentences that narrate a run, in order of time, with at most one per event. */
 export function narrationOf(
   model: RunModel,
   messages: readonly DrawnMessage[],
@@ -98,7 +98,7 @@ function networkSentence(servers: readonly string[], cuts: readonly Cut[]): stri
   return `The network drops messages between ${links.join('; ').replaceAll(' > ', ' → ')}.`;
 }
 
-/** Returns the sentences that the system provides for messages and for changes of role. */
+/** Returns the narration for messages and role changes, in the wording that the system defines. */
 function storySentences({ data, story }: RunModel, drawn: ReadonlySet<string>): Sentence[] {
   const hasNarrator = data.cluster.sentences.length > 0;
   return story

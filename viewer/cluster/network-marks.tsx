@@ -4,12 +4,12 @@ import { overlapOf, toward } from './message-path.ts';
 import type { Arrangement, Box, Place, Point } from './layout.ts';
 import { territoriesOf, type Site } from './territories.ts';
 
-/** The places of the nodes, and the faults of the network between them. */
+/** The screen positions of the nodes, and the partitions and cut links that are in effect. */
 export interface Network {
   readonly arrangement: Arrangement;
-  /** The servers, grouped by which of them can reach each other. */
+  /** The sides of the network partition. Each side lists servers that can reach each other. */
   readonly sides: readonly (readonly string[])[];
-  /** The index in `sides` of each node that belongs to one side. */
+  /** Maps a node's ID to its index in `sides`. A node that reaches several sides has no entry. */
   readonly sideIndexes: ReadonlyMap<string, number>;
   readonly clients: readonly string[];
   readonly cuts: readonly Cut[];
@@ -17,17 +17,19 @@ export interface Network {
 }
 
 interface NetworkProps extends Network {
-  /** The nodes and their texts, which the label of a partition should not cover. */
+  /** The boxes of nodes and captions, which the label of a network partition should not cover. */
   readonly obstacles: readonly Box[];
 }
 
-/** With more cut links than this, only the sides of the partition are drawn. */
+/** If more links than this are cut, the diagram shows the partition but not each cut link. */
 const MAX_CUT_LINKS = 12;
 
-/** The palette indexes of the sides of a partition, from the largest side on. */
+/** The colours (palette indexes) of the sides of a network partition, largest side first. */
 const SIDE_HUES = [0, 1, 2, 3];
 
-/** The background of the diagram: groups, the chain, the sides of a partition and cut links. */
+/**
+ * Draws the diagram's background: replica groups, a replication chain, partitions and cut links.
+ */
 export function NetworkMarks(props: NetworkProps): VNode {
   const { arrangement, sides, clients, cuts, isRegions } = props;
   const { places, boxes, chain } = arrangement;
@@ -87,11 +89,11 @@ function lineBetween(a: Place, b: Place): string {
   return `M${from.x} ${from.y}L${to.x} ${to.y}`;
 }
 
-/** Draws a partition: a tinted area behind the nodes of each side, and a wall between the areas. */
+/** Draws a network partition as a tinted area behind each side's nodes, with lines between them. */
 function Partition(props: NetworkProps): VNode {
   const { arrangement, sides, sideIndexes, clients, obstacles } = props;
   const { places, width } = arrangement;
-  // If no client belongs to a single side, end the tinted areas above the row of clients.
+  // Unless the partition confines some client to one side, leave the row of clients untinted.
   const isOpen = clients.length > 0 && !clients.some((id) => sideIndexes.has(id));
   const height = isOpen ? places.get(clients[0]!)!.y - 40 : arrangement.height;
   const sites = [...places]
@@ -100,7 +102,7 @@ function Partition(props: NetworkProps): VNode {
   const { cells, walls } = territoriesOf(sites, { width, height });
   const lineOf = (points: readonly Point[]): string =>
     `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`;
-  // The label goes far from the centre and the clients, where few messages pass.
+  // Put the partition's label far from the centre and from the clients, to avoid most arrows.
   const remoteness = ({ x, y }: Point): number => Math.hypot(x - width / 2, y - height * 0.8);
   const [label] = walls
     .flatMap(([a, b]) =>

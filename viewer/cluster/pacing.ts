@@ -6,13 +6,17 @@ import type { Note } from './narration.ts';
 /** The minimum time for which a message is on screen, in seconds of playback. */
 const FLIGHT_S = 1.1;
 const BACKGROUND_FLIGHT_S = 0.25;
-/** The reading time after a sentence appears, in seconds of playback. */
+/** The playback time, in seconds, that is reserved for reading each sentence of the narration. */
 const READING_S = 0.3;
-/** Idle time plays at the speed at which the whole run would take this many seconds. */
+/**
+ * Sets the playback speed of idle periods: a completely idle run would play in this many seconds.
+ */
 const IDLE_RUN_S = 14;
-/** Limits how slowly idle time plays: at most this many seconds per second of virtual time. */
+/**
+ * While the cluster is idle, one second of virtual time takes at most this many seconds to play.
+ */
 const MAX_IDLE_SLOWDOWN = 400;
-/** The maximum duration of one idle gap, in seconds of playback. */
+/** An idle period between two events takes at most this many seconds to play. */
 const MAX_GAP_S = 1.4;
 
 /**
@@ -21,7 +25,7 @@ const MAX_GAP_S = 1.4;
  * read. An election that takes 1 ms can therefore play for longer than a whole idle second.
  */
 export class Pacing {
-  /** The position at which the run ends. */
+  /** The duration of the whole animation, in seconds of playback. */
   readonly length: number;
   private readonly data: RunData;
   private readonly positions: Float64Array;
@@ -69,7 +73,10 @@ export class Pacing {
     return fromUs + share * (untilUs - fromUs);
   }
 
-  /** Returns the position at which everything up to and including a virtual time has happened. */
+  /**
+   * Returns the playback position, in seconds, at which all events up to virtual time `us` are
+   * over.
+   */
   positionAt(us: number): number {
     if (us >= this.data.endUs) return this.length;
     const record = this.data.firstAt(Math.floor(us) + 1) - 1;
@@ -78,7 +85,10 @@ export class Pacing {
     return from + ((us - fromUs) / (untilUs - fromUs)) * (until - from);
   }
 
-  /** Returns a position just after a record, at which the messages that it sent are visible. */
+  /**
+   * Returns the playback position at which to pause after a trace record. It is slightly later than
+   * the record itself, so that the messages sent in that event are already on screen.
+   */
   restAfter(record: number): number {
     const { from, until } = this.gapAfter(record);
     return from + Math.min(FLIGHT_S * 0.45, (until - from) * 0.9);
@@ -90,7 +100,7 @@ export class Pacing {
     // A message may have no end in the trace, such as a reply whose caller crashed or timed out.
     const until =
       message.ended < 0 ? from + flightSeconds(message) : this.positionOf(message.ended);
-    // A lost message is drawn for longer than it exists, so that its loss can be seen.
+    // Keep a lost message on screen after the moment of its loss, so that the user can notice it.
     return [from, message.fate === 'lost' ? Math.max(until, from + flightSeconds(message)) : until];
   }
 

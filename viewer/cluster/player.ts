@@ -7,7 +7,10 @@ import { Scene } from './scene.ts';
 
 export type ViewName = 'cluster' | 'timeline';
 
-/** The highlights of a lesson step, and the time interval from which it highlights messages. */
+/**
+ * The nodes, messages and state that a lesson step highlights. Only messages within the step's time
+ * interval are highlighted.
+ */
 export interface Emphasis {
   readonly highlights: readonly Highlight[];
   readonly fromUs: number;
@@ -16,20 +19,20 @@ export interface Emphasis {
 
 export interface PlayerState {
   readonly view: ViewName;
-  /** The cursor, in seconds of playback; see {@link Pacing}. */
+  /** The playback position, in seconds of animation. {@link Pacing} maps it to virtual time. */
   readonly position: number;
   readonly isPlaying: boolean;
   /** The playback speed, as a multiple of the normal speed. */
   readonly speed: number;
   /** Display names by node ID. */
   readonly names: Readonly<Record<string, string>>;
-  /** Highlights that are shown until the cursor moves. */
+  /** The highlights of the lesson step that just ended. They are cleared when the cursor moves. */
   readonly emphasis: Emphasis | undefined;
   /** Counts the runs that have been shown, so that components notice a new one. */
   readonly revision: number;
 }
 
-/** Limits one playback to a part of the run. */
+/** A part of the run to play, such as one step of a lesson. */
 export interface Clip {
   readonly until: number;
   /** The maximum duration of the playback in seconds. A longer part of the run is played faster. */
@@ -38,17 +41,20 @@ export interface Clip {
   readonly onStop: () => void;
 }
 
-/** With reduced motion, playback jumps from event to event at this interval, in seconds. */
+/** The seconds between two events if the user prefers reduced motion, which disables animation. */
 const REDUCED_STEP_S = 1.5;
 
 export function prefersReducedMotion(): boolean {
   return matchMedia('(prefers-reduced-motion: reduce)').matches;
 }
 
-/** Shows one run in the cluster view or the timeline, and keeps their cursors in step. */
+/**
+ * Plays one run in either of two views, the animated cluster diagram or the timeline. It keeps both
+ * views at the same virtual time.
+ */
 export class Player {
   readonly store: Store<PlayerState>;
-  /** The state of the timeline. */
+  /** The state and actions of the timeline view. */
   readonly app: RunApp;
   private cachedScene: Scene | undefined = undefined;
   private clip: Clip | undefined = undefined;
@@ -82,13 +88,13 @@ export class Player {
     return this.cachedScene;
   }
 
-  /** The virtual time of the cursor in the current view, in µs. */
+  /** The playback time in µs, taken from whichever view (cluster or timeline) is on screen. */
   get cursorUs(): number {
     const { view, position } = this.state;
     return view === 'timeline' ? this.app.cursorUs : this.scene.pacing.timeAt(position);
   }
 
-  /** The last record before the cursor of the cluster view. */
+  /** The index of the last trace record that has happened at the current playback position. */
   get record(): number {
     return this.scene.pacing.recordAt(this.state.position);
   }
@@ -134,20 +140,20 @@ export class Player {
     this.store.set({ position: clamped, emphasis: undefined });
   }
 
-  /** Moves the cursor of the current view to a virtual time. */
+  /** Moves playback to the virtual time `us`. */
   seekTime(us: number): void {
     if (this.state.view === 'timeline') this.app.showMoment(us);
     else this.seek(this.scene.pacing.positionAt(us));
   }
 
-  /** Moves the cursor of the current view to the run's failure, or to its end. */
+  /** Moves playback to the run's failure, or to the end of the run if it passed. */
   showFailure(): void {
     const { violation } = this.app.model;
     if (this.state.view === 'timeline') this.app.select(violation ?? -1);
     else this.seek(this.scene.pacing.positionOf(violation ?? Infinity));
   }
 
-  /** Pauses, and moves to the next or previous event that has a sentence. */
+  /** Pauses, and moves to the next or previous event that the narration describes. */
   step(direction: 1 | -1): void {
     this.pause();
     this.seek(this.nextStop(direction));
@@ -158,7 +164,9 @@ export class Player {
     else this.play();
   }
 
-  /** Plays from the cursor, or from the start if the cursor is at the end. */
+  /**
+   * Resumes playback. If the run has already played to its end, starts again from the beginning.
+   */
   play(clip?: Clip): void {
     if (clip === undefined && this.isAtEnd) this.seek(0);
     const playback = ++this.playback;

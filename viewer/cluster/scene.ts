@@ -11,13 +11,13 @@ import { Pacing } from './pacing.ts';
 const MAX_SERVERS = 36;
 const MAX_CLIENTS = 8;
 
-/** A run, prepared for the cluster view. */
+/** The nodes, messages, narration and animation timing with which the cluster view plays a run. */
 export class Scene {
   readonly model: RunModel;
   readonly cluster: ClusterData;
   readonly servers: readonly ClusterNode[];
   readonly clients: readonly ClusterNode[];
-  /** The messages between drawn nodes, in the order in which they were sent. */
+  /** The messages between the nodes in the diagram, in the order in which they were sent. */
   readonly messages: readonly DrawnMessage[];
   readonly notes: readonly Note[];
   readonly pacing: Pacing;
@@ -33,7 +33,8 @@ export class Scene {
     this.model = model;
     this.cluster = cluster;
     this.servers = cluster.nodes.filter(({ isClient }) => !isClient).slice(0, MAX_SERVERS);
-    // Keep the last clients, because they include those that the user added.
+    // If there are too many clients to draw, keep the last ones. Clients that the user added are at
+    // the end of the list.
     this.clients = cluster.nodes.filter(({ isClient }) => isClient).slice(-MAX_CLIENTS);
     this.cuts = cutsOf(model.faults);
     const drawn = new Set([...this.servers, ...this.clients].map(({ id }) => id));
@@ -42,7 +43,7 @@ export class Scene {
     this.pacing = new Pacing(model.data, this.messages, this.notes);
   }
 
-  /** Returns the value of a track after a record, or undefined if it has none yet. */
+  /** Returns the value that a time-varying `track` has after a trace record, if it has one yet. */
   valueAfter<T>(track: Track, record: number): T | undefined {
     const index = lowerBound(track.events, (this.model.data.event[record] ?? 0) + 1) - 1;
     if (index < 0) return undefined;
@@ -58,7 +59,7 @@ export class Scene {
     return this.model.histories.get(id)?.statusAfter(record)?.status ?? 'up';
   }
 
-  /** Returns the partitions and cut links that are in effect after a record. */
+  /** Returns the partitions and cut links that are in effect after the given trace record. */
   cutsAfter(record: number): Cut[] {
     const us = this.model.data.timeUs[record] ?? 0;
     return this.cuts.filter(({ fault }) => fault.fromUs <= us && us < fault.untilUs);

@@ -1,16 +1,21 @@
-/** Assigns nodes to regions and to the sides of a partition, and moves clients to their side. */
+/**
+ * Works out which region each client is in, and which side of a network partition each node is on.
+ * Also repositions clients so that each is drawn next to the servers that it can reach.
+ */
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { Arrangement, Place, Point } from './layout.ts';
 import type { Scene } from './scene.ts';
 
-/** The distance in px between a server and a client that a partition cuts off together with it. */
+/** The distance in px at which a client is drawn from a server on its side of a partition. */
 const DISTANCE = 185;
-/** The minimum distance in px between a client that was moved to its side and any other node. */
+/**
+ * When a client is repositioned during a partition, it stays this many px away from other nodes.
+ */
 const MIN_GAP = 90;
-/** The minimum distance in px between a client that was moved and the edge of the diagram. */
+/** When a client is repositioned during a partition, it stays this many px inside the diagram. */
 const MARGIN = 46;
 
-/** Returns the group of the server that each client reaches with the lowest latency. */
+/** Maps each client to its home region: the group of the server with the lowest latency to it. */
 export function homeGroupsOf({ servers, messages, model }: Scene): Map<string, string | undefined> {
   const groups = new Map(servers.map(({ id, group }) => [id, group]));
   const latencyOf = (flight: number): number =>
@@ -22,8 +27,8 @@ export function homeGroupsOf({ servers, messages, model }: Scene): Map<string, s
 }
 
 /**
- * A partial partition, in which some server still reaches both sides, is drawn as a wall if it cuts
- * more links than this. Otherwise only the cut links are drawn.
+ * In a partial partition, some server still reaches both sides. Such a partition is drawn as a
+ * dividing line if it cuts more links than this. Otherwise each cut link is drawn separately.
  */
 const MAX_BRIDGED_LINKS = 4;
 
@@ -45,7 +50,10 @@ export function drawnSidesOf(servers: readonly string[], cuts: readonly Cut[]): 
   return unbridged.length > 1 ? unbridged : sides;
 }
 
-/** Returns the side of each server, and of each client that can reach exactly one side. */
+/**
+ * Maps each node to the index of its side of a network partition. A client has an entry only if it
+ * can reach exactly one side.
+ */
 export function sideIndexesOf(
   sides: readonly (readonly string[])[],
   clients: readonly string[],
@@ -62,8 +70,8 @@ export function sideIndexesOf(
 }
 
 /**
- * Moves each client that is cut off with a minority next to a server of its side, if there is room.
- * One wall can then enclose the whole side.
+ * Repositions each client on the minority side of a network partition, so that it is drawn next to
+ * a server that it can reach. A single dividing line can then separate the minority from the rest.
  */
 export function gatherSides(
   arrangement: Arrangement,
@@ -85,7 +93,8 @@ export function gatherSides(
     const isInFront = (point: Point): boolean =>
       distanceTo(point, own) < distanceTo(point, foreignServers);
     if (isInFront(place)) continue;
-    // First try to swap places with a client of the majority that is drawn near this side.
+    // First try to swap positions with a client that is not in a minority, but is currently drawn
+    // near this client's servers.
     const other = clients.find((id) => !((sides.get(id) ?? 0) > 0) && isInFront(places.get(id)!));
     if (other !== undefined) {
       places.set(client, places.get(other)!).set(other, place);

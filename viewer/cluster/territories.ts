@@ -1,26 +1,29 @@
-/** Divides the diagram among the sides of a partition. */
+/** Divides the diagram into one area for each side of a network partition. */
 import type { Box, Point } from './layout.ts';
 
-/** The position of a node, and its side. A node that reaches several sides has no side. */
+/** A node's position, and its side of the network partition, unless it reaches several sides. */
 export interface Site extends Point {
   readonly side: number | undefined;
 }
 
 export interface Territories {
-  /** For each site, the polygon of the points that are nearer to it than to any other site. */
+  /** The Voronoi cell of each node: the polygon of points nearer to it than to any other node. */
   readonly cells: readonly (readonly Point[])[];
-  /** The edges between cells of different sides. */
+  /** The line segments that separate nodes on different sides of the network partition. */
   readonly walls: readonly (readonly [Point, Point])[];
 }
 
-/** A corner of a Voronoi cell, and the neighbouring site across the edge that starts there. */
+/**
+ * A corner of a node's Voronoi cell, and the neighbouring node across the edge that starts there.
+ */
 interface Corner extends Point {
   readonly neighbor?: Site | undefined;
 }
 
 /**
- * Computes the Voronoi diagram of the sites. Its cells never overlap, so the sides stay distinct
- * however their nodes are interleaved, and every link between two sides crosses a wall.
+ * Computes the Voronoi diagram of the nodes' positions, in order to draw a network partition.
+ * Voronoi cells never overlap, so the areas of the partition's sides are disjoint even if their
+ * nodes are interleaved on screen.
  */
 export function territoriesOf(
   sites: readonly Site[],
@@ -44,7 +47,7 @@ export function territoriesOf(
   return { cells, walls };
 }
 
-/** Removes the part of a convex cell that is nearer to `other` than to `site`. */
+/** Removes the part of a convex polygon that is nearer to the point `other` than to `site`. */
 function clipCell(cell: readonly Corner[], site: Site, other: Site): Corner[] {
   const excess = ({ x, y }: Point): number =>
     (x - (site.x + other.x) / 2) * (other.x - site.x) +

@@ -8,7 +8,10 @@ import type { HistoryData } from './history-data.ts';
 /** The `time` axis is to scale. The `rank` axis spaces all calls and returns equally. */
 export type AxisKind = 'time' | 'rank';
 
-/** An axis with the coordinates of all calls and returns. The user can zoom in to ten units. */
+/**
+ * A horizontal axis for a history, with the coordinates of all calls and returns. The user can zoom
+ * in until ten coordinate units fill the screen.
+ */
 export interface HistoryAxis extends Axis {
   readonly kind: AxisKind;
   /** The coordinate of each operation's call. */
@@ -17,7 +20,10 @@ export interface HistoryAxis extends Axis {
   readonly until: Float64Array;
 }
 
-/** Both axes of a history, and the event positions that convert between them. */
+/**
+ * A history's two axes: one to scale in time, and one that spaces calls and returns equally. Also
+ * holds the order of the calls and returns, which is used to convert between the axes.
+ */
 export interface Axes {
   readonly time: HistoryAxis;
   readonly rank: HistoryAxis;
@@ -91,7 +97,10 @@ export function unitAt({ events, bounds }: Axis, position: number): number {
   return before + (position - whole) * (after - before);
 }
 
-/** Returns the axis distance per position outside the range of events: half of the margin. */
+/**
+ * Returns the spacing of positions before the first event or after the last, in axis units. It is
+ * half of the axis's margin.
+ */
 function edge({ fromUs, untilUs }: TimeWindow): number {
   return ((untilUs - fromUs) * MARGIN) / 2;
 }
@@ -128,7 +137,7 @@ interface Scale {
   readonly factor: number;
 }
 
-/** Chooses a scale on which the timestamps span at least a million units. */
+/** Chooses an origin and a factor that map the timestamps onto at least a million axis units. */
 function scaleOf(stamps: Float64Array): Scale {
   const first = stamps[0] ?? 0;
   const last = stamps.at(-1) ?? 0;

@@ -6,8 +6,8 @@ const WIDTH = 300;
 const NODE_RADIUS = 24;
 const ARROW_LENGTH = 9;
 /**
- * The length of the circle per operation, in SVG units. It leaves room for the arrow to the next
- * operation.
+ * The operations of a cycle are drawn on a circle. This is the circumference per operation, in SVG
+ * units, including room for the arrow to the next operation.
  */
 const ARC_PER_NODE = 105;
 const MIN_RADIUS = 58;

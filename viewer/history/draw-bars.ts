@@ -38,14 +38,17 @@ export function drawBars(scene: Scene, row: HistoryRow): void {
       flush();
       run = { x: left, end: Math.max(right, left + 1), role };
     }
-    // Skip the operations that end on the pixel that was just drawn.
+    // For speed, skip the operations that end within the pixel that was just drawn.
     const next = lowerBound(row.until, window.fromUs + (run.end + 0.5) * unitsAPixel) - 1;
     if (next > i) i = Math.min(next, end - 1);
   }
   flush();
 }
 
-/** Draws the illegal, selected and matching operations on top, widened so that they are visible. */
+/**
+ * Draws the operations that are illegal, selected or found by the search. Their bars go on top of
+ * the others, and are widened so that they stay visible when zoomed out.
+ */
 export function drawSpecials(scene: Scene, row: HistoryRow, wanted: Iterable<number>): void {
   const { state, width } = scene;
   const { top, height } = barsIn(scene, row);

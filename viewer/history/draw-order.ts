@@ -24,8 +24,8 @@ export function drawOrder(scene: Scene): void {
   const { shown, window, rows } = scene;
   if (shown === undefined) return;
   const { points } = shown;
-  // Include one linearization point beyond each edge of the window, so that the connecting line
-  // continues past the edges.
+  // Include one off-screen linearization point at each end, so that the line that connects the
+  // points runs to the edges of the diagram.
   const first = Math.max(0, lowerBound(points, window.fromUs) - 1);
   const end = Math.min(points.length, lowerBound(points, window.untilUs) + 1);
   if (end <= first) return;
@@ -73,7 +73,7 @@ function drawEach(scene: Scene, first: number, end: number, yOf: YOf): void {
   const now = Math.min(Math.max(state.step, first), end);
   const seen = lowerBound(points, window.untilUs) - lowerBound(points, window.fromUs);
   const room = width / Math.max(1, seen);
-  // Fade the line where the pins are dense, because it would hide the bars.
+  // Fade the connecting line if the linearization points are dense, or it would hide the bars.
   const fade = Math.min(1, Math.max(0.25, room / 12));
   line(Math.max(first, now - 1), end, palette.dim, 0.5 * fade);
   line(first, now, palette.text, 0.75 * fade);
@@ -84,8 +84,8 @@ function drawEach(scene: Scene, first: number, end: number, yOf: YOf): void {
 }
 
 /**
- * Draws the marker of one linearization point. Its head is filled if the operation has taken effect
- * at the current step.
+ * Draws one linearization point as a pin. The pin's head is filled if the user has already stepped
+ * past the operation.
  */
 function drawInstant(scene: Scene, place: number, x: number, y: number, room: number): void {
   const { context, palette, state } = scene;
@@ -114,7 +114,8 @@ function drawInstant(scene: Scene, place: number, x: number, y: number, room: nu
 }
 
 /**
- * Draws, for each pixel column, a line across all rows with a linearization point in that column.
+ * Draws linearization points that are too dense to show individually. Each pixel column gets one
+ * vertical line, which spans the rows that have a point in that column.
  */
 function drawDense(scene: Scene, first: number, end: number, yOf: YOf): void {
   const { context, palette, shown, state } = scene;

@@ -7,7 +7,7 @@ import { type Scene } from './scene.ts';
 /** The width of an annotation that marks a single instant, in px. */
 const POINT_PX = 5;
 
-/** Shades the diagram below each tagged annotation, such as a fault, for its duration. */
+/** Shades the diagram's background during each annotation that has a tag, such as a fault. */
 export function drawShades(scene: Scene): void {
   const { context, palette, rows, width, height } = scene;
   for (const row of rows) {
@@ -22,7 +22,7 @@ export function drawShades(scene: Scene): void {
   }
 }
 
-/** Draws the annotations of a row, each on its track. */
+/** Draws the annotations of a row. Annotations that overlap in time go on separate lines. */
 export function drawRemarks(scene: Scene, row: HistoryRow): void {
   for (const remark of row.remarks) drawRemark(scene, row, remark);
 }
@@ -48,7 +48,7 @@ function drawRemark(scene: Scene, row: HistoryRow, remark: Remark): void {
     const shown = { ...box, left: Math.max(-2, box.left), right: Math.min(width + 2, box.right) };
     return drawBar(scene, shown, { ...look, text: () => description, textHue: textColor });
   }
-  // An instant is too narrow for its label, so draw the label next to it.
+  // An annotation without duration is too narrow for its label, so draw the label next to it.
   drawBar(scene, box, { ...look, text: () => '' });
   const { context } = scene;
   context.fillStyle = palette.text;

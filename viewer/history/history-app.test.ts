@@ -164,7 +164,7 @@ describe('steps', () => {
     const { fromUs, untilUs } = app.state.window;
     const point = app.shown!.points.at(-1)!;
     expect([point >= fromUs, point <= untilUs]).toEqual([true, true]);
-    // Before the first step, the cursor has no time.
+    // Before the first operation of the linearization, the playback time is undefined (NaN).
     app.goTo(0);
     expect(Object.values(app.state.window).every(Number.isFinite)).toBe(true);
     expect(app.state.window.fromUs).toBeLessThanOrEqual(app.shown!.points[0]!);

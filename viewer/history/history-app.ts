@@ -22,9 +22,12 @@ export interface HistoryState extends AppState {
    * The index of the displayed linearization among the linearizations of the selected partition.
    */
   readonly order: number;
-  /** Number of operations that have taken effect. The page shows the state after them. */
+  /**
+   * The number of operations of the displayed linearization that the user has stepped through. The
+   * page shows the model's state after those operations.
+   */
   readonly step: number;
-  /** Only keys that contain this text are listed. */
+  /** The text in the filter box of the Keys tab. Only keys that contain it are listed. */
   readonly keyQuery: string;
 }
 
@@ -37,7 +40,7 @@ export interface Shown {
   readonly points: Float64Array;
 }
 
-/** The playback speeds, in steps per second. */
+/** The playback speeds, in operations of the linearization per second. */
 const STEP_SPEEDS: readonly number[] = [0.5, 1, 2, 5, 10, 20, 50, 100, 500];
 
 /** The maximum number of operations to show around a violation. */
@@ -50,7 +53,7 @@ export class HistoryApp extends App<HistoryRow> {
   readonly store: Store<HistoryState>;
   readonly head: Head;
   protected readonly speeds: readonly number[] = STEP_SPEEDS;
-  /** The fraction of the next step that playback has covered. */
+  /** The progress of playback toward the next operation of the linearization, from 0 to 1. */
   private played = 0;
   private rowsNow: { key: string; rows: readonly HistoryRow[] } | undefined = undefined;
   private shownNow: { key: string; shown: Shown } | undefined = undefined;
@@ -133,7 +136,7 @@ export class HistoryApp extends App<HistoryRow> {
     return this.data.violations.map(({ culprit }) => this.momentOf(culprit));
   }
 
-  /** Number of steps of the linearization that is shown. */
+  /** The number of operations in the displayed linearization. */
   get last(): number {
     return this.shown?.order.operations.length ?? 0;
   }
@@ -150,14 +153,14 @@ export class HistoryApp extends App<HistoryRow> {
     return `${this.state.speed} /s`;
   }
 
-  /** The last operation that has taken effect, or -1 before the first step. */
+  /** The operation at the current step of the linearization, or -1 before the first step. */
   get current(): number {
     return this.shown?.order.operations[this.state.step - 1] ?? -1;
   }
 
   // --- steps ------------------------------------------------------------------------------------
 
-  /** Moves to a step, and scrolls it into view. */
+  /** Shows the state after the first `step` operations of the linearization, and scrolls there. */
   goTo(step: number): void {
     const next = Math.min(Math.max(0, step), this.last);
     this.store.set({ step: next, selected: this.shown?.order.operations[next - 1] ?? -1 });
@@ -170,7 +173,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.goTo(this.state.step + by);
   }
 
-  /** Moves to the last step before an axis coordinate. */
+  /** Moves to the last operation whose linearization point is before the axis coordinate `us`. */
   moveCursor(us: number): void {
     this.store.set({ step: lowerBound(this.shown?.points ?? [], us) });
   }
@@ -182,7 +185,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.played = this.isAtEnd ? 0 : this.played - whole;
   }
 
-  /** Shows another complete or partial linearization of the selected partition. */
+  /** Shows the linearization with index `order`, among those found for the selected key. */
   showOrder(order: number): void {
     if (this.data.ordersOf(this.state.part)[order] === undefined) return;
     this.store.set({ order });
@@ -190,13 +193,13 @@ export class HistoryApp extends App<HistoryRow> {
   }
 
   /**
-   * Selects an operation, and shows its partition and, if possible, a linearization that contains
-   * the operation.
+   * Selects an operation and switches to its partition of the history (usually its key). Also
+   * switches to a linearization that contains the operation, if there is one.
    */
   select(operation: number): void {
     const part = this.data.partOf[operation];
     if (part === undefined) return;
-    // Switch the key filter if it hides the operation.
+    // If the diagram is filtered to a different key, change the filter to this operation's key.
     if (this.state.isOnly && part !== this.state.part) this.showPart(part, true);
     const orders = this.data.ordersOf(part);
     const isHere = part === this.state.part;
@@ -210,7 +213,7 @@ export class HistoryApp extends App<HistoryRow> {
     this.revealOperation(operation);
   }
 
-  /** Selects an operation and shows it among those of all keys, without leaving the current tab. */
+  /** Selects an operation and turns off the filter by key. The open tab does not change. */
   highlight(operation: number): void {
     this.store.set({ isOnly: false, selected: operation });
     this.revealOperation(operation);
@@ -254,7 +257,10 @@ export class HistoryApp extends App<HistoryRow> {
     );
   }
 
-  /** Returns the smallest set of contradicting operations, if it is in this partition. */
+  /**
+   * Returns the smallest set of operations that the checker found to contradict each other, if that
+   * set belongs to partition `part` of the history.
+   */
   coreOf(part: number): HistoryData['about']['core'] {
     const { core } = this.data.about;
     return core?.operations.some((i) => this.data.partOf[i] === part) === true ? core : undefined;
@@ -285,7 +291,8 @@ export class HistoryApp extends App<HistoryRow> {
   }
 
   /**
-   * Zooms to the selected operation, or else to the current step, and a few operations around it.
+   * Zooms to the selected operation and its neighbours. If none is selected, zooms to the operation
+   * at the current step of the linearization.
    */
   showSelection(): void {
     const { selected } = this.state;
@@ -293,7 +300,9 @@ export class HistoryApp extends App<HistoryRow> {
     if (operation >= 0) this.showOperations([operation], operation);
   }
 
-  /** Zooms to show the operations. If they are far apart, shows only the main operation, `most`. */
+  /**
+   * Zooms to fit `operations`. If they are too far apart, it zooms to the operation `most` only.
+   */
   private showOperations(operations: readonly number[], most: number): void {
     const { axis, data } = this;
     const endOf = (operation: number): number =>
@@ -301,7 +310,7 @@ export class HistoryApp extends App<HistoryRow> {
         ? (axis.from[operation] as number)
         : (axis.until[operation] as number);
     const { fromUs, untilUs } = axis.bounds;
-    // Estimate the length of a window that shows `AROUND` operations at the average density.
+    // Estimate the length of time that holds `AROUND` operations, at the history's average rate.
     const usual = Math.min(1, AROUND / Math.max(1, this.shownCount())) * (untilUs - fromUs);
     const from = Math.min(...operations.map((operation) => axis.from[operation] as number));
     const until = Math.max(...operations.map(endOf));

@@ -98,7 +98,7 @@ export class HistoryData {
     return this.clients[this.client[operation] as number] ?? '';
   }
 
-  /** Returns an operation's input and output on one line. */
+  /** Returns a one-line description of an operation's input and output. */
   textOf(operation: number): string {
     return this.texts.at(this.text[operation] as number);
   }
@@ -108,7 +108,9 @@ export class HistoryData {
     return this.text[operation] as number;
   }
 
-  /** Returns an operation's other metadata as JSON, or '' if it has none. */
+  /**
+   * Returns an operation's additional metadata from the history file as JSON, or '' if it has none.
+   */
   moreOf(operation: number): string {
     return this.moreTexts.at(this.more[operation] as number);
   }
@@ -121,7 +123,10 @@ export class HistoryData {
     return this.byPart.get(part);
   }
 
-  /** Returns a partition's linearization, or else its partial linearizations, longest first. */
+  /**
+   * Returns the linearization of one partition (usually one key) of the history. If the checker
+   * found no complete one, returns the partial linearizations, longest first.
+   */
   ordersOf(part: number): readonly Order[] {
     return this.orders.of(part);
   }
@@ -226,7 +231,11 @@ function prefixSums(counts: Uint32Array): Float64Array {
   return sum;
 }
 
-/** @throws PageError if the table has the wrong length, or a number is not below the bound */
+/**
+ * Reads the integer array `name` from the page's data.
+ * @throws PageError if the array does not have `length` elements, or an element is not below
+ * `bound`
+ */
 function column(file: PageFile, name: string, length: number, bound: number): Uint32Array {
   const numbers = unpackNumbers(file.section(name), new Uint32Array(length));
   if (bound !== Infinity && numbers.some((number) => number >= bound)) {

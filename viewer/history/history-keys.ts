@@ -5,12 +5,12 @@ import type { HistoryApp } from './history-app.ts';
 export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   {
     keys: ['n', 'p', '→', '←'],
-    does: 'next or previous step',
+    does: 'go to the next or previous step of the linearization',
     run: (app, key) => app.stepBy(key === 'n' || key === '→' ? 1 : -1),
   },
   {
     keys: ['PgDn', 'PgUp'],
-    does: 'ten steps forward or back',
+    does: 'go ten steps forward or back in the linearization',
     run: (app, key) => app.stepBy(key === 'PgDn' ? 10 : -10),
   },
   {
@@ -28,12 +28,12 @@ export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   },
   {
     keys: [']', '['],
-    does: 'next or previous key of the history',
+    does: 'select the next or previous key of the history',
     run: (app, key) => app.stepPart(key === ']' ? 1 : -1),
   },
   {
     keys: ['k'],
-    does: 'show only this key, or all keys',
+    does: 'show the operations of only the selected key, or of all keys',
     run: (app) => {
       const { isOnly } = app.state;
       app.store.set({ isOnly: !isOnly && app.data.keys.length > 1, scroll: 0 });
@@ -41,7 +41,7 @@ export const HISTORY_KEYS: readonly Binding<HistoryApp>[] = [
   },
   {
     keys: ['t'],
-    does: 'switch between the time axis and the rank axis',
+    does: 'space calls and returns equally, or by their times',
     run: (app) => app.setAxis(app.state.axis === 'time' ? 'rank' : 'time'),
   },
 ];

@@ -104,11 +104,11 @@ function Reading(): VNode {
 
 const LEGEND: readonly (readonly [string, string])[] = [
   ['done', 'has taken effect'],
-  ['later', 'takes effect later in this order'],
-  ['current', 'takes effect at this step'],
+  ['later', 'takes effect later in the linearization'],
+  ['current', 'takes effect at the current step'],
   ['culprit', '✗ exposes the violation; look here first'],
   ['about', '! is involved in the violation'],
   ['stuck', '✗ cannot come next, because its result would be wrong'],
-  ['left', 'is not in this order'],
+  ['left', 'is not in the displayed linearization'],
   ['pending', 'never returned, so its bar is open on the right'],
 ];

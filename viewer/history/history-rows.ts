@@ -6,7 +6,8 @@ import { unitAt, type Axes, type HistoryAxis } from './axes.ts';
 import type { HistoryData } from './history-data.ts';
 
 /**
- * An annotation with its axis coordinates, and the line (`track`) of its row that it is drawn on.
+ * An annotation of the history, such as a fault, with its axis coordinates. `track` is the line
+ * within its row on which it is drawn, so that simultaneous annotations do not overlap.
  */
 export interface Remark {
   readonly annotation: Annotation;
@@ -15,21 +16,24 @@ export interface Remark {
   readonly track: number;
 }
 
-/** A row of the diagram, for one client or one annotation tag. */
+/** A row of the diagram. It shows one client's operations, or all annotations with the same tag. */
 export interface HistoryRow extends PlacedRow {
-  /** The annotations, which are drawn above the bars. */
+  /** The row's annotations, such as crashes, which are drawn above the bars of its operations. */
   readonly remarks: readonly Remark[];
   /** The row's operations, in call order. */
   readonly operations: Uint32Array;
-  /** The start and end of each bar. A pending operation ends at its client's next call. */
+  /**
+   * The axis coordinate at which each operation's bar starts. `until` has the ends. The bar of an
+   * operation that never returned ends at its client's next call.
+   */
   readonly from: Float64Array;
   readonly until: Float64Array;
-  /** True if the row shows the annotations of a tag instead of a client. */
+  /** True if the row belongs to no client, and shows only the annotations that share one tag. */
   readonly isTag: boolean;
 }
 
 export const TRACK_PX = 20;
-/** Returns the height of a row without annotations, which shrinks as clients are added. */
+/** Returns the height in px of a client's row without annotations. It shrinks with more clients. */
 function rowHeight(clients: number): number {
   return clients <= 8 ? 46 : clients <= 18 ? 34 : 26;
 }
@@ -53,8 +57,8 @@ export function historyRows(
   const rows: Omit<HistoryRow, 'y'>[] = [];
   const none = { operations: new Uint32Array(0), from: EMPTY, until: EMPTY };
   const titles = new Set(clients.map((client) => data.clients[client] ?? ''));
-  // Also show the annotations of clients that have no operations here. An annotation such as a
-  // crash may explain why they have none.
+  // Also add a row for each client that has annotations but no operations to show. An annotation
+  // such as a crash may explain why the client has no operations.
   const others = [...remarks.clients].filter(([client]) => !titles.has(client));
   for (const [tag, rowRemarks] of [...remarks.tags, ...others]) {
     const height = tracksIn(rowRemarks) * TRACK_PX + 6;

@@ -28,7 +28,8 @@ export function hoverWords(app: HistoryApp, hit: HistoryHit): string[] {
 
 /** Describes when an operation was called and when it returned. */
 export function whenText({ axes, data }: HistoryApp, operation: number): string {
-  // Report times even if the diagram uses the rank axis, on which only the order is visible.
+  // Always use the time axis for this text. The diagram may be using the rank axis, whose
+  // coordinates give only the order of events.
   const { time } = axes;
   const from = time.from[operation] as number;
   if (data.isPending(operation)) {
@@ -56,16 +57,16 @@ export function placeWords(app: HistoryApp, operation: number): string {
   const { data, shown, state } = app;
   const part = data.partOf[operation] as number;
   if (part !== state.part)
-    return `belongs to key ${keyText(data.keys[part])}; click to see its order`;
+    return `belongs to key ${keyText(data.keys[part])}; click to see that key's linearization`;
   if (shown === undefined) return '';
   const place = shown.placeOf[operation] as number;
   const count = shown.order.operations.length;
-  if (place > 0) return `number ${place} of ${count} in this order`;
+  if (place > 0) return `position ${place} of ${count} in the displayed linearization`;
   if (shown.order.stuck.includes(operation)) {
     return `✗ cannot come next: its result is impossible after ${count} operations`;
   }
-  if (data.isPending(operation)) return 'has no effect in this order';
-  return 'not in this order';
+  if (data.isPending(operation)) return 'has no effect in the displayed linearization';
+  return 'not in the displayed linearization';
 }
 
 function stateWords({ data, shown, state }: HistoryApp, operation: number): string[] {

@@ -40,7 +40,9 @@ export function barsIn(scene: Scene, row: HistoryRow): { top: number; height: nu
   return { top: topOf(scene, row) + row.height - height - (rest > 40 ? 6 : 3), height };
 }
 
-/** The way an operation is drawn. If several roles apply, the first in this list is used. */
+/**
+ * The role of an operation, which determines its bar's style. The first role that applies is used.
+ */
 export type Role =
   'culprit' | 'stuck' | 'about' | 'current' | 'done' | 'later' | 'left' | 'elsewhere' | 'doubtful';
 
@@ -52,7 +54,7 @@ export function roleOf(scene: Scene, operation: number): Role {
   return calmRole(data, shown, state, operation);
 }
 
-/** Returns how an operation is drawn if the highlights of a violation are ignored. */
+/** Returns the style of an operation's bar, ignoring whether it is involved in a violation. */
 export function calmRole(
   data: HistoryData,
   shown: Shown | undefined,
@@ -67,7 +69,9 @@ export function calmRole(
   return place < step ? 'done' : 'later';
 }
 
-/** Returns the half-open range of a row's operations that are visible in the window. */
+/**
+ * Returns the index range [first, end) of a row's operations that are in the visible time range.
+ */
 export function inWindow({ window }: Scene, { from, until }: HistoryRow): [number, number] {
   return [lowerBound(until, window.fromUs), lowerBound(from, window.untilUs + 1e-9)];
 }

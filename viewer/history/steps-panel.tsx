@@ -6,7 +6,7 @@ import { OperationList, STEP_PX, StepRow, type OperationWords } from '../parts/o
 import type { HistoryApp } from './history-app.ts';
 import { keyText, placeWords, stateAt, stateText, whenText } from './history-words.ts';
 
-/** Shows the violation, the selected operation, and the steps of the shown order. */
+/** The tab that shows the violation, the selected operation and the steps of the linearization. */
 export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
   const state = useStore(app.store, 'part', 'isOnly', 'order', 'step', 'selected');
   const { part, isOnly, step } = state;
@@ -180,7 +180,10 @@ function wordsIn({ data }: HistoryApp, operation: number): OperationWords {
   return { client: data.clientOf(operation), text: data.textOf(operation), line: line ?? 0 };
 }
 
-/** Shows the selected operation, or else the operation of the current step. */
+/**
+ * Shows the details of the selected operation. If none is selected, it shows the operation at the
+ * current step of the linearization.
+ */
 function SelectionCard({ app }: { readonly app: HistoryApp }): VNode | null {
   const { selected } = app.state;
   const { data } = app;

@@ -2,14 +2,17 @@ import { topOf, usAt, rowAt } from '../canvas/frame.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { DiagramFrame } from '../run/diagram-frame.ts';
 
-/** An empty point on a node's lane. */
+/** A node and a time that the user clicked in the timeline, where no event or message is drawn. */
 export interface Spot {
   readonly kind: 'spot';
   readonly node: string;
   readonly us: number;
 }
 
-/** A message, identified in the same way as in a plan's overrides. */
+/**
+ * A message that the user clicked. It is identified by its link, its type and its sequence number
+ * `n`, as in the message overrides of a fault plan.
+ */
 export interface AimedMessage {
   readonly link: string;
   readonly type: string;
@@ -18,12 +21,12 @@ export interface AimedMessage {
   readonly tookUs: number;
 }
 
-/** The subject of the timeline's menu: a node at a time, a message or a fault. */
+/** The target of the timeline's fault injection menu: a node at some time, a message or a fault. */
 export interface Aim {
   readonly us: number;
   readonly node?: string | undefined;
   readonly message?: AimedMessage | undefined;
-  /** The ID of a fault. */
+  /** The ID of the fault that the user clicked, if any. */
   readonly fault?: string | undefined;
 }
 
@@ -37,7 +40,8 @@ export function spotAt(diagram: DiagramFrame, x: number, y: number): Spot | unde
 }
 
 /**
- * Returns the time at an x coordinate, rounded to a pixel's precision so that plans stay legible.
+ * Returns the time at an x coordinate, in µs. It is rounded to about one pixel, so that a fault
+ * injected there has a short, readable timestamp.
  */
 export function plainUs(diagram: DiagramFrame, x: number): number {
   const us = usAt(diagram, x);
@@ -48,8 +52,8 @@ export function plainUs(diagram: DiagramFrame, x: number): number {
 }
 
 /**
- * Returns the menu target for a trace record: its node just after the record, and the message that
- * the record sends or delivers.
+ * Returns the target of the fault injection menu for a trace record. The target is the record's
+ * node just after the event, and the message that was sent or delivered, if any.
  */
 export function aimAt({ data, flights }: RunModel, record: number): Aim {
   const us = (data.timeUs[record] as number) + 1;

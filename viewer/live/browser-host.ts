@@ -4,9 +4,9 @@ import type { Host } from '../../sim/index.ts';
 type Task = () => void;
 
 /**
- * Creates the simulator's host for a web worker. The host starts macrotasks by posting to a
- * MessageChannel, which is the only way to do so without a delay. The channel must be created now,
- * because the simulator blocks such APIs during a run.
+ * Creates the event loop adapter (`Host`) that the simulator needs in a web worker. The adapter
+ * starts macrotasks by posting to a MessageChannel, which is the only way to do so without a delay.
+ * It creates the channel up front, because the simulator blocks such APIs during a run.
  */
 export function browserHost(): Host {
   const { port1, port2 } = new MessageChannel();
@@ -21,7 +21,7 @@ export function browserHost(): Host {
   };
   let stray: (event: PromiseRejectionEvent) => void = () => {};
   return {
-    // A macrotask starts only when the microtask queue is empty.
+    // To drain the microtask queue, wait for a new macrotask, which starts only once it is empty.
     drain: inNewTask,
     // Wait for two macrotasks. The browser reports an unhandled rejection in a task of its own,
     // which may run after our first task but always runs before our second.

@@ -40,7 +40,10 @@ const EXAMPLE = [
   .map((line) => `${JSON.stringify(line)}\n`)
   .join('');
 
-/** Shows a form for a history. The result replaces the form, and the Back button restores it. */
+/**
+ * Shows a form into which the user pastes a history to check. The result replaces the form, and the
+ * browser's Back button restores the form.
+ */
 export function showChecker(root: Element, worker: string): void {
   let pasted: CheckRequest = { text: '', model: '', level: '' };
   const showForm = (): void => {
@@ -96,7 +99,7 @@ function SiteBar(): VNode {
   );
 }
 
-/** The text area becomes unresponsive with larger files. */
+/** The size limit for a history file, in MB. Larger files make the text area unresponsive. */
 const MAX_FILE_MB = 20;
 
 interface SelectProps {

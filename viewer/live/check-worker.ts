@@ -17,7 +17,7 @@ export type Judged = { readonly page: Uint8Array } | { readonly why: string };
 /** Descriptions of operations and states are shortened to this many characters. */
 const MAX_TEXT_LENGTH = 400;
 
-/** The search gives up after this many steps, which takes a few seconds. */
+/** The linearizability search gives up after this many steps, which takes a few seconds. */
 const MAX_STEPS = 20_000_000;
 
 /** A history to check. */
@@ -43,7 +43,8 @@ function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
   }
   const parsed = parseAnnotatedHistory(text, format, model);
   const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
-  // Assume that a request may be delivered after its client got ErrMaybe, as `check` does.
+  // A put that returned ErrMaybe may still take effect after it returned. Treat it as an operation
+  // that never returned, as `faultlab check` does.
   const isOpen = model.name.startsWith('versioned-kv');
   const history = isOpen ? openMaybe(recorded as Parameters<typeof openMaybe>[0]) : recorded;
   const algorithm = 'auto';

@@ -7,7 +7,7 @@ import type { DiagramFrame } from '../run/diagram-frame.ts';
 import { plainUs } from './aim.ts';
 import { editable, withFault } from './edits.ts';
 
-/** Within this distance of an end of a fault, a drag moves only that end. In px. */
+/** Dragging within this many px of either end of a fault's bar resizes it instead of moving it. */
 const END_PX = 5;
 
 type Part = 'start' | 'end' | 'all';
@@ -31,7 +31,8 @@ export function gripAt(
   const target = editable(session.state.spec, session.state.faults, id);
   let { spec } = target;
   return {
-    // Each new run may change the axis, so use the one on which the drag started.
+    // Convert pixels to time with the axis from the start of the drag. The simulation reruns during
+    // the drag, and each new run may have a different axis.
     move(to) {
       spec = withFault(
         spec,

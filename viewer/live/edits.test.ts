@@ -54,7 +54,7 @@ describe.each([
   test.each(NODE_FAULTS)('a node fault starts at its time: %s', async (kind) => {
     const { data } = base;
     const node = nodeLanes(data)[0]!.id;
-    // This is before the end of every scenario's fault phase.
+    // Every scenario still allows faults at this time.
     const atMs = 200;
     const changed = withNodeFault(spec, { kind, node, atMs, untilMs: atMs + 300 });
     const { data: after, remarks } = await record(changed);

@@ -1,4 +1,7 @@
-/** Changes to a run spec that the timeline makes. Each returns a new spec. */
+/**
+ * Functions that apply the user's edits in the timeline, such as adding a fault, to a `RunSpec`
+ * (the inputs of a run). Each returns a new `RunSpec`.
+ */
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import { isMessageMove, keyOf, MOVE_ID } from '../../harness/live/moves.ts';
 import type { Edits, RunSpec } from '../../harness/live/run-spec.ts';
@@ -44,11 +47,11 @@ export function withoutFault(spec: RunSpec, id: string): RunSpec {
 }
 
 /**
- * Prepares to edit one fault of a run. A fault that was created by a move (a user action in the
- * cluster view) cannot be changed on its own. In that case, all moves that start or end faults are
- * first converted to edits of the plan.
+ * Makes one fault of a run editable in the timeline. Actions in the cluster view, such as a crash
+ * and a later restart, are stored in `spec.moves` and cannot be edited as faults. If the fault
+ * comes from such an action, all actions that start or end faults are converted to `spec.edits`.
  * @param faults the faults of the run's plan
- * @returns an equivalent spec, and the fault's ID in it
+ * @returns a `RunSpec` for an equivalent run, and the fault's ID in that run
  */
 export function editable(
   spec: RunSpec,
@@ -92,7 +95,10 @@ export function withSeed({ edits, moves, plan: _plan, ...spec }: RunSpec, seed: 
   return withEdits(reseeded, { withoutFaults, clients, faults });
 }
 
-/** Replaces some lists of edits, and omits empty lists so that URLs stay short. */
+/**
+ * Returns a copy of `spec` with `change` merged into its edits. Empty lists of edits are omitted,
+ * so that URLs stay short.
+ */
 function withEdits(spec: RunSpec, change: Edits): RunSpec {
   const edits = Object.entries({ ...spec.edits, ...change }).filter(([, value]) =>
     Array.isArray(value) ? value.length > 0 : value === true,

@@ -14,7 +14,7 @@ import { gripAt } from './drag-fault.ts';
 import { Menu } from './menu.tsx';
 import { TryPanel } from './try-panel.tsx';
 
-/** Returns the parts of the timeline for a run that can be changed. */
+/** Returns the components of the timeline page, extended with controls for injecting faults. */
 export function livePage(session: Session): PageParts<RunApp, Row, DiagramFrame, Hit | Spot> {
   const { tabs, linesOf, keys } = RUN_PAGE;
   const menuKey: Binding<RunApp> = {
@@ -36,7 +36,9 @@ export function livePage(session: Session): PageParts<RunApp, Row, DiagramFrame,
   };
 }
 
-/** Extends the diagram, so that a click also opens a menu and faults can be dragged. */
+/**
+ * Extends the timeline's diagram, so that a click opens the fault menu and faults can be dragged.
+ */
 function drawingOf(session: Session): Drawing<RunApp, DiagramFrame, Hit | Spot> {
   const openMenu = (aim: Aim | undefined): void => session.store.set({ aim, isMenuFocused: false });
   return {
@@ -56,7 +58,10 @@ function drawingOf(session: Session): Drawing<RunApp, DiagramFrame, Hit | Spot> 
   };
 }
 
-/** Aims at the selected event, or at the first node and the cursor if nothing is selected. */
+/**
+ * Returns the target of the fault menu when it is opened by keyboard. That is the selected event,
+ * or the first node at the cursor's time if no event is selected.
+ */
 function selectionAim({ model, state: { selected }, cursorUs }: RunApp): Aim {
   return selected >= 0 ? aimAt(model, selected) : { us: cursorUs, node: model.lanes[0]?.id };
 }

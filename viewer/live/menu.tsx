@@ -19,7 +19,7 @@ import {
 /** The delays that the menu offers for a message, in µs. */
 const DELAYS_US = [10_000, 100_000, 1_000_000];
 
-/** The duration of a node fault, in ms. In a short run it is a quarter of the run instead. */
+/** How long an injected node fault lasts, in ms. It is capped at a quarter of the run's length. */
 const FAULT_MS = 1000;
 
 /** The approximate height of the menu, in px. */
@@ -66,7 +66,7 @@ function addNodeFault(session: Session, kind: NodeFaultKind, { node = '', us }: 
   const atMs = Math.round(us) / 1000;
   const untilMs = atMs + Math.min(FAULT_MS, Math.ceil(app.model.data.endUs / 4000));
   void session.change(withNodeFault(session.state.spec, { kind, node, atMs, untilMs })).then(() => {
-    // Bring the consequences of the fault into view.
+    // If the fault ends outside the visible time range, adjust the range to show its effects.
     if (app.state.window.untilUs < untilMs * 1000)
       app.setWindow({ ...app.state.window, untilUs: untilMs * 1000 });
   });
@@ -122,7 +122,10 @@ function MessageActions({ session, message: { tookUs, ...message } }: MessagePro
   );
 }
 
-/** Positions the menu below its row, or above it if there is no room. Undefined if off screen. */
+/**
+ * Returns the menu's position: below the timeline row that it refers to, or above that row if there
+ * is no room. Returns undefined if the menu's target is off screen.
+ */
 function placeOf(
   { player: { app } }: Session,
   { us, node }: Aim,

@@ -4,21 +4,24 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
 
-/** A request to the worker. The spec may come from a URL, so the worker validates it. */
+/**
+ * A request from the page to the worker. `spec` holds the inputs of a run. It may come from a URL,
+ * so the worker validates it.
+ */
 export type WorkerRequest =
-  /** Describes the worker's system. */
+  /** Asks for the scenarios, known bugs and lessons of the system that the worker simulates. */
   | { readonly kind: 'system' }
-  /** Computes a run with everything that the viewer shows. */
+  /** Asks the worker to run a simulation, and to reply with the full trace for display. */
   | { readonly kind: 'run'; readonly spec: unknown }
-  /** Computes only the verdict of a run. */
+  /** Asks the worker to run a simulation, and to reply with its verdict but no trace. */
   | { readonly kind: 'verdict'; readonly spec: unknown };
 
 export interface RunReply {
   readonly kind: 'run';
   readonly spec: RunSpec;
-  /** The run in the format of `report/page/page-file.ts`. */
+  /** The run's trace and result, encoded in the format of `report/page/page-file.ts`. */
   readonly page: Uint8Array;
-  /** The faults of the run's plan. */
+  /** The faults that were scheduled for the run. */
   readonly faults: readonly FaultAction[];
   readonly warnings: readonly string[];
   readonly digest: string;
@@ -30,7 +33,7 @@ export interface VerdictReply extends Pick<RunResult, 'seed' | 'verdict' | 'dige
   readonly kind: 'verdict';
 }
 
-/** The parts of a pack that the page's menus and lessons need. */
+/** A simulated system's scenarios, known bugs and lessons, as listed in the page's menus. */
 export interface SystemInfo {
   readonly kind: 'system';
   readonly name: string;
@@ -39,21 +42,21 @@ export interface SystemInfo {
   /** The known bugs that can be enabled in a browser. */
   readonly bugs: readonly BugInfo[];
   readonly lessons: readonly Lesson[];
-  /** The run that opens for free play. */
+  /** The run that is shown when the user opens this system without choosing a lesson. */
   readonly playground: RunSpec;
 }
 
 export interface ScenarioInfo {
   readonly name: string;
   readonly description: string;
-  /** The parameters that set the number of nodes. */
+  /** The names of the scenario's parameters that set a number of nodes, such as `servers`. */
   readonly sizes: readonly string[];
 }
 
 export interface BugInfo {
   readonly id: string;
   readonly title: string;
-  /** An explanation of why the bug is wrong. */
+  /** An explanation of how the bug breaks the system. */
   readonly lesson: string;
   /** The scenarios that catch the bug, the most effective first. */
   readonly scenarios: readonly string[];

@@ -1,6 +1,6 @@
 import type { ErrorReply, WorkerReply, WorkerRequest } from './protocol.ts';
 
-/** A run that takes longer than this is stopped, in ms of wall-clock time. */
+/** The wall-clock time limit for one simulation, in ms. A run that exceeds it is stopped. */
 const TIMEOUT_MS = 30_000;
 
 interface Pending {
@@ -9,8 +9,9 @@ interface Pending {
 }
 
 /**
- * Sends requests to the worker of one system, one at a time. If several runs are requested while
- * the worker is busy, only the newest is computed. Other requests wait until no run is pending.
+ * Sends requests to the web worker that simulates one system, one request at a time. If several
+ * runs are requested while the worker is busy, only the newest is computed. Requests of other kinds
+ * wait until no run is pending.
  */
 export class Runner {
   private readonly load: () => Promise<readonly string[]>;
@@ -26,7 +27,7 @@ export class Runner {
     this.load = load;
   }
 
-  /** @returns undefined if the request was superseded or cancelled */
+  /** Queues a request for the worker. Resolves to undefined if it is superseded or cancelled. */
   request<K extends WorkerRequest['kind']>(
     request: WorkerRequest & { readonly kind: K },
   ): Promise<Extract<WorkerReply, { kind: K }> | ErrorReply | undefined> {
@@ -42,7 +43,7 @@ export class Runner {
     });
   }
 
-  /** Fails the requested run with a message, even if the worker is in the middle of it. */
+  /** Rejects the pending request for a run with `message`, even if the worker has started it. */
   abortRun(message: string): void {
     const waiting = this.nextRun;
     this.nextRun = undefined;

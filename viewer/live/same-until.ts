@@ -1,6 +1,6 @@
 import type { RunData } from '../model/run-data.ts';
 
-/** The columns of a trace whose values are IDs of strings. */
+/** The columns of a trace that hold indexes into its table of strings. */
 const strings = ['node', 'label', 'from', 'to'] as const;
 const numbers = ['event', 'timeUs', 'n', ...strings] as const;
 
@@ -11,8 +11,9 @@ const numbers = ['event', 'timeUs', 'n', ...strings] as const;
 export function sameUntil(before: RunData, after: RunData): number {
   const length = Math.min(before.length, after.length);
   const earlier = (i: number): number => Math.min(before.timeUs[i]!, after.timeUs[i]!);
-  // Equal IDs could stand for different strings or payloads in the two runs. IDs are assigned in
-  // order of first use, so track the highest ID compared so far and compare only new ones.
+  // Each run has its own tables of strings and payloads, so equal IDs need not mean equal values.
+  // IDs are assigned in order of first use. It is therefore enough to remember the highest ID
+  // compared so far, and to compare values only for higher IDs.
   let [string, payload] = [0, 0];
   for (let i = 0; i < length; i++) {
     const differs =

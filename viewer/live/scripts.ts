@@ -5,7 +5,7 @@ import {
 } from '../../report/page/playground-config.ts';
 import { fromBase64, gunzipped } from '../load/gzip.ts';
 
-/** The code that script files have delivered, by name. */
+/** The source code of each worker script that has been downloaded, by the script's name. */
 const delivered = new Map<string, string>();
 
 /**

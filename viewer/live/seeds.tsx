@@ -4,7 +4,7 @@ import { isFailure, SEED_BATCH, trySeeds } from '../play/seed-search.ts';
 import type { Session } from '../play/session.ts';
 import { withSeed } from './edits.ts';
 
-/** Controls for the seed, and one dot for the verdict of each other seed that was tried. */
+/** Controls for changing the seed. Also shows a pass or fail dot for each seed that was tried. */
 export function Seeds({ session }: { readonly session: Session }): VNode {
   const { spec, seeds, isTryingSeeds } = useStore(session.store, 'spec', 'seeds', 'isTryingSeeds');
   const number = /^\d+$/.test(spec.seed) ? Number(spec.seed) : 0;

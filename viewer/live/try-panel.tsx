@@ -48,7 +48,7 @@ function Faults({ session }: Props): VNode {
 
 /** A fault with inputs for its times, so that it can be moved without a pointer. */
 function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): VNode {
-  // The trace contains only the faults that matched a node.
+  // A planned fault that matched no node never started, so it may be missing from the trace.
   const traced = session.player.app.model.faults.find(({ id }) => id === fault.id);
   const text = traced?.text ?? `${fault.kind} (no effect)`;
   const { spec, id } = editable(session.state.spec, session.state.faults, fault.id);

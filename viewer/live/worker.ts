@@ -15,7 +15,7 @@ import type { SystemInfo, WorkerReply, WorkerRequest } from './protocol.ts';
 const post = postMessage.bind(globalThis);
 const platform: Platform = { host: browserHost(), clockMs: performance.now.bind(performance) };
 
-/** Handles the page's requests for one system. */
+/** Starts to handle the page's requests to simulate the system that `pack` defines. */
 export function serve(pack: Pack): void {
   const registry = new Registry([pack]);
   addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {

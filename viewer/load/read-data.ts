@@ -5,7 +5,7 @@ import { fromBase64, gunzipped } from './gzip.ts';
 export const DATA_ID = 'faultlab-data';
 
 /**
- * Decodes a page's data, which is a gzipped page file in base64.
+ * Decodes the run or history that is embedded in the HTML page as gzipped base64.
  * @throws PageError if the data is missing or damaged
  */
 export async function readData(base64: string | undefined): Promise<PageFile> {

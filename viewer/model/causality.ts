@@ -3,7 +3,8 @@ import type { RunData } from './run-data.ts';
 /** The causal past and future of an event, according to Lamport's happened-before relation. */
 export interface Cone {
   /**
-   * For each event: {@link PAST}, {@link FUTURE}, or 0 if it is concurrent with the chosen event.
+   * The relation of each event to the event being examined: {@link PAST}, {@link FUTURE}, or 0 if
+   * the two are concurrent.
    */
   readonly of: Uint8Array;
   /** For each node, the time in µs of its last event in the causal past, or -Infinity if none. */
@@ -15,11 +16,11 @@ export interface Cone {
 export const PAST = 1;
 export const FUTURE = 2;
 
-/** Indexes the events of a run by cause, by effect and by lane. */
+/** Indexes the events of a run, to look up each event's cause, its effects and its node. */
 export class Causality {
-  /** For each event, the index of its first record, or -1 if the trace does not contain it. */
+  /** For each event, the index of its first trace record, or -1 if the event was not recorded. */
   readonly recordOf: Int32Array;
-  /** For each event, the index of its node's lane in the diagram, or -1 if it has no node. */
+  /** For each event, the index of its node in the timeline, or -1 if it ran on no node. */
   readonly laneOf: Int16Array;
   private readonly data: RunData;
   private readonly lanes: number;
@@ -27,7 +28,7 @@ export class Causality {
   private readonly starts: Uint32Array;
   private readonly effects: Uint32Array;
 
-  /** @param laneOfNode the lane of each node, indexed by the string ID of its name */
+  /** @param laneOfNode each node's index in the timeline, indexed by the string ID of its name */
   constructor(data: RunData, laneOfNode: Int16Array, lanes: number) {
     this.data = data;
     this.lanes = lanes;
@@ -57,12 +58,12 @@ export class Causality {
     }
   }
 
-  /** The number of the last event. */
+  /** The sequence number of the run's last event. */
   get last(): number {
     return this.recordOf.length - 1;
   }
 
-  /** Returns the event that scheduled an event, or undefined if the trace has no earlier cause. */
+  /** Returns the event that scheduled `event`, or undefined if the trace has no such event. */
   causeOf(event: number): number | undefined {
     const i = this.recordOf[event] ?? -1;
     if (i < 0) return undefined;
@@ -70,7 +71,7 @@ export class Causality {
     return cause < event ? cause : undefined;
   }
 
-  /** Returns the recorded events that an event scheduled. */
+  /** Returns the events in the trace that `event` scheduled directly. */
   effectsOf(event: number): readonly number[] {
     const { starts } = this;
     return Array.from(this.effects.subarray(starts[event] ?? 0, starts[event + 1] ?? 0));
@@ -101,7 +102,7 @@ export class Causality {
   }
 
   private markPast(event: number, of: Uint8Array, untilUs: Float64Array): void {
-    // For each lane, the latest event that is known to be in the past.
+    // For each node, the latest of its events found so far that happened before `event`.
     const latest = new Float64Array(this.lanes).fill(-1);
     of[event] = PAST;
     for (let e = event; e >= 0; e--) {

@@ -7,7 +7,7 @@ const HUES = 7;
 /** The index of grey in the palette. */
 export const GREY = 7;
 
-/** Returns the palette index for a key such as a term. It depends on nothing but the key. */
+/** Returns the palette index for a value such as a Raft term. Equal values get the same colour. */
 export function hueOf(key: ColorKey): number {
   const number = typeof key === 'number' ? key : Number(/\d+$/.exec(key)?.[0] ?? NaN);
   if (number === 0) return typeof key === 'number' ? GREY : HUES - 1;
@@ -19,9 +19,9 @@ export function hueOf(key: ColorKey): number {
 }
 
 /**
- * Returns the palette index for a message type. It is the same in all runs of a system. Vermilion
- * is not used, because it is too close to the colour of lost messages.
- * @param declared the types that the system labels, which get distinct hues in this order
+ * Returns the palette index for a message type, which is the same in all runs of a system.
+ * Vermilion is not used, because it is too close to the colour of lost messages.
+ * @param declared the message types that the system's view lists; they get distinct hues in order
  */
 export function hueOfMessage(type: string, declared: readonly string[]): number {
   const place = declared.indexOf(type);

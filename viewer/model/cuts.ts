@@ -8,8 +8,8 @@ export interface Cut {
 }
 
 /**
- * Returns the partitions and cut links among a run's faults. It parses the faults' descriptions,
- * because faults that a scenario starts from its script appear in the trace but not in the plan.
+ * Returns the partitions and cut links among a run's faults. They are parsed from the descriptions
+ * in the trace, because the fault plan lacks the faults that a scenario's own code injects.
  */
 export function cutsOf(faults: readonly FaultSpan[]): Cut[] {
   return faults.flatMap((fault) => {
@@ -26,7 +26,7 @@ function parseCut(text: string): Cut['blocks'] | undefined {
       [from, to].every((id) => groups.some((group) => group.includes(id))) &&
       !groups.some((group) => group.includes(from) && group.includes(to));
   }
-  // A cut that applies only to some message types leaves the link usable.
+  // Ignore a fault that drops only some message types, because other messages still get through.
   if (kind === undefined || rest.includes(' of ')) return undefined;
   const [one = '', other = 'all'] = rest.split(/ [->] /);
   const leads = (from: string, to: string): boolean => has(one, from) && has(other, to);
@@ -37,7 +37,7 @@ function has(target: string, id: string): boolean {
   return target === 'all' || target.split(' ').includes(id);
 }
 
-/** Groups nodes that can reach each other, directly or through others. The largest is first. */
+/** Groups nodes that can reach each other, directly or indirectly. The largest group is first. */
 export function sidesOf(ids: readonly string[], cuts: readonly Cut[]): string[][] {
   const isLinked = (a: string, b: string): boolean =>
     !cuts.some((cut) => cut.blocks(a, b)) || !cuts.some((cut) => cut.blocks(b, a));

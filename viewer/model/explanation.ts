@@ -7,7 +7,7 @@ import type { StoryItem, StoryKind } from './story.ts';
 /** An event that helps to explain a violation. */
 export type Step = Omit<StoryItem, 'kind'>;
 
-/** The parts of a run's model that an explanation needs. */
+/** The data about a run that is needed to explain its violation. */
 interface Run {
   readonly data: RunData;
   readonly story: readonly StoryItem[];
@@ -16,17 +16,18 @@ interface Run {
   readonly operations: Operations;
 }
 
-/** The maximum number of steps in an explanation. */
+/** The maximum number of events that the explanation of a violation lists. */
 const MAX_STEPS = 6;
 /**
- * The maximum number of messages to list from the causal chain. The same limit applies to other
- * messages about the same keys.
+ * An explanation lists at most this many of the messages that led to the violation. It may also
+ * list this many other messages that mention a key that the violation quotes.
  */
 const MAX_MESSAGES = 3;
-/** The maximum number of lines of the run's summary (its story) to list from the causal chain. */
+/** An explanation lists at most this many other notable events that led to the violation. */
 const MAX_LINES = 2;
 /**
- * Matches the subject of a violation, such as `shard 3`. Lines about other subjects are omitted.
+ * Matches what a violation is about, such as `shard 3`. Events that are about another subject, such
+ * as `shard 4`, are left out of the explanation.
  */
 const SUBJECT = /\b(instance|shard|key|index) "?([\w./-]+)/g;
 
@@ -36,7 +37,7 @@ const SUBJECT = /\b(instance|shard|key|index) "?([\w./-]+)/g;
  */
 const EXPLAINING_KINDS: ReadonlySet<StoryKind> = new Set(['message', 'state', 'log']);
 
-/** Returns the record of the run's violation, or undefined if it has none. */
+/** Returns the index of the trace record of the run's violation, or undefined if it has none. */
 export function violationIn(data: RunData, story: readonly StoryItem[]): number | undefined {
   const { event } = data.about.result;
   const found = story.filter(({ kind }) => kind === 'violation');
@@ -48,8 +49,8 @@ export function explanationOf(violation: number, run: Run): readonly Step[] {
   const { data, story, causality, operations } = run;
   const { reason = '', story: lines = [] } = data.about.result;
   const event = data.event[violation] as number;
-  // Ignore the part of the causal chain before the violating operation started. That part only
-  // shows the same client's earlier operations, each of which triggers the next.
+  // Follow the chain of causes back only to the start of the operation that exposed the violation.
+  // Before that, the chain is just the same client's earlier operations, one triggering the next.
   const sinceUs = operations.get(operations.blames[0]?.culprit ?? -1)?.fromUs ?? 0;
   const chain = causality
     .chainOf(event)
@@ -65,17 +66,18 @@ export function explanationOf(violation: number, run: Run): readonly Step[] {
   const names = new Set([...blamed, ...messages.map(({ who }) => who)]);
   const quoted = [...reason.matchAll(/"([^"]+)"/g)].map(([, text = '']) => text);
   const found: Step[] = [
-    // The operations that the check names.
+    // The other client operations that the failed check mentions.
     ...lines
       .filter(({ isCulprit }) => isCulprit !== true)
       .map((line) => ({ ...line, record: Math.max(0, data.firstAt(line.timeUs + 1) - 1) })),
-    // The story lines on the causal chain.
+    // The most recent notable events among the causes of the violation.
     ...before.filter(({ record }) => led.has(data.event[record] as number)).slice(0, MAX_LINES),
-    // The last change of role of each node that is involved.
+    // The last change of role, such as becoming leader, of each node involved in the violation.
     ...[...names].flatMap((name) =>
       before.filter(({ kind, who }) => kind === 'state' && who === name).slice(0, 1),
     ),
-    // The last crash of a node that the violation names, and the line before that crash.
+    // The last crash of a node that the violation mentions, and that node's last notable event
+    // before the crash.
     ...story
       .filter(({ who, record }) => data.kindAt(record) === 'crash' && blamed.has(who))
       .filter(({ record }) => record < violation)
@@ -87,7 +89,7 @@ export function explanationOf(violation: number, run: Run): readonly Step[] {
           .slice(0, 1),
       ]),
     ...messages,
-    // Other messages about the same keys.
+    // Recent messages that mention a key that the violation's text quotes.
     ...before
       .filter(({ kind, text }) => kind === 'message' && quoted.some((key) => text.includes(key)))
       .slice(0, MAX_MESSAGES),
@@ -98,7 +100,7 @@ export function explanationOf(violation: number, run: Run): readonly Step[] {
   return first.toSorted((a, b) => a - b).map((record) => byRecord.get(record)!);
 }
 
-/** Returns true if a line is about a different instance, shard, key or index than the violation. */
+/** Returns true if `text` names a different instance, shard, key or index than `reason` does. */
 function isAboutOther(text: string, reason: string): boolean {
   const subjects = new Map([...reason.matchAll(SUBJECT)].map(([, kind, name]) => [kind, name]));
   return [...text.matchAll(SUBJECT)].some(
@@ -106,7 +108,10 @@ function isAboutOther(text: string, reason: string): boolean {
   );
 }
 
-/** Returns the last messages of a causal chain, back to the first event that no message caused. */
+/**
+ * Returns the messages that led directly to a violation. It walks back along the chain of causes,
+ * and stops at the first event that was not triggered by a message.
+ */
 function messagesOf(chain: readonly number[], { data, causality, flights }: Run): Step[] {
   const delivered = chain.map((event) => flights.endedBy(causality.recordOf[event] ?? -1));
   const end = delivered.indexOf(undefined);

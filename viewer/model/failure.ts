@@ -18,13 +18,13 @@ export interface Cause {
 
 /** The operations that conflict in a failed run, and the faults that preceded the failure. */
 export interface Failure {
-  /** The operations and the last faults, in order of time. */
+  /** The conflicting operations and the most recent faults before the failure, in order of time. */
   readonly causes: readonly Cause[];
   /** The number of earlier faults that `causes` leaves out. */
   readonly omittedFaults: number;
   /** The IDs of the conflicting operations. */
   readonly operations: ReadonlySet<number>;
-  /** The clients of those operations, and the nodes that the failure's message names. */
+  /** The clients of the conflicting operations, and the nodes that the failure's message names. */
   readonly nodes: ReadonlySet<string>;
 }
 
@@ -35,7 +35,7 @@ interface Run {
   readonly faults: readonly FaultSpan[];
 }
 
-/** The maximum number of faults to list. A shrunk run rarely has more. */
+/** The maximum number of faults to list for a failure. A minimized run rarely has more. */
 const MAX_FAULTS = 8;
 const MAX_OPERATIONS = 4;
 
@@ -49,8 +49,9 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Explains the failure at a trace record. All operations that the checker names are treated alike,
- * because the one at which the checker noticed the conflict is often not the one at fault.
+ * Returns the operations and faults behind the failure at the trace record `violation`. No
+ * operation is singled out, because the one at which the checker noticed a conflict is often not
+ * the one that went wrong.
  */
 export function failureOf(violation: number, run: Run): Failure {
   const { data, operations } = run;
@@ -116,7 +117,8 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     const overlaps = (fault: FaultSpan): boolean =>
       fault.fromUs <= flights.untilUs[i]! && fault.untilUs >= flights.fromUs[i]!;
     const touches = ({ nodes }: FaultSpan): boolean => nodes.has(to) || nodes.has(from);
-    // Skip a message that a listed fault has lost or delayed, because that fault is the cause.
+    // Skip a message that was lost or delayed because of a partition or cut link. That fault is
+    // already in the list.
     if (cuts.some((cut) => overlaps(cut.fault) && cut.blocks(from, to))) continue;
     const type = data.string(data.label[sent]!);
     const cutsType = ({ text }: FaultSpan): boolean =>
@@ -157,7 +159,8 @@ function lateMessages(data: RunData, flights: Flights): (flight: number) => bool
       .filter(([, same]) => same.length > 1)
       .map(([link, same]) => [link, slowFrom(same.map(tookUs))]),
   );
-  // If a link has too few messages to compare, rely on the comparison with others of the same type.
+  // If a link has too few messages for a comparison, use the message's `delayed` status instead.
+  // That status comes from comparing its latency with those of all messages of the same type.
   return (i) =>
     tookUs(i) >= (limits.get(linkOf(i)) ?? (flights.fateOf(i) === 'delayed' ? 0 : Infinity));
 }

@@ -18,15 +18,17 @@ export type Fate = (typeof fates)[number];
 /** The messages of a run in the order in which they were sent, stored as one array per field. */
 export class Flights {
   readonly length: number;
-  /** The index of each message's `send` record. */
+  /** For each message, the index of the trace record in which it was sent. */
   readonly sent: Int32Array;
-  /** The index of the record of each message's arrival or loss, or -1 if it has neither. */
+  /**
+   * For each message, the index of the trace record of its arrival or loss, or -1 if it has none.
+   */
   readonly ended: Int32Array;
   readonly fromUs: Float64Array;
   readonly untilUs: Float64Array;
   /** The index of each message's outcome in {@link fates}. */
   readonly fate: Uint8Array;
-  /** The index of each message, by the record of its arrival or loss. */
+  /** Maps the index of a trace record to the message that arrives or is lost in that record. */
   private readonly byEnd = new Map<number, number>();
   /**
    * The messages are grouped into fixed-size blocks. This holds, for each block, the latest time at
@@ -60,12 +62,16 @@ export class Flights {
     return fates[this.fate[i] as number] as Fate;
   }
 
-  /** Returns the message whose arrival or loss is this record, if there is one. */
+  /**
+   * Returns the index of the message that arrives or is lost in a trace record, if there is one.
+   */
   endedBy(record: number): number | undefined {
     return this.byEnd.get(record);
   }
 
-  /** Returns the messages of a `send` record. There are several if the message was duplicated. */
+  /**
+   * Returns the indexes of the messages sent in a trace record: one per copy, if it was duplicated.
+   */
   begunBy(record: number): number[] {
     const found: number[] = [];
     for (let i = lowerBound(this.sent, record); this.sent[i] === record; i++) found.push(i);

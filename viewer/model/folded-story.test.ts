@@ -2,14 +2,17 @@ import { expect, test } from 'vitest';
 import type { StoryItem, StoryKind } from './story.ts';
 import { foldStory } from './folded-story.ts';
 
-/** Builds a story from consecutive sequences, each with a kind and a number of lines. */
+/** Builds a run's summary. Each `[kind, count]` argument adds `count` lines of that kind. */
 function storyOf(...intervals: readonly [kind: StoryKind, count: number][]): StoryItem[] {
   return intervals
     .flatMap(([kind, count]) => Array.from({ length: count }, () => kind))
     .map((kind, record) => ({ kind, record, timeUs: record, who: 's0', text: kind }));
 }
 
-/** Describes each line by its record, and each folded part by its number of lines. */
+/**
+ * Collapses a run's summary. Returns the record index of each visible line, and the number of
+ * hidden lines for each collapsed part.
+ */
 function shown(story: readonly StoryItem[], hidden: string[], unfolded: string[]): unknown[] {
   return foldStory(story, new Set(hidden), new Set(unfolded)).map((lines) =>
     lines.kind === 'rest' ? `${lines.count} more` : lines.record,

@@ -3,7 +3,7 @@ import type { StoryItem, StoryKind } from './story.ts';
 /** A placeholder for consecutive lines that are collapsed in the story, the summary of a run. */
 export interface FoldedLines {
   readonly kind: 'rest';
-  /** The record of the first folded line. */
+  /** The index of the trace record that the first collapsed line describes. */
   readonly record: number;
   readonly timeUs: number;
   readonly count: number;
@@ -11,7 +11,7 @@ export interface FoldedLines {
 
 export type StoryLine = StoryItem | FoldedLines;
 
-/** The kinds of line that can be so frequent that they would bury all others. */
+/** The kinds of line in a run's summary that can be so frequent that they bury all others. */
 const FREQUENT_KINDS: ReadonlySet<StoryKind> = new Set(['commit', 'message', 'log']);
 const MAX_UNFOLDED = 60;
 /**
@@ -22,9 +22,10 @@ const FIRST_VISIBLE = 12;
 const LATER_VISIBLE = 2;
 
 /**
- * Folds each long sequence of frequent lines, such as messages, after its first few lines.
+ * Shortens a run's summary. Each long sequence of frequent lines, such as messages, is collapsed
+ * after its first few lines.
  * @param hidden the kinds of line to omit
- * @param unfolded the first folded record of each sequence that the user has unfolded
+ * @param unfolded the sequences that the user has expanded, each by its first collapsed record
  */
 export function foldStory(
   story: readonly StoryItem[],
@@ -53,7 +54,7 @@ export function foldStory(
       lines.push(...shown.slice(i, end));
     }
     if (end > i) visible = LATER_VISIBLE;
-    // Keep the line that separates two sequences.
+    // Always show the infrequent line, such as a crash, that ends a sequence of frequent lines.
     if (end < shown.length) lines.push(shown[end]!);
     i = end + 1;
   }

@@ -17,7 +17,7 @@ function graphs(records: readonly Given[], history: readonly ReturnType<typeof l
   return graphsOf(new Flights(data), new Operations(data));
 }
 
-/** Returns the values of each line of a graph, in steps of 10 µs up to 40. */
+/** Returns the values of each line of a graph, in time buckets of 10 µs up to 40 µs. */
 function valuesOf({ lines }: Graph): Record<string, (number | null)[]> {
   const steps = [0, 10, 20, 30];
   return Object.fromEntries(

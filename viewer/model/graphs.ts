@@ -10,29 +10,32 @@ export interface GraphLine {
   /** An index into the palette's hues. */
   readonly hue: number;
   readonly isDashed: boolean;
-  /** Returns the line's value for an interval, or null if it has none there. */
+  /** Returns the value to plot for a time interval, or null if the interval has no data. */
   readonly in: (fromUs: number, untilUs: number) => number | null;
 }
 
 /** A plot of counts or measurements over time. */
 export interface Graph {
   readonly title: string;
-  /** The unit of the values, such as `ms`. An empty string means a count per step. */
+  /** The unit of the values, such as `ms`. It is empty if the values are counts per time bucket. */
   readonly unit: string;
   readonly lines: readonly GraphLine[];
 }
 
-/** A window divided into steps of equal width. The steps do not shift when the window pans. */
+/**
+ * The visible time range, divided into buckets of equal width for plotting. The buckets' boundaries
+ * stay at the same times when the user pans.
+ */
 export interface Steps {
-  /** The duration of a step. A step that contains a shortened gap covers more time. */
+  /** The duration of a bucket, in µs. A bucket that includes a compressed idle period is longer. */
   readonly stepUs: number;
-  /** The start of each step on the axis, in ascending order. */
+  /** The position on the time axis at which each bucket starts, in ascending order. */
   readonly places: readonly number[];
   readonly fromUs: readonly number[];
   readonly untilUs: readonly number[];
 }
 
-/** The minimum width of a step, in px. */
+/** The minimum width of one time bucket of a graph, in px. */
 const STEP_PX = 6;
 
 /** Returns the graphs of a run's messages and operations, without those that would be empty. */

@@ -5,8 +5,8 @@ import { QUIET, type RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
 
 /**
- * A gap between events is shortened if it is longer than `LONG` times the typical message latency.
- * It is then drawn as `KEPT` times that latency.
+ * The time axis compresses an idle period that lasts longer than `LONG` times the typical message
+ * latency. The period is then drawn as if it lasted `KEPT` times that latency.
  */
 const LONG = 2;
 const KEPT = 0.6;
@@ -39,7 +39,7 @@ export function idleTime(data: RunData, flights: Flights): ShortTime {
   return new ShortTime(gaps, flightUs * KEPT);
 }
 
-/** Returns the 90th percentile of the latencies, in µs. */
+/** Returns the 90th percentile of the run's message latencies, in µs. */
 function usualUs(data: RunData, flights: Flights): number {
   const lost = fates.indexOf('lost');
   const took = flights.untilUs

@@ -14,7 +14,7 @@ import { searchRecords } from './search.ts';
 
 type Given = Partial<TraceRecord>;
 
-/** Returns the records of a message that is sent in one event and arrives in the next. */
+/** Returns the trace record for sending the n-th message from one node to another. */
 const sent = (event: number, from: string, to: string, n: number): Given => {
   return { event, kind: 'send', node: from, label: 'ping', from, to, n };
 };
@@ -98,14 +98,15 @@ describe('messages', () => {
     expect([first, until]).toEqual([0, 601]);
     const plain = new Flights(dataOf(short));
     const [after] = plain.during(50_001, 50_010);
-    // Messages that ended long before are skipped, except within the same block.
+    // The search skips messages that ended long before the interval. It works in blocks of 128
+    // messages, so it may start somewhat before message 500.
     expect(after).toBeGreaterThan(500 - 2 * 128);
     expect(after).toBeLessThanOrEqual(500);
   });
 });
 
 describe('causes and effects', () => {
-  // a sends to b, which sends to c; d is on its own.
+  // Node a sends a message to b, which sends one to c. Node d communicates with no other node.
   const data = dataOf([
     { event: 1, cause: 0, node: 'a' },
     { event: 2, cause: 0, node: 'd' },

@@ -1,7 +1,7 @@
 import { byName } from '../../report/lists.ts';
 import type { RunData } from './run-data.ts';
 
-/** The kind of a node, which determines the order of the lanes. */
+/** The kind of a node, which determines where its row goes in the timeline. */
 export type Part = 'server' | 'other' | 'client' | 'tester';
 
 export interface NodeLane {

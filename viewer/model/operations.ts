@@ -3,14 +3,16 @@ import { compact } from '../../harness/define/compact.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunData } from './run-data.ts';
 
-/** The result of a check for one operation. */
+/** The result of a consistency check, such as the linearizability check, for one operation. */
 export interface CheckResult {
   readonly check: string;
   /** The index of the history's partition, usually one per key, that contains the operation. */
   readonly part: number;
   readonly key: string;
   readonly verdict: 'ok' | 'illegal' | 'unknown';
-  /** The operation's position in the linearization, from 1. Undefined if it is not in it. */
+  /**
+   * The operation's position in the linearization, from 1. Undefined if the linearization omits it.
+   */
   readonly place?: number;
   /**
    * The operation's part in a violation: `culprit` if the violation becomes visible at this
@@ -86,7 +88,7 @@ export class Operations {
     return this.byId.get(id);
   }
 
-  /** Returns the operation that a client started or finished in an event. */
+  /** Returns the operation that `client` started or finished during `event`, if any. */
   ofEvent(event: number, client: string): Operation | undefined {
     const at = this.data.timeUs[this.data.firstOf(event)] ?? -1;
     return this.all.find((operation) => {
@@ -95,7 +97,7 @@ export class Operations {
     });
   }
 
-  /** Returns the longest linearization that a check found for a partition. */
+  /** Returns the longest linearization found for the history partition that `result` belongs to. */
   stepsOf(result: CheckResult): Step[] {
     const checked = this.data.checked.find(({ check }) => check === result.check);
     const part = checked?.info.parts[result.part];
@@ -108,7 +110,7 @@ export class Operations {
   }
 }
 
-/** The fields whose meaning is clear from their position, so that their names are left out. */
+/** The fields of an operation that are printed without their names, as in `put(k0, a)`. */
 const POSITIONAL_FIELDS = new Set(['key', 'keys', 'value', 'values', 'path', 'name', 'err']);
 
 /**
@@ -119,7 +121,7 @@ export function operationText(value: unknown): string {
   if (typeof value !== 'object' || value === null)
     return value === undefined ? '' : compact(value, 60);
   const { op, ...rest } = value as Readonly<Record<string, unknown>>;
-  // Describe a job by its program alone. Its other fields only select the input data.
+  // For a MapReduce job, show only the program's name. The other fields just select the input.
   if (typeof rest['program'] === 'string') return `job “${rest['program']}”`;
   const fields = Object.entries(Array.isArray(value) ? { value } : rest)
     .filter(([, field]) => field !== undefined)
@@ -166,7 +168,7 @@ function itemText(item: unknown): string {
     .join(' ');
 }
 
-/** Rounds the numbers in a text to three decimals. Times in seconds keep their precision. */
+/** Rounds the numbers in a string to three decimals, except for times in seconds. */
 export function roundNumbers(text: string): string {
   return text.replaceAll(/\d+\.\d{4,}\b(?! s\b)/g, (number) =>
     String(Number(Number(number).toFixed(3))),
@@ -213,7 +215,10 @@ function blamesOf(data: RunData): Blame[] {
   );
 }
 
-/** Assigns each interval to a track, using as few tracks as possible without overlaps. */
+/**
+ * Assigns time intervals to numbered lines (tracks), so that no two intervals on a line overlap.
+ * Uses as few lines as possible.
+ */
 export function tracksOf(
   spans: readonly { readonly fromUs: number; readonly untilUs: number }[],
 ): number[] {
@@ -221,7 +226,7 @@ export function tracksOf(
   return spans.map(({ fromUs, untilUs }) => {
     const free = ends.findIndex((end) => end <= fromUs);
     const track = free < 0 ? ends.length : free;
-    // An interval of zero length still occupies its track.
+    // Count an empty interval as 1 µs long, so that another one is not drawn on top of it.
     ends[track] = Math.max(untilUs, fromUs + 1);
     return track;
   });

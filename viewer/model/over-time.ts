@@ -6,7 +6,7 @@ import type { RunData } from './run-data.ts';
 interface Intervals {
   readonly fromUs: Float64Array;
   readonly untilUs: Float64Array;
-  /** The record at which each interval starts. */
+  /** For each interval, the index of the trace record at which it starts. */
   readonly records: Uint32Array;
 }
 
@@ -33,32 +33,38 @@ export interface MembersOverTime extends Intervals {
   readonly sets: readonly ReadonlySet<string>[];
 }
 
-/** A log over time, with marks such as the commit index. */
+/** The history of a replica's log, and of positions in that log such as the commit index. */
 export interface LogOverTime extends Intervals {
   readonly kind: 'log';
   readonly view: LogView;
   readonly moments: readonly LogMoment[];
-  /** For each marker of the log, such as the commit index, its value in each interval, or NaN. */
+  /**
+   * One array per tracked log position, such as the commit index. Each array holds the position's
+   * value in each interval, or NaN if it had none.
+   */
   readonly marks: readonly Float64Array[];
 }
 
 export type TimeSeries = WordsOverTime | NumberOverTime | MembersOverTime | LogOverTime;
 
-/** One item of a node's state over time, drawn as a row below the node's lane. */
+/**
+ * One piece of a node's state, such as its term, over time. It gets its own row in the timeline.
+ */
 export interface Fact {
   readonly key: string;
   readonly title: string;
   readonly drawn: TimeSeries;
 }
 
-/** A value that holds from a record on. Undefined means that there is no value. */
+/** A new value that takes effect at a trace record. Undefined means that the value was cleared. */
 export interface Change<T> {
   readonly record: number;
   readonly value: T | undefined;
 }
 
 /**
- * Returns the non-empty intervals between changes in which there is a value.
+ * Converts a list of changes of a value to the time intervals in which the value is constant. Omits
+ * intervals that have zero length or no value.
  * @param isSame returns true if two consecutive values should be merged into one interval
  */
 export function intervalsOf<T>(
@@ -118,7 +124,9 @@ export function membersOverTime(
   return { kind: 'members', ...intervals, members, sets: values.map((value) => new Set(value)) };
 }
 
-/** Builds the series for a log from each change of its entries or marks. */
+/**
+ * Builds a log's history from the changes of its entries and of positions such as the commit index.
+ */
 export function logOverTime(
   data: RunData,
   view: LogView,

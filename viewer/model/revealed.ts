@@ -6,16 +6,16 @@ export interface LogEntry {
   readonly index: number;
   readonly group: number;
   readonly text: string;
-  /** The event in which the entry was stored at this index. */
+  /** The number of the simulation event that wrote this entry to the log. */
   readonly event: number;
 }
 
 /** A log at one moment. */
 export interface LogState {
   readonly base: number;
-  /** The last index, or `base` if the log has no entries. */
+  /** The index of the last log entry. If the log is empty, this is `base`, the snapshot's index. */
   readonly last: number;
-  /** Returns the last entries in order of index. By default it returns all of them. */
+  /** Returns the last `max` log entries in order of index. By default it returns all entries. */
   entries(max?: number): LogEntry[];
 }
 
@@ -28,12 +28,12 @@ export interface GroupRun {
   readonly group: number;
 }
 
-/** The shape of a log after one event. */
+/** A summary of a log after one event: its range of indexes, and where each group (term) starts. */
 export interface LogMoment {
   readonly event: number;
   readonly base: number;
   readonly last: number;
-  /** The sequences of entries with the same group, in order of index. */
+  /** The sequences of consecutive entries that share a group, such as a Raft term, in log order. */
   readonly runs: readonly GroupRun[];
 }
 
@@ -41,7 +41,7 @@ export interface LogMoment {
 export class LogHistory {
   readonly moments: LogMoment[] = [];
   private readonly events: number[] = [];
-  /** For each index, the entries that it has held, oldest first. */
+  /** For each log index, all entries that were ever stored at that index, oldest first. */
   private readonly byIndex = new Map<number, LogEntry[]>();
 
   apply(event: number, { base, from, entries }: LogChange): void {
@@ -104,7 +104,7 @@ export interface TableRow {
   readonly event: number;
 }
 
-/** The history of one row: its cells from each event on, or undefined while it is deleted. */
+/** The history of one table row: its values after each change, or undefined after a deletion. */
 export interface RowHistory {
   readonly events: number[];
   readonly cells: (Cells | undefined)[];
@@ -150,12 +150,15 @@ function note({ events, cells }: RowHistory, event: number, now: Cells | undefin
   }
 }
 
-/** Histories by view name and then by node, in the order in which they first appeared. */
+/**
+ * Maps the name of a log or table, and then a node's ID, to that node's history of it. Both maps
+ * are in order of first appearance.
+ */
 type ByNode<T> = ReadonlyMap<string, ReadonlyMap<string, T>>;
 
 /**
- * The logs and tables that a scenario recorded for the viewer (revealed), indexed so that any
- * moment can be looked up.
+ * The nodes' logs and tables, as the scenario recorded them for the viewer. They are indexed so
+ * that their contents at any moment can be looked up.
  */
 export class RevealedState {
   readonly tables: ByNode<TableHistory>;

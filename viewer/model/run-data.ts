@@ -10,27 +10,32 @@ type Kind = TraceRecord['kind'];
 /** The kinds of event that are rarely of interest, such as timers. */
 export const QUIET: ReadonlySet<string> = new Set(['timer', 'wake', 'start', 'invoke']);
 
-/** A run as a page stores it. The trace is kept in columns, and payloads are parsed on demand. */
+/**
+ * A run, decoded from the data in an HTML page. The trace is stored as one array per field, and
+ * message payloads are parsed on demand.
+ */
 export class RunData {
   readonly about: RunAbout;
   readonly history: RunParts['history'];
   readonly checked: RunParts['checked'];
   readonly revealed: RunParts['revealed'];
   readonly cluster: RunParts['cluster'];
-  /** The number of records. */
+  /** The number of records in the trace. */
   readonly length: number;
   readonly event: Uint32Array;
   readonly cause: Uint32Array;
   readonly timeUs: Float64Array;
   /**
-   * The string ID of each record's node. String IDs start at 1, and 0 means no value. The next
-   * three columns hold string IDs too.
+   * For each trace record, the ID of its node's name in the string table. IDs start at 1, and 0
+   * means no value. `label`, `from` and `to` hold such IDs too.
    */
   readonly node: Uint32Array;
   readonly label: Uint32Array;
   readonly from: Uint32Array;
   readonly to: Uint32Array;
-  /** The sequence number of each record's message, or -1 if it has none. */
+  /**
+   * For each trace record, the sequence number of its message, or -1 if it is not about a message.
+   */
   readonly n: Int32Array;
   readonly faultlab: string;
   private readonly kind: Uint32Array;
@@ -97,12 +102,14 @@ export class RunData {
     return this.string(this.kind[i] as number) as Kind;
   }
 
-  /** Returns the string ID of a record's kind, which is faster to compare than the kind itself. */
+  /**
+   * Returns the string table ID of a trace record's kind. IDs are faster to compare than strings.
+   */
   kindId(i: number): number {
     return this.kind[i] as number;
   }
 
-  /** Returns the string ID of a record's text, or 0 if it has none. */
+  /** Returns the string table ID of the text of trace record `i`, or 0 if it has no text. */
   textId(i: number): number {
     return this.text[i] as number;
   }
@@ -128,7 +135,7 @@ export class RunData {
     }
   }
 
-  /** Returns the label of the message that a `send` record sends. The default is its type. */
+  /** Returns the display label of the message sent in trace record `i`. It defaults to the type. */
   labelOf(i: number): string {
     const id = this.short[i] as number;
     if (id > 0) return this.words.at(id - 1);
@@ -138,7 +145,8 @@ export class RunData {
   }
 
   /**
-   * Returns the sentence that describes the message of a `send` record, or `''` if there is none.
+   * Returns the system's narration for the message sent in trace record `i`, or `''` if it has
+   * none.
    */
   sentenceOf(i: number): string {
     const id = this.sentence[i] as number;
@@ -165,7 +173,7 @@ export class RunData {
     };
   }
 
-  /** Yields all records without their payloads and message fields. */
+  /** Yields all trace records, without their payloads and message fields. */
   *bare(): Generator<TraceRecord, undefined> {
     for (let i = 0; i < this.length; i++) {
       const node = this.node[i] as number;
@@ -181,12 +189,15 @@ export class RunData {
     }
   }
 
-  /** Returns the index of an event's first record, or of the next event that has a record. */
+  /**
+   * Returns the index of an event's first trace record. If the event has no records, returns the
+   * first record of a later event.
+   */
   firstOf(event: number): number {
     return lowerBound(this.event, event);
   }
 
-  /** Returns the index of the first record at or after a time. */
+  /** Returns the index of the first trace record at or after the virtual time `us`. */
   firstAt(us: number): number {
     return lowerBound(this.timeUs, us);
   }

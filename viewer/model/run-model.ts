@@ -22,14 +22,14 @@ import { storyOf, withMessageFaults, type StoryItem } from './story.ts';
 export interface RunModel {
   readonly data: RunData;
   readonly lanes: readonly NodeLane[];
-  /** The lane of each node, indexed by the string ID of its name. Other strings have -1. */
+  /** Maps the string table ID of a node's name to its index in `lanes`. Other strings map to -1. */
   readonly laneOfNode: Int16Array;
   readonly causality: Causality;
   readonly flights: Flights;
-  /** The time axis on which idle gaps are shortened. */
+  /** The alternative time axis, which compresses periods in which the cluster is idle. */
   readonly shortTime: ShortTime;
   readonly faults: readonly FaultSpan[];
-  /** For each lane, the intervals in which a fault affects it, as sorted pairs of times. */
+  /** For each node, the sorted intervals in which a fault affects it, as start and end times. */
   readonly faultIntervals: readonly Float64Array[];
   readonly histories: ReadonlyMap<string, NodeHistory>;
   /** The logs and tables that the scenario recorded for the viewer. */
@@ -38,25 +38,27 @@ export interface RunModel {
   readonly operations: Operations;
   readonly story: readonly StoryItem[];
   readonly graphs: readonly Graph[];
-  /** For each lane, the records that are drawn on it, in order of time. */
+  /**
+   * For each node, the indexes of the trace records drawn on its timeline row, in order of time.
+   */
   readonly marks: readonly Uint32Array[];
-  /** For each lane, the times of its {@link marks}. */
+  /** For each node, the times in µs of the events that are drawn on its timeline row. */
   readonly markTimes: readonly Float64Array[];
-  /** For each lane, the records such as crashes that are drawn however far the user zooms out. */
+  /** For each node, the trace records, such as crashes, that stay visible at every zoom level. */
   readonly landmarks: readonly Uint32Array[];
   readonly fields: FieldsView | undefined;
   /**
-   * For each lane, the intervals of the coloured strip that shows a field such as the node's role.
-   * Empty if the lane has no strip.
+   * For each node, the intervals in which its main state field, such as its role, is constant. The
+   * timeline draws them as a coloured strip. Empty if the node has no such field.
    */
   readonly strips: readonly (readonly FieldInterval[])[];
-  /** The message types without `.reply`, starting with the most frequent. */
+  /** The run's message types, most frequent first. A reply counts as the type of its request. */
   readonly types: readonly string[];
-  /** The index in {@link types} of each message label, by string ID. Other strings have -1. */
+  /** Maps the string table ID of a message's type to its index in {@link types}, or else to -1. */
   readonly typeOf: Int16Array;
-  /** The palette index of each of {@link types}. */
+  /** The colour of each message type in {@link types}, as an index into the palette. */
   readonly messageHues: readonly number[];
-  /** The record of the violation, or undefined if the run has none. */
+  /** The index of the trace record of the violation, or undefined if the run has none. */
   readonly violation: number | undefined;
   /** The events that led to the violation. */
   readonly explanation: readonly Step[];
@@ -64,7 +66,7 @@ export interface RunModel {
   readonly failure: Failure | undefined;
 }
 
-/** The kinds of record that are drawn on a lane. */
+/** The kinds of trace record that are drawn as symbols on a node's row of the timeline. */
 const MARKED: ReadonlySet<string> = new Set(
   ['message', 'answer', 'timer', 'wake', 'start', 'invoke'].concat([
     'crash',
@@ -76,7 +78,7 @@ const MARKED: ReadonlySet<string> = new Set(
   ]),
 );
 
-/** The kinds of record that are rare and important enough to be drawn always. */
+/** The kinds of trace record that are rare and important enough to be drawn at every zoom level. */
 const LANDMARKS: ReadonlySet<string> = new Set(['crash', 'restart', 'probe']);
 
 export function runModel(data: RunData): RunModel {
@@ -93,7 +95,7 @@ export function runModel(data: RunData): RunModel {
   const notable = storyOf(data, histories, operations, flights);
   const causality = new Causality(data, laneOfNode, lanes.length);
   const violation = violationIn(data, notable);
-  // A check that runs after the last event has no record of its own.
+  // A check that fails after the run has ended leaves no trace record, so use the last record.
   const failedAt = violation ?? (data.about.result.verdict === 'violation' ? data.length - 1 : -1);
   const failure =
     failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });

@@ -36,7 +36,10 @@ export function searchRecords(data: RunData, query: string): number[] {
   return found;
 }
 
-/** The kinds of record whose description contains words that their fields do not. */
+/**
+ * The kinds of trace record whose generated description must be searched too, because it contains
+ * words, such as "lost", that are in none of the record's fields.
+ */
 const IN_WORDS: ReadonlySet<string> = new Set(['lost', 'held', 'duplicated', 'corrupted', 'late']);
 
 function words(data: RunData, i: number): string {

@@ -1,4 +1,6 @@
-/** Merges overlapping intervals, and returns the result as sorted pairs of times. */
+/**
+ * Merges overlapping time intervals. Returns a sorted, flat array of alternating starts and ends.
+ */
 export function unionOf(
   spans: readonly { readonly fromUs: number; readonly untilUs: number }[],
 ): Float64Array {

@@ -14,7 +14,7 @@ const told = (view: string, event: number, node: string, change: unknown) => {
   return { event, timeUs: 10 * event, view, node, change };
 };
 
-/** Builds the state rows of a run from partial records. Event n happens at 10 * n µs. */
+/** Builds a run's node state over time from partial trace records. Event n happens at 10 * n µs. */
 function knowledgeOf(
   records: readonly Given[],
   {
@@ -30,7 +30,7 @@ function knowledgeOf(
   return runModel(dataOf(records, { picture: { revealed, checked: [] }, spans }, views)).nodeFacts;
 }
 
-/** Formats one line per interval. */
+/** Formats the history of a state field, with one string per interval in which it is constant. */
 function linesOf({ drawn }: Fact): string[] {
   return Array.from(drawn.fromUs, (from, i) => `${from}-${drawn.untilUs[i]} ${valueOf(drawn, i)}`);
 }
@@ -70,7 +70,7 @@ test('a field that no view lists is drawn according to its values', () => {
     ['isUp', 'words', '10-50 true #0'],
     ['odd', 'words', expect.stringMatching(/^10-50 .*deep.* #0$/)],
   ]);
-  // A word has the same colour on every node.
+  // The same string value gets the same colour on every node.
   expect(nodeFacts.factsOf('b').map(linesOf)[0]).toEqual(['30-60 a #0']);
 });
 

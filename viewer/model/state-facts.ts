@@ -15,7 +15,7 @@ import {
   type Word,
 } from './over-time.ts';
 
-/** How a field is drawn. It is the same for all nodes that show the field. */
+/** How the timeline draws a state field, such as a term. It is the same for all nodes. */
 interface Profile {
   readonly kind: 'numbers' | 'members' | 'words';
   /** All values of the field as sorted strings. A value's position determines its colour. */
@@ -53,7 +53,7 @@ export class NodeFacts {
     return revealed.nodes.has(node) || histories.get(node)?.hasShown === true;
   }
 
-  /** Returns the rows for a node's fields and logs. */
+  /** Returns one timeline row for each state field and each log of a node. */
   factsOf(node: string): readonly Fact[] {
     return this.once(`node ${node}`, () => [...this.fieldFacts(node), ...this.logFacts(node)]);
   }
@@ -93,7 +93,7 @@ export class NodeFacts {
           there.map(({ name }) => String(cells[name])).join(' '),
           String(value),
         ];
-        // Consecutive numbers alternate between two colours, and each string has its own.
+        // Colour numbers by parity, so that each increment is visible. Colour strings by value.
         const hue = typeof value === 'number' ? (value % 2) * 4 : hueIn(kinds, value);
         return { record: this.recordOf(event), value: { texts, hue } };
       });
@@ -154,7 +154,10 @@ export class NodeFacts {
     });
   }
 
-  /** Returns true if a field is already drawn in the node's strip or as a mark on its log. */
+  /**
+   * Returns true if a state field needs no timeline row of its own. That is the case if it is drawn
+   * in the node's coloured role strip, or as a position in its log, such as the commit index.
+   */
   private isDrawnElsewhere(node: string, name: string): boolean {
     const fields = this.data.about.views.find((view) => view.kind === 'fields');
     if (fields?.strip?.field === name) return true;
@@ -163,7 +166,10 @@ export class NodeFacts {
     );
   }
 
-  /** Returns true if a field always equals the first or last index of a log that is drawn. */
+  /**
+   * Returns true if a state field is redundant, because it always equals the first or last index of
+   * a log that the timeline already draws.
+   */
   private isEndOfLog(node: string, name: string): boolean {
     const all = this.histories.get(node)?.shown ?? [];
     const eventOf = (i: number): number => this.data.event[all[i]?.record ?? -1] ?? -1;
@@ -229,7 +235,7 @@ export class NodeFacts {
       const history = this.histories.get(node);
       const records = new Set(log.moments.map(({ event }) => this.recordOf(event)));
       for (const { record, changed } of history?.shown ?? []) {
-        // A record with no changed fields is a crash, which clears all fields.
+        // A record that lists no changed fields stands for a crash, which clears all fields.
         const isAbout =
           changed.length === 0 || view.marks.some(({ name }) => changed.includes(name));
         if (isAbout) records.add(record);
@@ -285,7 +291,9 @@ function listed(text: string): string[] {
   return text === '' ? [] : text.split(' ');
 }
 
-/** Returns the hue of a value, which is the same on all nodes, or -1 if it has none. */
+/**
+ * Returns the palette index for the value `text`, which is the same on all nodes, or -1 for none.
+ */
 function hueIn(texts: readonly string[], text: string): number {
   return NOTHING.has(text) ? -1 : texts.filter((each) => !NOTHING.has(each)).indexOf(text) % 8;
 }

@@ -5,11 +5,11 @@ import type { RunData } from './run-data.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 export type Status = NodeStatus;
 
-/** The values of a node's fields, which hold from one trace record until the next snapshot. */
+/** The values of a node's state fields from one trace record until they next change. */
 interface FieldSnapshot {
   readonly record: number;
   readonly fields: Fields;
-  /** The names of the fields that this record changed. */
+  /** The names of the state fields that changed since the node's previous snapshot. */
   readonly changed: readonly string[];
 }
 
@@ -19,7 +19,10 @@ interface StatusChange {
   readonly incarnation: number;
 }
 
-/** An interval in which a field, and a second field that is shown next to it, are constant. */
+/**
+ * A time interval in which a node's main field and an optional second field, such as its role and
+ * its term, are both constant.
+ */
 export interface FieldInterval {
   readonly fromUs: number;
   readonly untilUs: number;
@@ -27,7 +30,7 @@ export interface FieldInterval {
   readonly beside: string;
 }
 
-/** The history of one node's fields and status. */
+/** The history of one node's state fields, and of whether it was up, down or paused. */
 export class NodeHistory {
   readonly id: string;
   readonly shown: FieldSnapshot[] = [];
@@ -52,12 +55,14 @@ export class NodeHistory {
     if (status === 'down') this.shown.push({ record, fields: {}, changed: [] });
   }
 
-  /** True if the node ever showed a field. */
+  /** True if the node published any state field for display during the run. */
   get hasShown(): boolean {
     return this.shown.some(({ changed }) => changed.length > 0);
   }
 
-  /** Returns the fields after a record, or undefined if the node had shown none yet. */
+  /**
+   * Returns the node's state fields after a trace record, or undefined if it had published none.
+   */
   after(record: number): FieldSnapshot | undefined {
     if (this.at.length !== this.shown.length) this.at = this.shown.map((shown) => shown.record);
     const i = lowerBound(this.at, record + 1) - 1;
@@ -68,7 +73,9 @@ export class NodeHistory {
     return this.statuses.findLast((change) => change.record <= record);
   }
 
-  /** Returns the intervals in which a field and an optional second field are constant. */
+  /**
+   * Returns the time intervals in which `field` and the optional field `beside` are both constant.
+   */
   intervals(data: RunData, field: string, beside: string | undefined): FieldInterval[] {
     const intervals: FieldInterval[] = [];
     let open: Omit<FieldInterval, 'untilUs'> | undefined;
@@ -114,7 +121,8 @@ export function nodeHistories(data: RunData): Map<string, NodeHistory> {
   const statuses = new NodeStatuses();
   let next = 0;
   for (let i = 0; i < data.length; i++) {
-    // Fields that the scenario recorded during an event take effect at the event's last record.
+    // Apply the node state that the scenario recorded during an event at that event's last trace
+    // record, when the event is complete.
     const event = data.event[i] as number;
     for (; next < revealed.length && (revealed[next]?.event ?? 0) < event; next++) {
       const { node, change } = revealed[next]!;

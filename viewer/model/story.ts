@@ -21,11 +21,11 @@ export const storyKinds = [
 ] as const;
 export type StoryKind = (typeof storyKinds)[number];
 
-/** One line of the story. */
+/** One line of a run's summary, which describes a notable event such as a crash or an election. */
 export interface StoryItem {
   readonly kind: StoryKind;
   readonly timeUs: number;
-  /** The index of the record that the line describes. */
+  /** The index of the trace record that this line of the summary describes. */
   readonly record: number;
   readonly who: string;
   readonly text: string;
@@ -46,7 +46,10 @@ export function storyOf(
   return items.toSorted((a, b) => a.timeUs - b.timeUs || a.record - b.record);
 }
 
-/** Adds to a run's summary the lost, duplicated and delayed messages that its failure lists. */
+/**
+ * Adds a line to a run's summary for each lost, duplicated or delayed message that is listed as a
+ * cause of the run's failure.
+ */
 export function withMessageFaults(
   story: readonly StoryItem[],
   failure: Failure | undefined,
@@ -67,7 +70,7 @@ export function withMessageFaults(
 
 function recorded(data: RunData, flights: Flights): StoryItem[] {
   const items: StoryItem[] = [];
-  /** The faults whose target matched no node. */
+  /** The IDs of the faults that had no effect, because their target matched no node. */
   const unmatched = new Set<string>();
   for (let i = 0; i < data.length; i++) {
     const sentence = data.sentenceOf(i);
@@ -121,7 +124,7 @@ function stateChanges(data: RunData, nodes: ReadonlyMap<string, NodeHistory>): S
     for (const [who, { shown }] of nodes) {
       for (const [i, { record, fields, changed }] of shown.entries()) {
         if (!changed.includes(field)) continue;
-        // Skip a node's initial value, because it is not progress.
+        // Leave a field's initial value out of the summary, because only changes are notable.
         if (i === 0 && becomes === undefined) continue;
         const value = fields[field];
         if (becomes !== undefined ? value !== becomes : typeof value !== 'number') continue;
@@ -139,8 +142,8 @@ function stateChanges(data: RunData, nodes: ReadonlyMap<string, NodeHistory>): S
 }
 
 /**
- * Keeps, for each value of a field such as the commit index, only the line of the first node in
- * each replica group that reached the value.
+ * Filters summary lines about a growing field such as the commit index. For each value, it keeps
+ * only the line of the first node in each replica group to reach that value.
  */
 function firstToReach(
   found: readonly StoryItem[],
@@ -169,7 +172,8 @@ function violations(data: RunData, operations: Operations): StoryItem[] {
     const timeUs = data.timeUs[record] ?? data.endUs;
     items.push({ kind: 'violation', timeUs, record, who: '', text: failureLine(result) });
   }
-  // Several checks may examine one history. Each violation is placed at its own operation.
+  // Several checks may fail on the same history. List each violation at the time of the operation
+  // that exposed it.
   if (event === undefined) {
     for (const { culprit, reason: why, check } of operations.blames) {
       const operation = operations.get(culprit);

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-/** The maximum number of operations in a list. Further ones are only counted. */
+/** The maximum number of operations to list. For the rest, only their number is shown. */
 const LISTED = 12;
 
 /** The description of a client operation. */
@@ -14,7 +14,7 @@ export interface OperationWords {
 interface OperationListProps {
   /** The IDs of the operations. */
   readonly operations: readonly number[];
-  /** The ID of the operation to mark as the violation, or -1 for none. */
+  /** The ID of the operation that exposes the violation, which is highlighted, or -1 for none. */
   readonly culprit: number;
   readonly wordsOf: (operation: number) => OperationWords;
   readonly select: (operation: number) => void;
@@ -47,7 +47,7 @@ export const STEP_PX = 40;
 
 interface StepRowProps {
   readonly step: number;
-  /** Undefined for the initial state, before any operation. */
+  /** The operation applied in this step. Undefined for the row that shows the initial state. */
   readonly operation: OperationWords | undefined;
   /** The model's state after the operation. */
   readonly state: string;

@@ -13,11 +13,14 @@ export interface FreePlay {
 export interface LessonActivity {
   readonly kind: 'lesson';
   readonly lesson: Lesson;
-  /** The index of the current step. */
+  /** The index of the lesson's current step, from 0. */
   readonly step: number;
-  /** A step waits for a prediction, then plays, and then shows its explanation. */
+  /**
+   * A lesson step first asks the user to predict the outcome (`asking`), then plays the run
+   * (`playing`), and then shows its explanation (`done`).
+   */
   readonly phase: 'asking' | 'playing' | 'done';
-  /** The user's prediction, if the step asked for one. */
+  /** The outcome that the user predicted, if the current lesson step asked for a prediction. */
   readonly prediction?: string | undefined;
 }
 
@@ -25,13 +28,13 @@ export interface ChallengeActivity {
   readonly kind: 'challenge';
   /** The lesson that the challenge belongs to. */
   readonly lesson: Lesson;
-  /** Undefined while the attempt is being graded. */
+  /** The result of the user's attempt at the challenge. Undefined while it is being graded. */
   readonly outcome?: AttemptOutcome | undefined;
 }
 
 export const FREE_PLAY: FreePlay = { kind: 'free' };
 
-/** Returns the run of a lesson step. */
+/** Returns the inputs of the simulation that one step of a lesson shows. */
 export function stepSpec({ run, steps }: Lesson, step: number): RunSpec {
   return { ...run, ...steps[step]!.change };
 }
@@ -47,7 +50,9 @@ export function userMovesOf({ moves = [] }: RunSpec, activity: Activity): readon
   return moves.slice(run.moves?.length ?? 0);
 }
 
-/** Returns true if two specs describe the same run, regardless of the order of their fields. */
+/**
+ * Returns true if two `RunSpec` objects have equal contents, ignoring the order of their fields.
+ */
 export function isSameSpec(a: RunSpec, b: RunSpec): boolean {
   return canonical(a) === canonical(b);
 }

@@ -3,13 +3,19 @@ import { VERSION } from '../../harness/define/version.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 
-/** A run in a URL. The field names are those of version 0.2.0, whose URLs must still open. */
+/**
+ * A run as it is encoded in a shared link. The field names must not change, because links from
+ * version 0.2.0 must still open.
+ */
 export interface SharedRun {
   /** The version of Faultlab that created the URL. */
   readonly faultlab: string;
-  /** The run spec. Only its scenario is checked here, and the worker validates the rest. */
+  /**
+   * The inputs of the run. The page checks only the scenario's name, and the worker validates the
+   * rest.
+   */
   readonly wish: RunSpec;
-  /** The digest of the run that the sender saw. */
+  /** The digest that the run had for the user who shared the link. */
   readonly digest: string;
 }
 
@@ -23,7 +29,7 @@ export interface Address {
   readonly step?: string | undefined;
   /** The name of the lesson whose challenge is open. */
   readonly challenge?: string | undefined;
-  /** The cursor, in ms of virtual time. */
+  /** The playback position, in ms of virtual time. */
   readonly t?: string | undefined;
   readonly view?: string | undefined;
   /**
@@ -37,7 +43,7 @@ const KEYS: readonly (keyof Address)[] = [
   ...(['t', 'view', 'run'] as const),
 ];
 
-/** The names that version 0.2.0 used for some parameters. */
+/** Maps the names of URL parameters in version 0.2.0 to their current names. */
 const OLD_KEYS: Readonly<Record<string, keyof Address>> = {
   mistake: 'bug',
   experiment: 'scenario',
@@ -68,7 +74,7 @@ export async function encodeRun(spec: unknown, digest: string): Promise<string> 
   return base64.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
 }
 
-/** @throws Error with a message for the user if the parameter is damaged */
+/** Decodes the URL's `run` parameter. Throws an error for the user to read if it is damaged. */
 export async function decodeRun(encoded: string): Promise<SharedRun> {
   let run: Partial<SharedRun> | null;
   try {
@@ -88,7 +94,7 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   return { faultlab, wish, digest };
 }
 
-/** Returns a warning if a run differs from the one that the sender of a link saw. */
+/** Returns a warning if the recomputed run's `digest` differs from the digest in a shared link. */
 export function mismatchWarning(
   { faultlab, ...sent }: SharedRun,
   digest: string,

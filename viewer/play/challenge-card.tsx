@@ -12,14 +12,17 @@ interface CardProps {
 }
 
 const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
-  solved: '✓ Solved. The checker found the violation, and the correct code survives your moves.',
+  solved: '✓ Solved. The checker found the violation, and the correct code passes the same test.',
   open: 'Not yet: the run still passes all checks.',
   'other-failure': 'The run fails, but not in the way that the challenge asks for.',
-  'not-the-bug': 'The correct code also fails with these moves, so they do not expose the bug.',
+  'not-the-bug': 'Your actions also make the correct code fail, so they do not expose the bug.',
   'too-many-moves': 'You exposed the bug. Now do it with fewer moves.',
 };
 
-/** A challenge: the task, the checker's verdict on the attempt, and help on request. */
+/**
+ * Shows a challenge, in which the user must expose a known bug by injecting faults. The card has
+ * the task, the verdict on the current attempt, and hints that the user can reveal.
+ */
 export function ChallengeCard({ session, activity: { lesson, outcome } }: CardProps): VNode {
   const { title, text, maxMoves, hints, diff, solution, debrief } = lesson.challenge!;
   // The number of hints that the user has revealed. The solution counts as the last hint.
@@ -85,7 +88,9 @@ function Diff({ diff: { file, correct, buggy } }: { readonly diff: BugDiff }): V
       </figcaption>
       <pre class="correct">{correct}</pre>
       <p class="fine-print">
-        {buggy === '' ? 'The bug leaves this out.' : 'The bug has this instead'}
+        {buggy === ''
+          ? 'The buggy version omits the code above.'
+          : 'The buggy version has this code instead'}
       </p>
       {buggy !== '' && <pre class="buggy">{buggy}</pre>}
     </figure>

@@ -26,13 +26,16 @@ type Subject = Picked | 'Partition' | 'Send request' | 'Settings';
 interface OpenMenu {
   readonly subject: Subject;
   readonly anchor: Element;
-  /** True if opening the menu paused playback, which resumes if the menu is dismissed. */
+  /** True if the run was playing when the menu opened. Playback then resumes if it is dismissed. */
   readonly wasPlaying: boolean;
 }
 
 type Open = (subject: Subject, anchor: Element) => void;
 
-/** The cluster view: the diagram, the system's panels, the lesson and the playback controls. */
+/**
+ * The page of the cluster view: the animated diagram, the system's state, the current lesson and
+ * the playback controls.
+ */
 export function ClusterPage({ player, session }: PageProps): VNode {
   const [menu, setMenu] = useState<OpenMenu | undefined>(undefined);
   useStore(player.store, 'revision');

@@ -6,7 +6,9 @@ import { LessonList } from './lesson-list.tsx';
 import { MoveList } from './move-list.tsx';
 import type { Session } from './session.ts';
 
-/** The text next to the run: the current lesson step, the challenge, or advice for free play. */
+/**
+ * The text next to the diagram: the current lesson step or challenge, or else tips for exploring.
+ */
 export function Guide({ session }: { readonly session: Session }): VNode {
   const { activity, spec, system } = useStore(session.store, 'activity', 'spec', 'system');
   const bug = system?.bugs.find(({ id }) => id === spec.specimen);

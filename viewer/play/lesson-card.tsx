@@ -17,7 +17,7 @@ export function LessonCard({ session, activity }: CardProps): VNode {
   const heading = useRef<HTMLHeadingElement>(null);
   const isFirst = useRef(true);
   useEffect(() => {
-    // The button that the user pressed is gone, so the keyboard focus needs a new place.
+    // If the button that the user pressed has been removed, give the keyboard focus a new target.
     if (!isFirst.current && document.activeElement === document.body)
       heading.current?.focus({ preventScroll: true });
     isFirst.current = false;

@@ -1,4 +1,6 @@
-/** Opens lessons, challenges and free play, and plays the steps of a lesson. */
+/**
+ * Starts lessons, challenges and unguided sessions (free play), and plays the steps of a lesson.
+ */
 import { attemptSpec } from '../../harness/live/challenge.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
@@ -7,17 +9,17 @@ import { FREE_PLAY, isSameSpec, stepSpec, type Activity, type LessonActivity } f
 import { saveProgress } from './progress.ts';
 import type { Session } from './session.ts';
 
-/** A step plays faster if it would otherwise take longer than this, in seconds. */
+/** The maximum playback time of a lesson step, in seconds. Longer steps are sped up to fit. */
 const MAX_STEP_SECONDS = 11;
 
-/** Shows the first run of a lesson, a challenge or free play, and clears the undo history. */
+/** Starts a lesson, a challenge or an unguided session with `spec`, and clears the undo history. */
 export async function begin(session: Session, spec: RunSpec, activity: Activity): Promise<boolean> {
   if ((await session.show(spec, activity)) === undefined) return false;
   session.store.set({ undoStack: [], sameUntilUs: undefined });
   return true;
 }
 
-/** Starts free play with a system. */
+/** Opens the default run of the system `name`, without a lesson or a challenge. */
 export async function openSystem(session: Session, name: string): Promise<boolean> {
   const system = await session.loadSystem(name);
   if (system === undefined || !(await begin(session, system.playground, FREE_PLAY))) return false;
@@ -34,8 +36,8 @@ export async function openChallenge(session: Session, lesson: Lesson): Promise<b
 }
 
 /**
- * Opens a lesson step at the start of its time interval. The step plays at once unless it asks a
- * question.
+ * Opens a lesson step, and moves playback to the step's start time. The step starts to play
+ * immediately, unless it first asks the user a question.
  */
 export async function openStep(session: Session, lesson: Lesson, step: number): Promise<boolean> {
   const activity: LessonActivity = { kind: 'lesson', lesson, step, phase: 'asking' };
@@ -50,7 +52,7 @@ export async function openStep(session: Session, lesson: Lesson, step: number): 
   return true;
 }
 
-/** Plays the current step from its start, and then shows its outcome. */
+/** Plays the current lesson step from its start, and then shows its explanation. */
 export function playStep(session: Session, prediction: string | undefined): void {
   const { player, state } = session;
   if (state.activity.kind !== 'lesson') return;
@@ -68,8 +70,9 @@ export function playStep(session: Session, prediction: string | undefined): void
 }
 
 /**
- * Shows the explanation of the current step.
- * @param showsOutcome if true, also moves the cursor to the end of the step and adds its highlights
+ * Shows the explanation of the current lesson step.
+ * @param showsOutcome if true, also moves playback to the end of the step, and highlights the nodes
+ * and messages that the explanation refers to
  */
 export function finishStep(session: Session, showsOutcome: boolean = true): void {
   const { activity, spec } = session.state;
@@ -86,7 +89,7 @@ export function finishStep(session: Session, showsOutcome: boolean = true): void
   player.store.set({ emphasis: { highlights, fromUs, untilUs } });
 }
 
-/** Returns the part of the run that a step plays, in µs. */
+/** Returns the [start, end] of the interval of virtual time that a lesson step plays, in µs. */
 export function windowOf({ player }: Session, { lesson, step }: LessonActivity): [number, number] {
   const [fromMs, untilMs] = lesson.steps[step]!.windowMs ?? [0, Infinity];
   const { endUs } = player.app.model.data;

@@ -9,7 +9,7 @@ import { clockText } from '../cluster/drawing.ts';
 import { operationText } from '../model/operations.ts';
 import type { Session } from './session.ts';
 
-/** Describes a move with its time, such as `Crash s0 at 510.0 ms`. */
+/** Describes an action that the user took in a run, such as `Crash s0 at 510.0 ms`. */
 export function moveText({ player }: Session, move: Move): string {
   const { cluster, messages } = player.scene;
   if (isMessageMove(move)) {

@@ -1,4 +1,4 @@
-/** The menus of the cluster view from which the user makes moves, such as crashing a node. */
+/** The menus in which the user injects faults into the cluster view, such as crashing a node. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { MessageMove, Move, NodeMove } from '../../harness/live/moves.ts';
@@ -9,12 +9,16 @@ import type { Status } from '../model/states.ts';
 
 interface MenuProps {
   readonly player: Player;
-  /** Closes the menu and applies a move. `sentUs` is the time at which its message was sent. */
+  /**
+   * Closes the menu and applies the user's action, such as a crash. For an action on a message,
+   * `sentUs` is the time at which that message was sent.
+   */
   readonly apply: (move: Move, sentUs?: number) => void;
 }
 
 /**
- * Returns the time in ms for a fault that the user injects now: just after all displayed events.
+ * Returns the virtual time, in ms, for a fault that the user injects now. It is just after the last
+ * event that playback has shown.
  */
 export function moveTime({ cursorUs, scene, record }: Player): number {
   const lastUs = scene.model.data.timeUs[record] ?? 0;
@@ -120,7 +124,10 @@ function suggestedDelayMs({ scene }: Player, { flight }: DrawnMessage): number {
 const SIDES = ['Side A', 'Both', 'Side B'] as const;
 type Side = (typeof SIDES)[number];
 
-/** Lets the user assign each node to a side. It starts with a majority and a minority. */
+/**
+ * A menu in which the user assigns each node to one side of a new network partition. Initially the
+ * nodes are split into a majority and a minority.
+ */
 export function PartitionMenu({ player, apply }: MenuProps): VNode {
   const { servers, clients } = player.scene;
   const [sides, setSides] = useState(() => {

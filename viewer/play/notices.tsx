@@ -3,7 +3,7 @@ import { useStore } from '../app/hooks.ts';
 import { momentText } from '../time/ticks.ts';
 import type { Session } from './session.ts';
 
-/** Warnings about the last action, and a way to stop a run that takes long. */
+/** Shows warnings about the user's last action, and a button that stops a slow simulation. */
 export function Notices({ session }: { readonly session: Session }): VNode {
   const { notices, isBusy, isTryingSeeds, sameUntilUs } = useStore(
     session.store,

@@ -38,7 +38,8 @@ export function Popover({ label, anchor, close, children }: PopoverProps): VNode
         event.preventDefault();
         close();
       }}
-      // The content fills the dialog, so the dialog itself is the target only on the backdrop.
+      // Close on a click outside. The content fills the `dialog` element, so that element is the
+      // event's target only if its backdrop was clicked.
       onPointerDown={({ target }) => target === dialog.current && close()}
     >
       <div>{children}</div>

@@ -4,12 +4,12 @@ const KEY = 'faultlab-progress';
 
 /** The progress in one lesson. */
 export interface Progress {
-  /** The number of steps up to the last one that was completed. */
+  /** The number of the furthest lesson step that the user has completed, counting from 1. */
   readonly steps?: number;
   readonly isSolved?: boolean;
 }
 
-/** Holds the progress of this visit, in case the storage is disabled or full. */
+/** An in-memory copy of each lesson's progress, in case local storage is disabled or full. */
 const session = new Map<string, Progress>();
 
 export function progressOf(lesson: string): Progress {
@@ -22,7 +22,7 @@ export function progressOf(lesson: string): Progress {
   }
 }
 
-/** Records progress. Earlier progress is never lost. */
+/** Saves the user's progress in a lesson. Repeating an earlier step never lowers saved progress. */
 export function saveProgress(lesson: string, { steps = 0, isSolved = false }: Progress): void {
   const before = progressOf(lesson);
   const progress = {

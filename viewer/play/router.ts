@@ -1,4 +1,4 @@
-/** Keeps the URL and the playground in step. */
+/** Keeps the browser's URL and the playground's state synchronized in both directions. */
 import { attemptSpec } from '../../harness/live/challenge.ts';
 import { prefixOfBug } from '../../report/page/playground-config.ts';
 import { FREE_PLAY, isSameSpec, stepSpec } from './activity.ts';
@@ -14,15 +14,19 @@ import { begin, finishStep, openChallenge, openStep, openSystem, windowOf } from
 import { findFailure } from './seed-search.ts';
 import type { Session } from './session.ts';
 
-/** The delay before the URL follows the cursor. Browsers limit how often the URL may change. */
+/**
+ * The delay in ms from a change of the playback position to the update of the URL. Browsers limit
+ * how often a page may change its URL.
+ */
 const URL_DELAY_MS = 150;
 
 export class Router {
   private readonly session: Session;
-  /** The number of addresses that are being opened. The URL is not written meanwhile. */
+  /** The number of {@link open} calls in progress. The URL is not updated while there are any. */
   private opening = 0;
   /**
-   * The current URL without the cursor and the view. A change adds an entry to the browser history.
+   * The current URL without its playback time and view parameters. A new browser history entry is
+   * added only when this string changes.
    */
   private place = formatAddress({});
   private timer = 0;
@@ -31,7 +35,9 @@ export class Router {
     this.session = session;
   }
 
-  /** Starts to follow the URL, and to write it. Call it once a run is on screen. */
+  /**
+   * Starts to synchronize the URL with the playground. Call it after the first run is on screen.
+   */
   listen(): void {
     const { store, player } = this.session;
     const schedule = (): void => {
@@ -45,7 +51,10 @@ export class Router {
     addEventListener('popstate', () => void this.open(location.hash));
   }
 
-  /** Opens what a URL names. If a part of it is invalid, a notice says so and the rest opens. */
+  /**
+   * Opens the system, lesson or run that a URL fragment names. Invalid parameters are ignored, and
+   * the user is warned about each.
+   */
   async open(hash: string): Promise<void> {
     const { session } = this;
     const { address, unknown } = parseAddress(hash);
@@ -55,7 +64,7 @@ export class Router {
     try {
       const isOpen = await this.openPlace(address, problems);
       problems.push(...session.state.notices);
-      // A URL with only a cursor or a view refers to the page's default run.
+      // A URL that has only a playback time (`t`) or a `view` refers to the page's default run.
       const isDefault = Object.keys(address).every((key) => key === 't' || key === 'view');
       if (!isOpen && (isDefault || !session.hasRun)) await this.openDefault();
       for (const problem of problems) session.notify(problem);
@@ -89,8 +98,8 @@ export class Router {
   }
 
   /**
-   * Returns the URL parameters for the current lesson, challenge or free play. They include the
-   * encoded run only if it differs from the run that the activity starts with.
+   * Returns the URL parameters that identify the current system, lesson or challenge. They include
+   * the encoded run only if the user has changed it.
    */
   private async placeAddress(): Promise<Address> {
     const { state, player } = this.session;
@@ -116,7 +125,7 @@ export class Router {
     else await begin(session, recorded.wish, FREE_PLAY);
   }
 
-  /** @returns false if nothing could be opened */
+  /** Opens the lesson, run, bug or system that `address` names. Returns false if none opened. */
   private async openPlace(address: Address, problems: string[]): Promise<boolean> {
     const { session } = this;
     const { system, scenario, bug, lesson, challenge, run } = address;
@@ -179,7 +188,7 @@ export class Router {
       if (bug === undefined) continue;
       const spec = { scenario: bug.scenarios[0]!, seed: '1', specimen: bug.id };
       const isOpen = await begin(session, spec, FREE_PLAY);
-      // The search can take a while, so the page does not wait for it.
+      // Do not wait for the search for a seed that exposes the bug, because it can take a while.
       if (isOpen) void findFailure(session);
       return isOpen;
     }

@@ -1,4 +1,4 @@
-/** Runs the current spec with many seeds, for example to find one that exposes a bug. */
+/** Reruns the current simulation with many seeds, for example to find one that exposes a bug. */
 import { withSeed } from '../live/edits.ts';
 import type { BugInfo } from '../live/protocol.ts';
 import { FREE_PLAY } from './activity.ts';
@@ -12,7 +12,8 @@ export function isFailure(verdict: string): boolean {
 }
 
 /**
- * Tries the next batch of seeds. It stops early if `isTryingSeeds` is cleared or the seeds change.
+ * Runs the current simulation with the next `SEED_BATCH` seeds, and stores their verdicts. Stops
+ * early if the user cancels the search or the list of verdicts is reset.
  * @param stopsAtFailure if true, stops at the first seed that fails and returns it
  */
 export async function trySeeds(
@@ -36,7 +37,10 @@ export async function trySeeds(
   return failed;
 }
 
-/** Enables a known bug and moves to a scenario and seed that expose it, or disables the bug. */
+/**
+ * Enables a known bug, and switches to a scenario and seed that expose it. If `bug` is undefined,
+ * switches back to the correct code.
+ */
 export async function chooseBug(session: Session, bug: BugInfo | undefined): Promise<void> {
   const { specimen: _before, ...spec } = session.state.spec;
   session.store.set({ seeds: [] });
@@ -48,7 +52,7 @@ export async function chooseBug(session: Session, bug: BugInfo | undefined): Pro
   if (await session.change({ ...base, specimen }, FREE_PLAY)) await findFailure(session);
 }
 
-/** Shows the failure of the current run, or of the first other seed that fails. */
+/** Jumps to the current run's failure. If the run passes, it first searches for a failing seed. */
 export async function findFailure(session: Session): Promise<void> {
   const { player } = session;
   if (!isFailure(player.app.head.verdict)) {

@@ -21,9 +21,9 @@ import { FREE_PLAY, isSameSpec, userMovesOf, type Activity } from './activity.ts
 import { saveProgress } from './progress.ts';
 
 export interface SessionState {
-  /** The spec of the run on screen. */
+  /** The inputs of the run on screen, such as its scenario, its seed and the user's faults. */
   readonly spec: RunSpec;
-  /** The faults in the plan of the run on screen. */
+  /** The faults that were scheduled for the run on screen. */
   readonly faults: readonly FaultAction[];
   /** The system of the run on screen. Undefined until its code has loaded. */
   readonly system: SystemInfo | undefined;
@@ -31,14 +31,19 @@ export interface SessionState {
   readonly isBusy: boolean;
   /** Warnings and errors about the last action, one sentence each. */
   readonly notices: readonly string[];
-  /** The time up to which the run equals the previous one. Undefined if they are unrelated. */
+  /**
+   * The virtual time, in µs, up to which the current run is identical to the previous run.
+   * Undefined if the current run is not an edit of the previous one.
+   */
   readonly sameUntilUs: number | undefined;
   /** The states that Undo returns to, oldest first. */
   readonly undoStack: readonly Snapshot[];
-  /** The verdicts of other seeds that were tried. */
+  /** The verdicts of the current simulation when it was rerun with other seeds. */
   readonly seeds: readonly VerdictReply[];
   readonly isTryingSeeds: boolean;
-  /** The subject of the timeline's menu. Undefined if the menu is closed. */
+  /**
+   * The node, message or fault for which the timeline's menu is open, or undefined if it is closed.
+   */
   readonly aim: Aim | undefined;
   /** True if the timeline's menu was opened with the keyboard, so that it takes the focus. */
   readonly isMenuFocused: boolean;
@@ -50,7 +55,7 @@ interface Snapshot {
   readonly cursorUs: number;
 }
 
-/** A system whose worker has been created. */
+/** A simulated system whose code has been loaded into a web worker. */
 interface LoadedSystem {
   readonly name: string;
   readonly runner: Runner;
@@ -64,12 +69,17 @@ export class Session {
   private readonly firstView: ViewName;
   private shown: Player | undefined = undefined;
   private loaded: LoadedSystem | undefined = undefined;
-  /** The last run that was not a preview during a drag. The next run is compared with this one. */
+  /**
+   * The last run shown, not counting the previews computed while the user drags a fault. Each new
+   * run is compared with this one, to find where they diverge.
+   */
   private settled: { readonly data: RunData; readonly spec: RunSpec } | undefined = undefined;
   /** Counts the requested runs, so that the reply to an outdated request is ignored. */
   private requests = 0;
 
-  /** @param recorded the run of `config.recorded`, which is shown without computing it */
+  /**
+   * @param recorded the run that is embedded in the page, if any; it is shown without simulating
+   */
   constructor(config: PlaygroundConfig, recorded: RunModel | undefined) {
     const { wish: spec = { scenario: '', seed: '' }, faults = [] } = config.recorded ?? {};
     this.config = config;
@@ -147,9 +157,10 @@ export class Session {
   }
 
   /**
-   * Computes a run and shows it. If that fails, the previous run stays and a notice says why.
-   * @param isPreview true for the intermediate runs of a drag
-   * @returns undefined if the run failed, or a newer request replaced it
+   * Simulates a run and shows it. If the simulator reports an error, the previous run stays on
+   * screen and the error is shown.
+   * @param isPreview true for the intermediate runs that are computed while the user drags a fault
+   * @returns undefined after an error, or if a newer request has replaced this one
    */
   async show(
     spec: RunSpec,
@@ -160,7 +171,8 @@ export class Session {
     this.store.set({ isBusy: true, aim: undefined });
     const system = await this.loadSystemOf(spec.scenario);
     const reply = system && (await this.loaded!.runner.request({ kind: 'run', spec }));
-    // A preview is shown even if a newer one is on its way, so that a drag gives feedback.
+    // Ignore an outdated reply, unless it is a preview. Showing outdated previews keeps the diagram
+    // updating while the user drags a fault.
     if (request !== this.requests && !isPreview) return undefined;
     if (reply?.kind !== 'run') {
       if (reply !== undefined) this.store.set({ notices: [reply.message] });
@@ -200,24 +212,28 @@ export class Session {
   }
 
   /**
-   * Applies a user's move, such as a crash, and resumes playback there to show its consequences.
+   * Adds a user's action, such as a crash, to the run. Playback then resumes from the time of that
+   * action, to show its consequences.
    */
   async move(move: Move, sentUs?: number): Promise<void> {
     const { spec } = this.state;
     const { player } = this;
     if (!(await this.change({ ...spec, moves: [...(spec.moves ?? []), move] }))) return;
-    // A changed message is replayed from the moment at which it was sent.
+    // If the action affects a message, such as dropping it, rewind to when the message was sent.
     player.seekTime(
       isMessageMove(move) ? (sentUs ?? player.cursorUs) : Math.round(move.atMs * 1000),
     );
-    // Stay paused in a challenge whose run still passes, because the user usually needs several
-    // moves in a row.
+    // In a challenge that is not solved yet, stay paused, because the user usually needs to inject
+    // several faults in a row.
     const isWaiting =
       this.state.activity.kind === 'challenge' && player.app.head.verdict === 'pass';
     if (!isWaiting && !prefersReducedMotion()) player.play();
   }
 
-  /** Reverts the last change. In a run from a link, it removes the last move. */
+  /**
+   * Reverts the user's last change. If there is no undo history, as after opening a shared link, it
+   * removes the run's last action, such as a crash.
+   */
   async undo(): Promise<void> {
     if (!this.canUndo) return;
     const { undoStack, spec, activity } = this.state;
@@ -249,7 +265,8 @@ export class Session {
   }
 
   /**
-   * Returns the current activity if it can continue with a changed run, and otherwise free play.
+   * Returns the current lesson or challenge if it still applies to the changed run `spec`.
+   * Otherwise returns free play, the mode without guidance.
    */
   activityWith(spec: RunSpec): Activity {
     const { activity } = this.state;
@@ -289,8 +306,8 @@ export class Session {
 }
 
 /**
- * Returns the display names of nodes. A challenge uses its lesson's names only if both run the same
- * scenario.
+ * Returns the display names of nodes, which a lesson can define. A challenge inherits the names
+ * from its lesson only if both use the same scenario.
  */
 function namesOf({
   kind,

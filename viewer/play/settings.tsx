@@ -6,7 +6,7 @@ import { FREE_PLAY } from './activity.ts';
 import { chooseBug } from './seed-search.ts';
 import type { Session } from './session.ts';
 
-/** The choices that define a run: its scenario, size, known bug and seed. */
+/** The form in which the user chooses a run's scenario, cluster size, known bug and seed. */
 export function RunSettings({ session }: { readonly session: Session }): VNode {
   const { spec, system } = useStore(session.store, 'spec', 'system', 'notices');
   const { scenarios = [], bugs = [] } = system ?? {};
@@ -78,7 +78,8 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
 }
 
 /**
- * Returns the parameters that count nodes: those that the scenario declares, and the usual ones.
+ * Returns the names of the parameters that set a number of nodes. These are the names in
+ * `declared`, and conventional names such as `servers`.
  */
 function sizesOf(declared: readonly string[], params: Readonly<Record<string, unknown>>): string[] {
   const names = new Set([...declared, 'servers', 'replicas', 'groups', 'workers', 'clients']);

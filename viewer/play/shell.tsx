@@ -7,7 +7,7 @@ interface ShellProps {
   readonly bar: ComponentChildren;
   readonly cluster: ComponentChildren;
   readonly timeline: ComponentChildren;
-  /** Content that floats above both views. */
+  /** Content that floats above the page, in both the cluster view and the timeline. */
   readonly overlay?: ComponentChildren;
 }
 
@@ -19,7 +19,7 @@ export function showShell(root: Element, props: ShellProps): void {
 
 function Shell({ player, bar, cluster, timeline, overlay }: ShellProps): VNode {
   const { view } = useStore(player.store, 'view');
-  // The site's pages embed the playground in a frame, where there is less room.
+  // The project's website embeds the playground in an iframe, where there is less room.
   const isEmbedded = window.parent !== window;
   return (
     <div class={`shell shows-${view}${isEmbedded ? ' embedded' : ''}`}>

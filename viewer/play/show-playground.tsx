@@ -33,7 +33,8 @@ export async function showPlayground(
     timeline: <Page app={player.app} parts={livePage(session)} />,
     overlay: <Notices session={session} />,
   });
-  // A recorded run is on screen before the simulator has loaded.
+  // A run that is embedded in the page is shown without the simulator. Load the simulator now,
+  // unless it is already loaded.
   if (session.state.system !== undefined) return;
   const system = await session.loadSystemOf(session.state.spec.scenario);
   if (system !== undefined) session.store.set({ system });

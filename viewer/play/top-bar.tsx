@@ -9,7 +9,7 @@ import { Popover } from './popover.tsx';
 import type { Router } from './router.ts';
 import type { Session } from './session.ts';
 
-/** The parts of a page that can compute runs. */
+/** The objects that exist only on pages that can run simulations in the browser. */
 export interface LiveParts {
   readonly session: Session;
   readonly router: Router;
@@ -20,7 +20,10 @@ interface BarProps {
   readonly live: LiveParts | undefined;
 }
 
-/** The bar above both views: where the user is, the choice of view, Undo and Share. */
+/**
+ * The page's top bar. It shows the current system and lesson, the switch between the cluster view
+ * and the timeline, and the Undo and Share buttons.
+ */
 export function TopBar({ player, live }: BarProps): VNode {
   const { view } = useStore(player.store, 'view', 'revision');
   const { result, bug } = player.app.model.data.about;
@@ -68,7 +71,7 @@ export function TopBar({ player, live }: BarProps): VNode {
   );
 }
 
-/** The current system and lesson, as a button that opens the list of all others. */
+/** A button that names the current system and lesson, and opens the list of systems and lessons. */
 function Place({ session }: { readonly session: Session }): VNode {
   const { system, activity, spec } = useStore(session.store, 'system', 'activity', 'spec');
   const [anchor, setAnchor] = useState<Element | undefined>(undefined);

@@ -13,9 +13,9 @@ export interface DiagramFrame extends Frame {
   readonly state: RunState;
   readonly rows: readonly Row[];
   readonly cone: Cone | undefined;
-  /** For each lane, the y coordinate of its line, or NaN if the lane is hidden. */
+  /** For each node, the y coordinate of its horizontal line, or NaN if the node is hidden. */
   readonly laneY: Float64Array;
-  /** For each lane, the y coordinate of the top of its row. */
+  /** For each node, the y coordinate of the top of its row in the diagram. */
   readonly laneTop: Float64Array;
   readonly laneHeight: Float64Array;
 }
@@ -42,8 +42,8 @@ interface Ascending {
 }
 
 /**
- * Calls `draw` for each interval in the window, with the x coordinates of its ends. Intervals that
- * end within `leastPx` of the previous one are skipped, which bounds the cost of a frame.
+ * Calls `draw` for each interval in the visible time range, with the x coordinates of its ends.
+ * Intervals that end within `leastPx` of the previous one are skipped, to bound the drawing time.
  */
 export function forEachVisible(
   diagram: DiagramFrame,
@@ -58,7 +58,7 @@ export function forEachVisible(
     const x = Math.max(-4, xOf(diagram, fromUs[i] as number));
     const end = Math.min(width + 4, xOf(diagram, untilUs[i] as number));
     if (end < last + leastPx) {
-      // Skip all intervals that end on this pixel.
+      // Skip ahead past all intervals that end within `leastPx` of the one just drawn.
       const nextUs = usAt(diagram, last + leastPx);
       i = Math.max(i, lowerBound(untilUs, nextUs) - 1);
       continue;

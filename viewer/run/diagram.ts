@@ -10,7 +10,7 @@ import { diagramFrameOf, type DiagramFrame } from './diagram-frame.ts';
 import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
 
-/** The space-time diagram: one lane per node, with the messages between the lanes. */
+/** The space-time diagram: one horizontal line per node, with messages as arrows between them. */
 export const DIAGRAM: Drawing<RunApp, DiagramFrame, Hit> = {
   frameOf: diagramFrameOf,
   draw,

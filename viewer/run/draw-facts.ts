@@ -8,14 +8,14 @@ import type { Row } from './rows.ts';
 
 type FactRow = Extract<Row, { kind: 'fact' }>;
 
-/** An interval that is narrower than this has no label, in px. */
+/** The minimum width, in px, at which an interval of node state gets a text label. */
 const TEXT_PX = 14;
 
-/** Draws one item of a node's state over time. */
+/** Draws the timeline row for one piece of a node's state, such as its term or its log. */
 export function drawFact(diagram: DiagramFrame, row: FactRow): void {
   const { context, palette, width } = diagram;
   const band = { top: topOf(diagram, row) + 3, height: row.height - 6 };
-  // Cover the message lines that cross this row, because they belong to the lanes.
+  // Paint a nearly opaque background, to fade the message arrows that merely cross this row.
   context.globalAlpha = 0.88;
   context.fillStyle = row.isInner ? palette.page : palette.card;
   context.fillRect(0, band.top - 3, width, row.height);
@@ -90,7 +90,7 @@ function drawNumber(diagram: DiagramFrame, number: NumberOverTime, { top, height
   });
 }
 
-/** Returns the minimum and maximum of the values in the window. */
+/** Returns the minimum and maximum of a numeric state field within the visible time range. */
 function rangeIn(
   { window }: DiagramFrame,
   { fromUs, untilUs, values }: NumberOverTime,

@@ -53,7 +53,9 @@ export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
   return { x, y, toX, toY: y + (endY - y) * (end - x > STUB_PX ? 0.85 : STUB), fate };
 }
 
-/** Returns true unless the filter hides a message's type or fate. */
+/**
+ * Returns false if the user's filter hides the type of message `i` or its outcome, such as lost.
+ */
 export function isShown({ model, state }: DiagramFrame, i: number): boolean {
   const { data, flights, typeOf, types } = model;
   const { hiddenFates, hiddenTypes } = state;
@@ -63,7 +65,7 @@ export function isShown({ model, state }: DiagramFrame, i: number): boolean {
   return !hiddenTypes.has(types[type] ?? '');
 }
 
-/** Draws the messages in the window. */
+/** Draws the arrows of the messages in the visible time range. */
 export function drawFlights(diagram: DiagramFrame): void {
   const { model, window } = diagram;
   const { flights } = model;
@@ -89,8 +91,8 @@ export function drawFlights(diagram: DiagramFrame): void {
 }
 
 /**
- * Returns the sampling interval for messages. It is a power of two, and messages are selected by
- * their index, so that panning does not make them flicker.
+ * Returns n such that drawing every n-th of `count` messages stays within `max`. It is a power of
+ * two, and messages are picked by index, so that they do not flicker when the user pans.
  */
 function samplingStep(count: number, max: number): number {
   let step = 1;
@@ -98,7 +100,7 @@ function samplingStep(count: number, max: number): number {
   return step;
 }
 
-/** Returns a key that is equal for messages with the same style, which are drawn as one path. */
+/** Returns a key for grouping messages by line style. Each group is drawn as one canvas path. */
 function styleKey(diagram: DiagramFrame, i: number): string {
   const { data, flights, typeOf } = diagram.model;
   const label = data.label[flights.sent[i] as number] as number;
@@ -163,7 +165,9 @@ function heads(context: CanvasRenderingContext2D, arrows: readonly Arrow[], colo
   context.fill();
 }
 
-/** The number of the nearest causes that are drawn in bold. */
+/**
+ * In the chain of events that caused the selected event, this many of the latest are drawn bold.
+ */
 const NEAREST = 16;
 
 /** Highlights the chain of causes of the selected event, and its direct effects. */
@@ -188,7 +192,7 @@ export function drawCausalChain(diagram: DiagramFrame): void {
     context.stroke();
   };
   draw(causality.effectsOf(event), palette.hues[2] as string, 2);
-  // Draw the rest of a long chain faintly, so that it does not hide the diagram.
+  // Draw the older causes faintly, so that a long chain of causes does not hide the diagram.
   context.globalAlpha = 0.55;
   draw(chain.slice(NEAREST), palette.select, 1);
   context.globalAlpha = 1;
@@ -196,7 +200,7 @@ export function drawCausalChain(diagram: DiagramFrame): void {
   ring(diagram, state.selected);
 }
 
-/** Adds the line from an event's cause to the event, if both are on the same lane. */
+/** Adds a line from an event's cause to the event, if both happened on the same node. */
 function addLaneSegment(diagram: DiagramFrame, event: number): void {
   const { model, context, laneY } = diagram;
   const { causality, data } = model;

@@ -7,9 +7,9 @@ const MAX_MESSAGES = 120;
 const TEXT_PX = 11;
 /** The padding around a label, in px. */
 const GAP_PX = 3;
-/** The minimum height of a free zone that can hold a label, in px. */
+/** The minimum height, in px, of an empty horizontal band in which message labels are placed. */
 const MIN_ZONE_PX = TEXT_PX + 1;
-/** Half the height that the marks on a lane's line need, in px. */
+/** The space, in px, that labels leave above and below a node's line for its event symbols. */
 const LINE_PX = 5;
 
 interface Box {
@@ -56,7 +56,8 @@ export function drawLabels(diagram: DiagramFrame): void {
 }
 
 /**
- * Returns the y coordinate of the centre of each free zone between lines, strips and other rows.
+ * Finds the empty horizontal bands between the nodes' lines and rows, where message labels fit.
+ * Returns the y coordinate of each band's centre.
  */
 function freeZones(diagram: DiagramFrame): number[] {
   const { rows, laneY } = diagram;
@@ -74,8 +75,9 @@ function freeZones(diagram: DiagramFrame): number[] {
 }
 
 /**
- * Returns the points at which a message crosses the free zones next to its receiver and sender. In
- * any other zone, its label would seem to belong to another node.
+ * Returns the candidate positions for a message's label. They are where its arrow crosses the empty
+ * bands (`zones`) next to its receiver and its sender. In any other band, the label would seem to
+ * belong to another node.
  */
 function placesOf({ x, y, toX, toY }: Arrow, zones: readonly number[]): { x: number; y: number }[] {
   const [high, low] = [Math.min(y, toY), Math.max(y, toY)];

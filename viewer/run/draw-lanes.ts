@@ -8,7 +8,7 @@ import { STRIP_PX, type Row } from './rows.ts';
 
 type LaneRow = Extract<Row, { kind: 'lane' }>;
 
-/** Draws the horizontal line of a node's lane. */
+/** Draws the horizontal line that represents a node in the space-time diagram. */
 export function drawLine({ context, palette, width, laneY }: DiagramFrame, row: LaneRow): void {
   const y = Math.round(laneY[row.lane] as number) + 0.5;
   context.strokeStyle = palette.line;
@@ -141,10 +141,12 @@ function hatch(
   context.globalAlpha = 1;
 }
 
-/** If a lane has more events per pixel than this, it shows their density instead of each event. */
+/**
+ * If a node has more events per pixel than this, its row shows a density plot instead of each one.
+ */
 const MARKS_PER_PIXEL = 0.35;
 
-/** Draws the events of a lane individually, or as a density plot if there are too many. */
+/** Draws a node's events as symbols on its line, or as a density plot if there are too many. */
 export function drawMarks(diagram: DiagramFrame, row: LaneRow): void {
   const { model, window, width } = diagram;
   const times = model.markTimes[row.lane]!;
@@ -182,7 +184,7 @@ function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): vo
   for (const record of records) {
     const kind = data.kindAt(record);
     const isQuiet = QUIET.has(kind);
-    // Timers in a shortened idle gap would be drawn on top of each other.
+    // Hide timer events in compressed idle periods, where they would be drawn on top of each other.
     const isHidden = !state.hasTimers || window.short?.isIdle(data.timeUs[record] as number);
     if (isQuiet && isHidden === true) continue;
     const isConcurrent = cone !== undefined && cone.of[data.event[record] as number] === 0;
@@ -257,7 +259,7 @@ function diamond(context: CanvasRenderingContext2D, x: number, y: number, colour
   context.fill();
 }
 
-/** Shades each lane during the faults that affect it. */
+/** Shades each node's row during the faults that affect the node. */
 export function drawFaultShades(diagram: DiagramFrame): void {
   const { context, palette, model, window, laneTop, laneHeight } = diagram;
   context.fillStyle = palette.shade;
@@ -274,7 +276,7 @@ export function drawFaultShades(diagram: DiagramFrame): void {
   }
 }
 
-/** Dims the part of each lane that is concurrent with the selected event. */
+/** Dims the part of each node's row whose events are concurrent with the selected event. */
 export function drawVeil(diagram: DiagramFrame): void {
   const { context, palette, cone, model, laneTop, laneHeight, width } = diagram;
   if (cone === undefined) return;

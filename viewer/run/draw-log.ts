@@ -4,9 +4,9 @@ import type { LogView } from '../../harness/define/view.ts';
 import type { LogOverTime } from '../model/over-time.ts';
 import { forEachVisible, type Band, type DiagramFrame } from './diagram-frame.ts';
 
-/** Changes that are closer together than this are drawn as one, in px. */
+/** Changes of a log that are fewer than this many px apart are drawn as a single change. */
 const MOMENT_PX = 2;
-/** Entries are separated by lines if each is at least this high, in px. */
+/** Log entries are separated by lines only if each entry is at least this many px high. */
 const ENTRY_PX = 5;
 /** The opacity of uncommitted entries. */
 const OPEN = 0.25;
@@ -21,8 +21,9 @@ interface Range {
 }
 
 /**
- * Draws a log over time, with indexes increasing upwards. Entries are coloured by group, pale if
- * uncommitted, and grey if a snapshot has replaced them. Each mark is a line.
+ * Draws a log over time, with indexes increasing upwards. Entries are coloured by group, such as
+ * their Raft term. They are pale if uncommitted, and grey if a snapshot has replaced them.
+ * Positions such as the commit index are drawn as lines.
  */
 export function drawLog(diagram: DiagramFrame, log: LogOverTime, band: Band): void {
   const range = rangeIn(diagram, log);
@@ -76,7 +77,8 @@ function drawEntries(diagram: DiagramFrame, log: LogOverTime, yOf: YOf, lowest: 
     diagram,
     log,
     (i, from, end) => {
-      // Very short intervals are skipped. Start at the end of the last drawn one, to leave no gap.
+      // Very short intervals are not drawn. If some were just skipped, extend this interval back to
+      // the end of the last drawn one, so that there is no gap.
       const x = from - lastEnd < MOMENT_PX + 1 ? lastEnd : from;
       lastEnd = end;
       const { base, last, runs } = log.moments[i]!;
@@ -107,7 +109,10 @@ function drawEntries(diagram: DiagramFrame, log: LogOverTime, yOf: YOf, lowest: 
   );
 }
 
-/** Draws a mark such as the commit index. The first mark is solid, and the others are dashed. */
+/**
+ * Draws a log position, such as the commit index, as a line over time. The log's first tracked
+ * position (`mark` 0) gets a solid line, and any others are dashed.
+ */
 function drawMark(diagram: DiagramFrame, log: LogOverTime, mark: number, yOf: YOf): void {
   const { context, palette } = diagram;
   const values = log.marks[mark]!;

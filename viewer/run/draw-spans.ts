@@ -7,7 +7,9 @@ import { forEachVisible, type DiagramFrame } from './diagram-frame.ts';
 
 const BAR_PX = TRACK_PX - 3;
 
-/** Calls `draw` for each visible item on the tracks, with the box of its bar. */
+/**
+ * Calls `draw` for each interval, such as an operation, that is on screen, with the box of its bar.
+ */
 function eachBar<T>(
   diagram: DiagramFrame,
   tracks: Tracks<T>,
@@ -88,7 +90,7 @@ export function drawSpanRow(diagram: DiagramFrame, row: Extract<Row, { kind: 'sp
 
 const hues = new WeakMap<DiagramFrame['model'], Map<string, number>>();
 
-/** Returns the palette index for each kind of span, which is a bar for work such as a map task. */
+/** Assigns a colour (a palette index) to each kind of long-running work, such as a map task. */
 export function spanKinds(model: DiagramFrame['model']): Map<string, number> {
   let kinds = hues.get(model);
   if (kinds === undefined) {

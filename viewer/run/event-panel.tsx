@@ -9,7 +9,7 @@ import { FATE_WORDS } from './tooltips.ts';
 
 /** If a chain of causes is longer than this, its timer events are omitted. */
 const SHORT_CHAIN = 6;
-/** The maximum number of events in each list. */
+/** The maximum number of causes, and of effects, that are listed for the selected event. */
 const MAX_EVENTS = 40;
 
 /** The tab that shows the selected event with its payload, causes and effects. */

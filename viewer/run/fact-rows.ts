@@ -2,9 +2,14 @@ import type { OwnershipView, TableView } from '../../harness/define/view.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
 
-/** The number of rows of a node's table that initially get a row of their own in the timeline. */
+/**
+ * For each table in a node's state, this many of its rows are initially plotted in the timeline.
+ */
 const FIRST_ROWS = 6;
-/** Like {@link FIRST_ROWS}, but for a table that describes the whole system instead of one node. */
+/**
+ * For a table that describes the whole system, this many rows are initially plotted in the
+ * timeline.
+ */
 const FIRST_COMMON_ROWS = 48;
 
 const LINE_PX = 24;
@@ -12,12 +17,14 @@ const LOG_PX = 70;
 const CELL_PX = 5;
 const CELLS_MAX_PX = 70;
 
-/** Returns the key under which a table row is pinned, so that it is shown over time. */
+/**
+ * Returns the key that identifies a table row in the set of rows that the timeline plots (pins).
+ */
 export function pinOf({ name }: Pick<TableView, 'name'>, row: string): string {
   return `${name} ${row}`;
 }
 
-/** Returns the table rows that are initially pinned, which are those that change most often. */
+/** Returns the table rows that the timeline plots by default: those that change most often. */
 export function initialPins({ nodeFacts, revealed }: RunModel): ReadonlySet<string> {
   return new Set(
     nodeFacts.tables.flatMap((view) =>
@@ -31,13 +38,17 @@ export function initialPins({ nodeFacts, revealed }: RunModel): ReadonlySet<stri
   );
 }
 
-/** Returns the state rows of a node: its fields, its logs and its pinned table rows. */
+/**
+ * Returns the timeline rows for a node's state: its fields, its logs and the table rows in `pins`.
+ */
 export function factsOf({ nodeFacts }: RunModel, node: string, pins: ReadonlySet<string>): Fact[] {
   const rows = nodeFacts.tables.flatMap((view) => rowFacts(nodeFacts, view, node, pins));
   return [...nodeFacts.factsOf(node), ...rows];
 }
 
-/** Returns the state rows for the pinned rows of a node's table. */
+/**
+ * Returns one timeline row for each row of a node's table that is selected for plotting (pinned).
+ */
 export function rowFacts(
   nodeFacts: RunModel['nodeFacts'],
   view: TableView,
@@ -51,8 +62,8 @@ export function rowFacts(
 }
 
 /**
- * Returns the nodes whose state rows are initially expanded. If only one node has state, that node
- * is expanded.
+ * Returns the nodes whose state is shown in the timeline by default. That is the only node that has
+ * state, if there is exactly one.
  */
 export function initiallyExpanded({ nodeFacts, lanes }: RunModel): ReadonlySet<string> {
   const open = lanes.filter(({ id }) => nodeFacts.hasState(id)).map(({ id }) => id);

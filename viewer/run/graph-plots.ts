@@ -5,13 +5,13 @@ import { onTheme } from '../parts/theme.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
 
-/** The height of one graph, in px. `FREE_PX` of it stays free above the maximum. */
+/** The height of one graph, in px. This includes `FREE_PX` of padding above the highest value. */
 export const GRAPH_PX = 56;
 const FREE_PX = 5;
 
 type Value = number | null;
 
-/** The plotted values for a window, by graph, line and step. */
+/** The plotted values for one visible time range, indexed by graph, line and time bucket. */
 interface Numbers {
   readonly of: TimeWindow;
   readonly width: number;
@@ -92,7 +92,9 @@ export class GraphPlots implements Painter {
     context.fillRect(toX(cursorUs, window, width) - 0.75, 0, 1.5, height);
   }
 
-  /** Returns the values for a window, and caches them until the window changes. */
+  /**
+   * Returns the values to plot for the time range `of`. They are cached until the range changes.
+   */
   private numbersOf(of: TimeWindow, width: number): Numbers {
     if (this.numbers?.of === of && this.numbers.width === width) return this.numbers;
     const steps = stepsOf(of, width);
@@ -144,7 +146,7 @@ function drawSteps(
   context.globalAlpha = 1;
 }
 
-/** Draws measurements as one dot per step. */
+/** Draws measurements, such as latencies, as one dot per time bucket. */
 function drawDots(
   context: CanvasRenderingContext2D,
   line: readonly Value[],

@@ -41,7 +41,10 @@ function Plots({ app }: Props): VNode {
   );
 }
 
-/** The legends of the graphs, with their values at the pointer or else at the cursor. */
+/**
+ * The legends of the graphs. They show the values at the mouse pointer, or at the playback cursor
+ * if the pointer is elsewhere.
+ */
 function Names({ app }: Props): VNode {
   const state = useStore(app.store, 'window', 'pointerUs', 'cursorUs');
   const { window, pointerUs, cursorUs } = state;

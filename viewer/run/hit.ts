@@ -17,9 +17,9 @@ export type Hit =
   | { readonly kind: 'fact'; readonly fact: Fact; readonly at: number }
   | { readonly kind: 'span'; readonly timed: TimedSpan };
 
-/** The maximum distance from the pointer to an item, in px. */
+/** An item counts as being under the pointer if it is at most this many px away. */
 const NEAR_PX = 7;
-/** If more messages than this are near the pointer, none of them is hit. */
+/** Hit testing ignores messages if there are more candidates than this, to stay fast. */
 const MAX_FLIGHTS = 20_000;
 
 export function hitAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {

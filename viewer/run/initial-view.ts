@@ -44,18 +44,22 @@ export function initialView(
   };
 }
 
-/** Returns the last record of the event that a record belongs to. */
+/** Returns the index of the last trace record that belongs to the same event as `record`. */
 export function lastOfEvent({ data }: RunModel, record: number): number {
   return Math.max(record, data.firstOf((data.event[record] ?? 0) + 1) - 1);
 }
 
-/** Returns a window with as many of the first messages as can be read. */
+/**
+ * Returns the time range that shows the run's first messages, but few enough to read their labels.
+ */
 function beginning({ flights, data }: RunModel, bounds: TimeWindow): TimeWindow {
   if (flights.length <= READABLE_MESSAGES) return bounds;
   return wholeOf(flights.fromUs[READABLE_MESSAGES] ?? data.endUs, bounds.short);
 }
 
-/** Returns a window with a violation and those of its causes that fit without crowding. */
+/**
+ * Returns a time range that shows a violation, and as many of its causes as fit without crowding.
+ */
 function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow): TimeWindow {
   const { data, operations, flights, explanation } = model;
   const atUs = data.timeUs[violation] ?? 0;

@@ -5,17 +5,21 @@ import type { RunApp } from './run-app.ts';
 export const RUN_KEYS: readonly Binding<RunApp>[] = [
   {
     keys: ['→', '←'],
-    does: 'next event, previous event',
+    does: 'go to the next or previous event',
     run: (app, key) => app.step(key === '→' ? 1 : -1),
   },
   {
     keys: ['n', 'p'],
-    does: 'next, previous line of the story',
+    does: 'go to the next or previous event in the Story tab',
     run: (app, key) => app.stepStory(key === 'n' ? 1 : -1),
   },
   { keys: ['u'], does: 'go to the cause of the selected event', run: toCause },
-  { keys: ['e'], does: 'go to its first effect', run: toEffect },
-  { keys: ['c'], does: 'highlight the past and future of the selected event', run: toggleCone },
+  { keys: ['e'], does: 'go to the first effect of the selected event', run: toEffect },
+  {
+    keys: ['c'],
+    does: 'highlight the causal past and future of the selected event',
+    run: toggleCone,
+  },
   {
     keys: ['f'],
     does: 'filter messages and nodes',

@@ -53,7 +53,7 @@ function SectionName({ app, row }: SectionProps): VNode {
   );
 }
 
-/** The button in a section's heading that changes what the section shows. */
+/** The button in the heading of a group of timeline rows, which changes what those rows show. */
 function SectionChoice({
   app,
   section,
@@ -89,7 +89,7 @@ function SectionChoice({
   );
 }
 
-/** The name of a lane. If the node has state, the name is a button that expands it. */
+/** A node's name in the timeline. If the node has state, a click toggles the state rows. */
 function LaneName({ app, id }: { readonly app: RunApp; readonly id: string }): VNode {
   const { histories, nodeFacts } = app.model;
   const { at } = useStore(app.store, 'at');

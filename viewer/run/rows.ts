@@ -7,7 +7,10 @@ import { tracksOf, type Operation } from '../model/operations.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { factsOf, heightOfFact, ownershipOf, rowFacts } from './fact-rows.ts';
 
-/** Intervals that are distributed over tracks so that they do not overlap. Each track is sorted. */
+/**
+ * Time intervals, distributed over lines (tracks) so that none overlap. Each line is sorted by
+ * time.
+ */
 export interface Tracks<T> {
   readonly items: readonly (readonly T[])[];
   readonly fromUs: readonly Float64Array[];
@@ -41,12 +44,17 @@ type Content = {
 export const SECTION_PX = 24;
 export const STRIP_PX = 14;
 export const TRACK_PX = 17;
-/** The maximum number of bars that are stacked in one row. Further bars overlap the last line. */
+/**
+ * The maximum number of lines of bars in one row. Bars that do not fit overlap on the last line.
+ */
 const MAX_TRACKS = 6;
 const LANE_PX = 52;
 const PLAIN_LANE_PX = 26;
 
-/** The parts of the rows that depend only on the run, and not on the user's choices. */
+/**
+ * The bars for faults, operations and tasks. They depend only on the run, so they are laid out
+ * once.
+ */
 export interface RowParts {
   readonly faults: Tracks<FaultSpan>;
   readonly operations: ReadonlyMap<string, Tracks<Operation>>;
@@ -93,7 +101,7 @@ export interface RowChoices {
   readonly hiddenNodes: ReadonlySet<string>;
   /** The nodes whose state rows are expanded. */
   readonly expanded: ReadonlySet<string>;
-  /** The table rows that are shown over time. */
+  /** The rows of the system's state tables that are plotted over time in the diagram. */
   readonly pinned: ReadonlySet<string>;
   /**
    * True to show one row per owner, such as a shard group. False for one per item, such as a shard.
@@ -101,12 +109,12 @@ export interface RowChoices {
   readonly isByOwner: boolean;
 }
 
-/** A lane grows into free space by at most this multiple of its own height. */
+/** If there is spare height, a node's row grows by at most this multiple of its normal height. */
 const LANE_GROWTH = 2.5;
 
 /**
  * Returns the rows of the diagram from top to bottom.
- * @param room the available height in px; the lanes share whatever the rows do not need
+ * @param room the available height in px; any spare height is shared among the nodes' rows
  */
 export function rowsOf(model: RunModel, parts: RowParts, choices: RowChoices, room: number): Row[] {
   const contents = [
@@ -167,7 +175,9 @@ function spanRows(model: RunModel, { spans }: RowParts, { isByOwner }: RowChoice
   ];
 }
 
-/** Returns the rows of the tables that belong to no node. */
+/**
+ * Returns the timeline rows for state tables that describe the whole system instead of one node.
+ */
 function commonRows({ nodeFacts }: RunModel, { pinned }: RowChoices): Content[] {
   return nodeFacts.tables.flatMap((view) => {
     const count = nodeFacts.rowsOf(view, '').length;
@@ -178,7 +188,7 @@ function commonRows({ nodeFacts }: RunModel, { pinned }: RowChoices): Content[] 
   });
 }
 
-/** @param isInner true if the rows belong to the lane above them */
+/** Builds timeline rows for state over time. `isInner` is true if they are nested under a node. */
 function factRows(key: string, facts: readonly Fact[], isInner: boolean): Content[] {
   return facts.map((fact) => {
     const { title } = fact;
@@ -190,7 +200,7 @@ function factRows(key: string, facts: readonly Fact[], isInner: boolean): Conten
 function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices): Content[] {
   const { lanes, strips, marks } = model;
   const shown = [...lanes.entries()].filter(([lane, { id, part }]) => {
-    // The tester's lane, and lanes without events, are hidden by default.
+    // By default, hide nodes without events, and the node that runs the scenario's own test code.
     const isIdle = part === 'tester' || marks[lane]!.length === 0;
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });

@@ -19,7 +19,9 @@ import { summarizeRun, type RunSummary } from './run-summary.ts';
 /** Jumping to a trace record also zooms in if more messages than this are visible. */
 const MAX_IN_SIGHT = 300;
 
-/** The state fields that the rows of the diagram depend on. */
+/**
+ * The fields of the page's state that require the diagram's rows to be rebuilt when they change.
+ */
 const ROWS_FOLLOW: readonly (keyof RowChoices | 'viewHeight' | 'model')[] = [
   'model',
   'folded',
@@ -30,7 +32,9 @@ const ROWS_FOLLOW: readonly (keyof RowChoices | 'viewHeight' | 'model')[] = [
   'viewHeight',
 ];
 
-/** The state fields that are sets, whose members the user can toggle. */
+/**
+ * The fields of the page's state that hold a set, such as the hidden nodes, that the user can edit.
+ */
 type Choice =
   | 'folded'
   | 'hiddenTypes'
@@ -192,7 +196,9 @@ export class RunApp extends App<Row> {
     return speed >= 1_000_000 ? `${speed / 1_000_000} s/s` : `${speed / 1000} ms/s`;
   }
 
-  /** Selects a record, and the operation that starts or finishes in its event. */
+  /**
+   * Selects a trace record. Also selects the client operation that starts or ends there, if any.
+   */
   select(record: number, tab?: Tab): void {
     const { data, operations } = this.model;
     if (record < 0 || record >= data.length) return;
@@ -221,14 +227,14 @@ export class RunApp extends App<Row> {
     this.store.set({ selected: -1, operation: -1, hasCone: false });
   }
 
-  /** Moves the cursor to a time, so that the panels show the state at that time. */
+  /** Moves the cursor to a time. The side panel then shows the nodes' state at that time. */
   moveCursor(us: number): void {
     const { data } = this.model;
     const cursorUs = Math.min(Math.max(us, 0), data.endUs);
     this.store.set({ cursorUs, at: Math.max(0, data.firstAt(cursorUs + 1) - 1) });
   }
 
-  /** Moves the cursor to a time, and scrolls the window if that time is not visible. */
+  /** Moves the cursor to a time, and scrolls the diagram if that time is off screen. */
   showMoment(us: number): void {
     const { fromUs, untilUs } = this.state.window;
     this.moveCursor(us);
@@ -255,7 +261,7 @@ export class RunApp extends App<Row> {
     }
   }
 
-  /** Selects the next or previous visible line of the story. */
+  /** Selects the next or previous visible line of the run's summary (the Story tab). */
   stepStory(by: 1 | -1): void {
     const { at, selected } = this.state;
     const { story } = this;
@@ -267,7 +273,7 @@ export class RunApp extends App<Row> {
     if (next !== undefined) this.visit(next.record);
   }
 
-  /** Selects a record, and zooms in far enough for the messages around it to be readable. */
+  /** Selects a trace record, and zooms in far enough for the messages around it to be readable. */
   visit(record: number): void {
     const { flights, data } = this.model;
     const { window } = this.state;
@@ -323,7 +329,7 @@ export class RunApp extends App<Row> {
     this.scrollBy(0);
   }
 
-  /** Expands the state rows of all nodes, or collapses them if all are expanded. */
+  /** Shows the state of all nodes in the timeline, or hides it if all of it is already shown. */
   toggleExpanded(): void {
     const { nodeFacts, lanes } = this.model;
     const more = lanes.map(({ id }) => id).filter((id) => nodeFacts.hasState(id));
@@ -332,7 +338,7 @@ export class RunApp extends App<Row> {
     this.scrollBy(0);
   }
 
-  /** Switches between shortening idle gaps and drawing them to scale. */
+  /** Switches the time axis between compressing idle periods and drawing them to scale. */
   toggleShort(): void {
     const isAll = lengthOf(this.state.window) > lengthOf(this.axis.bounds) * 0.999;
     this.store.set({ isShort: !this.state.isShort });

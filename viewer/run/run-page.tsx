@@ -27,7 +27,7 @@ const TABS: Readonly<Record<Tab, (props: { readonly app: RunApp }) => VNode | nu
   Run: RunPanel,
 };
 
-/** The parts of a run's timeline page. */
+/** The components, texts and keyboard shortcuts that make up the timeline page of a run. */
 export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   labels: {
     stage: 'Diagram',
@@ -55,10 +55,10 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
     },
   ],
   steps: [
-    { text: '|◂', title: 'Previous line of the story', key: 'p' },
+    { text: '|◂', title: 'Previous event in the Story tab', key: 'p' },
     { text: '◂', title: 'Previous event', key: '←' },
     { text: '▸', title: 'Next event', key: '→' },
-    { text: '▸|', title: 'Next line of the story', key: 'n' },
+    { text: '▸|', title: 'Next event in the Story tab', key: 'n' },
   ],
   tools: [
     {
@@ -69,7 +69,7 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
     },
     {
       text: 'Past and future',
-      title: 'Past and future of the selected event',
+      title: 'Highlight the causal past and future of the selected event',
       key: 'c',
       isOn: ({ state }) => state.hasCone,
       isDisabled: ({ state }) => state.selected < 0,

@@ -9,7 +9,7 @@ export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run';
 export interface RunState extends AppState, RowChoices {
   /** The run that is shown. */
   readonly model: RunModel;
-  /** The panels show the state after this record. */
+  /** The index of the trace record at the cursor. The side panel shows the state after it. */
   readonly at: number;
   /** The time of the cursor, in µs. */
   readonly cursorUs: number;
@@ -20,11 +20,11 @@ export interface RunState extends AppState, RowChoices {
   readonly hasGraphs: boolean;
   readonly hiddenTypes: ReadonlySet<string>;
   readonly hiddenFates: ReadonlySet<string>;
-  /** The kinds of story line that are hidden. */
+  /** The kinds of event, such as commits, that the user has hidden in the run's summary. */
   readonly hiddenKinds: ReadonlySet<string>;
-  /** The folded parts of the story that the user has unfolded. */
+  /** The collapsed parts of the run's summary that the user has expanded. */
   readonly unfolded: ReadonlySet<string>;
   readonly hasTimers: boolean;
-  /** True if idle gaps are shortened. */
+  /** True if the time axis compresses idle periods instead of drawing them to scale. */
   readonly isShort: boolean;
 }

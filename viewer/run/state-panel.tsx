@@ -14,7 +14,9 @@ const MAX_ROWS = 60;
 /** The maximum number of log entries. A longer log shows its last entries. */
 const MAX_ENTRIES = 24;
 
-/** The tab with every node's state at the cursor. Changes in the current event are marked. */
+/**
+ * The tab that shows every node's state at the cursor, and highlights what the last event changed.
+ */
 export function StatePanel({ app }: { readonly app: RunApp }): VNode {
   const { at, cursorUs } = useStore(app.store, 'at', 'cursorUs', 'pinned');
   const { data, histories, lanes, revealed } = app.model;
@@ -181,7 +183,10 @@ interface LogProps {
   readonly event: number;
 }
 
-/** Draws log entries as boxes, coloured by group and styled by whether they are committed. */
+/**
+ * Draws log entries as boxes. The colour shows an entry's group, such as its Raft term, and the
+ * style shows whether it is committed.
+ */
 function Log({ view, state, fields, event }: LogProps): VNode {
   const { base } = state;
   const last = state.entries(MAX_ENTRIES);

@@ -9,7 +9,7 @@ import type { StoryLine } from '../model/folded-story.ts';
 import { momentText } from '../time/ticks.ts';
 import type { RunApp } from './run-app.ts';
 
-/** A symbol for each kind of line, so that the kinds can be distinguished without colour. */
+/** A symbol for each kind of event in a run's summary, so that kinds differ by more than colour. */
 const MARKS: Readonly<Record<StoryKind, string>> = {
   violation: '✗',
   fault: '⚡',
@@ -72,7 +72,7 @@ export function StoryPanel({ app }: { readonly app: RunApp }): VNode {
         <p class="empty">
           {data.length === 0
             ? 'This run has no trace.'
-            : 'Nothing notable happened, or all of it is hidden.'}
+            : 'This run has no notable events, or the filters hide all of them.'}
         </p>
       ) : (
         <List

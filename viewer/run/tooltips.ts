@@ -6,7 +6,7 @@ import type { RunModel } from '../model/run-model.ts';
 import { lengthText, momentText } from '../time/ticks.ts';
 import type { Hit } from './hit.ts';
 
-/** The description of each fate of a message. */
+/** The text that describes each possible outcome of a message, such as being lost. */
 export const FATE_WORDS: Readonly<Record<Fate, string>> = {
   delivered: 'delivered',
   lost: 'lost',
@@ -114,7 +114,9 @@ function flightLines(model: RunModel, i: number): string[] {
   ];
 }
 
-/** Returns the fates that occur in a run, in the order of {@link fates}. */
+/**
+ * Returns the message outcomes, such as lost, that occur in a run, in the order of {@link fates}.
+ */
 export function fatesOf({ flights }: RunModel): Fate[] {
   const seen = new Set(flights.fate);
   return fates.filter((_fate, i) => seen.has(i));

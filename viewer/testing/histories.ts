@@ -12,7 +12,7 @@ import { historyPage } from '../../report/page/history-page.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import { HistoryData } from '../history/history-data.ts';
 
-/** Options for checking a test's history. */
+/** The options with which a test checks a history and builds its page. */
 export interface Judging extends CheckOptions {
   readonly annotations?: readonly Annotation[];
   /** The length at which descriptions are truncated. Default: no limit. */

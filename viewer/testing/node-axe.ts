@@ -8,7 +8,10 @@ interface Found {
   }[];
 }
 
-/** The axe rules for each colour scheme. The dark scheme differs only in its colours. */
+/**
+ * The axe accessibility rules to check in each colour scheme. Undefined means all rules. The dark
+ * scheme differs only in its colours, so only its contrast is checked.
+ */
 export const RULES = { light: undefined, dark: ['color-contrast'] } as const;
 
 interface Scope {
@@ -20,7 +23,7 @@ interface Scope {
 
 /** Returns the accessibility violations that axe finds in a page. */
 export async function problemsIn(page: Page, { rules, part }: Scope = {}): Promise<string[]> {
-  // Evaluate axe directly, because the page's policy would block a script element.
+  // Inject axe with `evaluate`, because the content security policy would block a script element.
   if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
   const where = part === undefined ? 'document' : JSON.stringify(part);
   const options = JSON.stringify(rules === undefined ? {} : { runOnly: rules });

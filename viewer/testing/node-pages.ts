@@ -64,7 +64,7 @@ export function describePages(name: string, body: (pages: Pages) => void): void 
         });
         // Reset the pointer, which the previous test may have left over an element.
         await page.mouse.move(0, 0);
-        // Leave the previous page first, or a change of the fragment alone would not reload it.
+        // Navigate away first. If only the URL's fragment changed, the browser would not reload.
         await page.goto('about:blank');
         await page.goto(pathToFileURL(file).href + (fragment === undefined ? '' : `#${fragment}`));
         return page;

@@ -16,7 +16,7 @@ const info = {
   sizes: [],
 } as const;
 
-/** Builds the report of a run from partial records. */
+/** Builds a run's report for a test, from trace records whose missing fields get defaults. */
 export function reportOf(
   records: readonly Partial<TraceRecord>[],
   more: Partial<JobReport> = {},
@@ -32,7 +32,7 @@ export function reportOf(
   return { ...none, result, trace: trace.toColumns(), ...more };
 }
 
-/** Builds the page data of a run from partial records. */
+/** Builds a run's `RunData` for a test, from trace records whose missing fields get defaults. */
 export function dataOf(
   records: readonly Partial<TraceRecord>[],
   more: Partial<JobReport> = {},

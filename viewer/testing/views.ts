@@ -8,7 +8,7 @@ import type { JobReport } from '../../harness/run/job.ts';
 
 const registry = new Registry(packs);
 
-/** Runs a built-in scenario in this thread, and returns its page. */
+/** Runs a built-in scenario in this thread, and returns the HTML page that shows the run. */
 export async function pageOf(scenario: string, seed: string, specimen?: string): Promise<string> {
   return htmlOf(await runOf(scenario, seed, specimen));
 }
@@ -24,7 +24,9 @@ export function htmlOf(report: JobReport, extras?: PageExtras): string {
   return htmlPage(`${scenario} seed ${seed}`, data, extras);
 }
 
-/** Returns the page of a built-in scenario with the simulator embedded, as `view` writes it. */
+/**
+ * Returns the HTML page that `faultlab view` writes for a built-in scenario, with the simulator.
+ */
 export async function livePageOf(scenario: string, seed: string): Promise<string> {
   const report = await runOf(scenario, seed);
   return htmlOf(report, { again: specOfPlan(registry, report.plan!) });

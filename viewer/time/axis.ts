@@ -7,7 +7,7 @@ export interface Axis {
   readonly bounds: TimeWindow;
   /** The resolution of the axis. Positions that are closer together have the same label. */
   readonly least: number;
-  /** Formats a position with the precision of `step`. */
+  /** Formats an axis position, with just enough digits to distinguish positions `step` apart. */
   label(us: number, step: number): string;
   /** Formats the distance between two positions. */
   distance(us: number): string;

@@ -4,7 +4,10 @@
  */
 const LONGEST = 0.1;
 
-/** Calls `go` before each frame with the seconds since the previous one, until it returns false. */
+/**
+ * Calls `go` on each animation frame until it returns false. Its argument is the time since the
+ * previous frame, in seconds.
+ */
 export function everyFrame(go: (seconds: number) => boolean): void {
   let before: number | undefined;
   const frame = (now: number): void => {

@@ -7,15 +7,15 @@ export interface Gap {
 }
 
 /**
- * A time axis on which each gap is shortened to the width of `keptUs`. Outside the gaps, the axis
- * is to scale.
+ * A time axis that compresses idle periods (gaps). Each gap is drawn as if it lasted `keptUs`, and
+ * the rest of the axis is to scale.
  */
 export class ShortTime {
-  /** The gaps, in order of time. */
+  /** The idle periods that the axis compresses, in order of time. */
   readonly gaps: readonly Gap[];
   readonly keptUs: number;
   private readonly fromUs: Float64Array;
-  /** The position on the axis at which each gap starts. */
+  /** The position on the axis at which each compressed idle period starts. */
   private readonly places: Float64Array;
 
   constructor(gaps: readonly Gap[], keptUs: number) {
@@ -52,13 +52,13 @@ export class ShortTime {
     return fromUs + (into * (untilUs - fromUs)) / this.keptUs;
   }
 
-  /** Returns true if a time lies within a gap. */
+  /** Returns true if a time lies within one of the idle periods that the axis compresses. */
   isIdle(us: number): boolean {
     const gap = this.gaps[lowerBound(this.fromUs, us) - 1];
     return gap !== undefined && us < gap.untilUs;
   }
 
-  /** Returns the gaps that overlap an interval. */
+  /** Returns the compressed idle periods that overlap a time interval. */
   during({ fromUs, untilUs }: Gap): readonly Gap[] {
     const first = Math.max(0, lowerBound(this.fromUs, fromUs) - 1);
     return this.gaps

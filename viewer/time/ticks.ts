@@ -7,11 +7,11 @@ export interface Ticks {
   readonly majors: readonly number[];
   /** The unlabelled ticks. */
   readonly minors: readonly number[];
-  /** The times at which shortened gaps end. */
+  /** The times, in µs, at which activity resumes after an idle period that the axis compresses. */
   readonly afterGaps: readonly number[];
 }
 
-/** Returns ticks for a window, with at least `labelPx` pixels per label. */
+/** Returns the axis ticks for a visible time range, with at least `labelPx` pixels per label. */
 export function ticksOf(window: TimeWindow, width: number, labelPx: number): Ticks {
   const stepUs = niceStep((lengthOf(window) * labelPx) / Math.max(1, width));
   const minorUs = Math.max(1, stepUs / 5);

@@ -4,17 +4,17 @@ import type { ShortTime } from './short-time.ts';
 export interface TimeWindow {
   readonly fromUs: number;
   readonly untilUs: number;
-  /** The axis, if it shortens idle gaps. By default the axis is to scale. */
+  /** Set if the time axis compresses idle periods. If undefined, the axis is to scale. */
   readonly short?: ShortTime;
 }
 
-/** The length of the shortest window, in µs. */
+/** The shortest time range that the user can zoom in to, in µs. */
 export const SHORTEST_US = 10;
 
 /** The margin before the first event and after the last, as a share of the run's length. */
 const MARGIN = 0.02;
 
-/** Returns a window that shows a whole run with a margin. */
+/** Returns a time window that shows a whole run, with a margin at both ends. */
 export function wholeOf(endUs: number, short?: ShortTime): TimeWindow {
   const length = short?.placeOf(endUs) ?? endUs;
   const margin = Math.max(SHORTEST_US / 2, length * MARGIN);
@@ -22,7 +22,7 @@ export function wholeOf(endUs: number, short?: ShortTime): TimeWindow {
   return short === undefined ? whole : { ...whole, short };
 }
 
-/** Returns a window that is centred on a time and has the given length on the axis. */
+/** Returns a time window of the given `length` that is centred on `momentUs`. */
 export function around(momentUs: number, length: number, bounds: TimeWindow): TimeWindow {
   const place = placeOf(momentUs, bounds);
   return placed(place - length / 2, place + length / 2, bounds);
@@ -42,17 +42,20 @@ export function zoomed(
   return placed(from, from + length, bounds);
 }
 
-/** Moves a window by a distance on the axis, without leaving the bounds. */
+/** Shifts a time window by the distance `by` along its axis, but not beyond `bounds`. */
 export function panned(window: TimeWindow, by: number, bounds: TimeWindow): TimeWindow {
   return placed(placeOf(window.fromUs, bounds) + by, placeOf(window.untilUs, bounds) + by, bounds);
 }
 
-/** Moves a window inside the bounds, and enforces the minimum and maximum length. */
+/**
+ * Returns a time window that is shifted and resized as needed to fit inside `bounds`. Its length is
+ * at least {@link SHORTEST_US}.
+ */
 export function within({ fromUs, untilUs }: TimeWindow, bounds: TimeWindow): TimeWindow {
   return placed(placeOf(fromUs, bounds), placeOf(untilUs, bounds), bounds);
 }
 
-/** Returns the window between two positions on the axis, moved inside the bounds. */
+/** Returns the time window between two axis positions, shifted as needed to fit inside `bounds`. */
 function placed(from: number, until: number, bounds: TimeWindow): TimeWindow {
   const longest = lengthOf(bounds);
   const length = clamp(until - from, Math.min(SHORTEST_US, longest), longest);
@@ -66,17 +69,21 @@ export function clamp(value: number, low: number, high: number): number {
   return Math.min(Math.max(value, low), high);
 }
 
-/** Returns the position of a time on a window's axis. */
+/**
+ * Converts a time to a position on the axis. The two differ only if idle periods are compressed.
+ */
 export function placeOf(us: number, { short }: TimeWindow): number {
   return short === undefined ? us : short.placeOf(us);
 }
 
-/** Returns the time at a position on a window's axis. */
+/**
+ * Converts a position on the axis to a time. The two differ only if idle periods are compressed.
+ */
 export function momentAt(place: number, { short }: TimeWindow): number {
   return short === undefined ? place : short.momentAt(place);
 }
 
-/** Returns the length of a window on its axis, on which idle gaps may be shortened. */
+/** Returns the length of a time window in µs, counting idle periods at their compressed length. */
 export function lengthOf(window: TimeWindow): number {
   return placeOf(window.untilUs, window) - placeOf(window.fromUs, window);
 }

@@ -4,7 +4,7 @@ import { groupBy } from '../../../report/lists.ts';
 
 export interface PlacedVertex extends GraphVertex {
   readonly column: number;
-  /** The row, which may be fractional so that short columns are centred. */
+  /** The vertex's row. It may be fractional, to centre a column that has few vertices. */
   readonly row: number;
 }
 
@@ -37,9 +37,10 @@ export function placeGraph({ vertices, edges }: Graph): PlacedGraph {
 }
 
 /**
- * Places each item one column after its parent. If the tree has more than `maxColumns` levels, some
- * are left out, and an edge that skips levels is labelled with their number.
- * @param marked the IDs of items whose levels should be kept
+ * Lays out a tree from left to right, with one column per level. If the tree has more than
+ * `maxColumns` levels, some are omitted, and each edge across omitted levels says how many it
+ * skips.
+ * @param marked the IDs of highlighted items, whose levels should not be omitted
  */
 export function placeTree(
   { items }: Tree,

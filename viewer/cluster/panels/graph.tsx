@@ -6,13 +6,13 @@ import { placeGraph, placeTree, type PlacedGraph, type PlacedVertex } from './gr
 import { Empty, OutlinePanel } from './lists.tsx';
 import { markClass, type PanelProps } from './panel-props.ts';
 
-/** The narrowest column of a tree, in px. */
+/** The minimum width of one level of a tree that is drawn from left to right, in px. */
 const MIN_COLUMN = 80;
-/** The number of levels of a tree that fit below each other. */
+/** The maximum number of levels that are shown if a tree is drawn from top to bottom. */
 const MAX_LEVELS = 11;
 /** The space around the vertices, for edges that curve around them. */
 const PADDING = 12;
-/** The smallest space between two levels in which edges can be told apart, in px. */
+/** The minimum gap between two levels of a graph, in px. Edges blur together in a smaller gap. */
 const MIN_GAP = 30;
 /** A graph can be drawn from top to bottom if no level has more vertices than this. */
 const MAX_ACROSS = 4;
@@ -40,7 +40,7 @@ export function TreePanel(props: PanelProps<Tree>): VNode {
 interface Geometry {
   /** True if the levels run from top to bottom, so that `x` and `y` are swapped on screen. */
   readonly isVertical: boolean;
-  /** True if a vertex has its label and its detail on one line. */
+  /** True if each vertex shows its label and its detail text on one line instead of two. */
   readonly isOneLine: boolean;
   boxOf(vertex: PlacedVertex): Box;
 }
@@ -145,7 +145,7 @@ function curve(
   const arrow = (x: number, y: number, dx: number): string => `M${x} ${y}l${dx} -4v8Z`;
   const [y1, y2] = [from.y + from.height / 2, to.y + to.height / 2];
   if (y1 === y2 && all.some(({ x, y }) => y === from.y && x > from.x && x < to.x)) {
-    // The edge passes next to the vertices that are in its way.
+    // Another vertex lies between the edge's two ends, so route the edge around that vertex.
     const [x1, x2, y] = [from.x + from.width / 2, to.x + to.width / 2, from.y - 12];
     const line = `M${x1} ${from.y}Q${x1} ${y} ${x1 + 12} ${y}H${x2 - 8}Q${x2} ${y} ${x2} ${y + 6}`;
     return { line, head: `M${x2} ${to.y}l-4 -7h8Z`, x: (x1 + x2) / 2, y };

@@ -11,7 +11,9 @@ const BAR = 20;
 const AXIS = 24;
 const FONT_PX = 12;
 
-/** Draws bars and marks on a time axis. Each row's label is above its bars. */
+/**
+ * Draws rows of time intervals, such as leases, as bars on a time axis with a label above each row.
+ */
 export function IntervalsPanel(props: PanelProps<TimeIntervals>): VNode {
   const { content, highlights, width, nowMs, named } = props;
   const { rows, rangeMs } = currentPartOf(content, nowMs);
@@ -75,7 +77,7 @@ interface RowProps extends Pick<PanelProps<unknown>, 'nowMs' | 'width' | 'named'
 }
 
 function Row({ row: { id, bars = [], marks = [] }, xOf, nowMs, width, named }: RowProps): VNode {
-  /** Returns a label to the right of an interval, or to its left if there is no room. */
+  /** Returns an SVG label to the right of an interval's bar, or to its left if there is no room. */
   const beside = (from: number, until: number, text: string): VNode => {
     const fitsRight = until + 8 + textWidth(text, FONT_PX) <= width;
     const x = fitsRight ? until + 8 : Math.max(from - 8, textWidth(text, FONT_PX));
@@ -123,9 +125,9 @@ function Row({ row: { id, bars = [], marks = [] }, xOf, nowMs, width, named }: R
 }
 
 /**
- * Returns the content to draw at `nowMs`. A panel's time range is updated only at events, so the
- * cursor can move past it while the run is idle. In that case, this drops the range and keeps only
- * the rows whose bars move with the cursor, so that those bars stay visible.
+ * Returns the rows and time range to draw at `nowMs`. The system updates the range only at events,
+ * so playback can move past its end while the run is idle. In that case, the result has no fixed
+ * range and contains only the rows whose bars follow the current time.
  */
 function currentPartOf(content: TimeIntervals, nowMs: number): TimeIntervals {
   const moving = content.rows.filter(({ bars = [] }) => bars.some(({ isRelative }) => isRelative));
@@ -138,7 +140,7 @@ function extentOf({ fromMs, untilMs, isRelative }: IntervalBar, nowMs: number): 
   return [fromMs, untilMs ?? Math.max(fromMs, nowMs)];
 }
 
-/** Returns a range that contains all bars, all marks and the current time, with a margin. */
+/** Returns the [start, end] of a time axis, in ms, that fits `nowMs` and everything in `rows`. */
 function rangeOf(rows: readonly IntervalRow[], nowMs: number): [number, number] {
   const times = rows.flatMap(({ bars = [], marks = [] }) => [
     ...bars.flatMap((bar) => extentOf(bar, nowMs)),

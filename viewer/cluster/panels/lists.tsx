@@ -1,4 +1,7 @@
-/** The panels that are laid out as HTML: quorum counters, tables, outlines and shard owners. */
+/**
+ * The state panels that use HTML instead of SVG: quorum counters, tables, outlines and shard
+ * owners.
+ */
 import type { VNode } from 'preact';
 import type {
   DataCell,

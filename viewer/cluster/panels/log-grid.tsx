@@ -9,7 +9,7 @@ const HEADER = 22;
 const GAP = 7;
 const MIN_COLUMNS = 4;
 
-/** The columns of a log grid, and the sizes of its cells in px. */
+/** The layout of the grid that compares the replicas' logs, with one column per log index. */
 interface Grid {
   /** The log index of each column. */
   readonly columns: readonly number[];
@@ -19,7 +19,7 @@ interface Grid {
   readonly xOf: (index: number) => number;
 }
 
-/** Chooses the columns that fit. If there are too many, the first ones are omitted. */
+/** Lays out the grid of log entries. If the logs are too long to fit, the oldest are omitted. */
 function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid {
   const cells = rows.flatMap((row) => row.cells);
   const left = Math.max(24, ...rows.map(({ id }) => textWidth(named(id), 17))) + 14;
@@ -40,7 +40,7 @@ function gridOf({ content: { rows }, width, named }: PanelProps<LogGrid>): Grid 
   };
 }
 
-/** Draws one row of boxes per replica. */
+/** Draws the replicas' logs as a grid, with one row per replica and one box per log entry. */
 export function LogPanel(props: PanelProps<LogGrid>): VNode {
   const { content, highlights, width, named, isDown } = props;
   const { rows } = content;
@@ -120,7 +120,7 @@ function Cell({ grid: { step, rowStep, fontPx, xOf }, row, index }: CellProps): 
   );
 }
 
-/** Returns the rectangles, in rows and log indexes, that cover the cells of a highlight. */
+/** Returns the rectangles to draw around highlighted log entries, in rows and log indexes. */
 function outlinesOf(
   { ids, indexes }: PanelHighlight,
   rows: readonly LogRow[],

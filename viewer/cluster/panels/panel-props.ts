@@ -1,9 +1,9 @@
 import type { PanelHighlight } from '../../../harness/live/lesson.ts';
 
-/** The properties of a component that draws one kind of panel. */
+/** The props of a component that draws one view of the system's state, such as a log or a table. */
 export interface PanelProps<Content> {
   readonly content: Content;
-  /** The highlights that refer to this panel. */
+  /** The items of this view, such as log entries, that the current lesson step points out. */
   readonly highlights: readonly PanelHighlight[];
   /** The available width, in px. */
   readonly width: number;
@@ -14,7 +14,7 @@ export interface PanelProps<Content> {
   readonly isDown: (id: string) => boolean;
 }
 
-/** Returns the CSS class for an item: ` marked` if a highlight names it, and otherwise `''`. */
+/** Returns the CSS class ` marked` if a lesson highlights the item with this `id`, or else `''`. */
 export function markClass(highlights: readonly PanelHighlight[], id: string): string {
   return highlights.some(({ ids }) => ids?.includes(id)) ? ' marked' : '';
 }

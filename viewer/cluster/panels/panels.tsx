@@ -21,7 +21,7 @@ const COMPONENTS: Readonly<Record<PanelKind, (props: PanelProps<never>) => VNode
   graph: GraphPanel,
 };
 
-/** The system's panels, with their contents at the cursor. */
+/** Draws the system's views of its state, such as logs and tables, at the current playback time. */
 export function Panels({ player }: { readonly player: Player }): VNode {
   useStore(player.store, 'revision');
   const { panels, isSampled } = player.scene.cluster;
@@ -55,13 +55,15 @@ function Panel({
     .map(({ id }) => id)
     .filter((id) => scene.statusAfter(id, record) === 'down');
   useEffect(() => {
-    // Scroll only the list of panels. `scrollIntoView` would also scroll a page around the frame.
+    // Scroll only the list of state panels. If the viewer is embedded in an iframe,
+    // `scrollIntoView` would also scroll the outer page.
     const section = body.current!.parentElement!;
     const list = section.parentElement!;
     const hidden = section.getBoundingClientRect().bottom - list.getBoundingClientRect().bottom;
     if (highlights.length > 0 && hidden > 0) list.scrollTop += hidden + 8;
   }, [emphasis, width]);
-  // Only the intervals panel changes between events.
+  // Only a panel of time intervals depends on the clock. Give the others a constant time, so that
+  // they are not redrawn between events.
   const nowMs = kind === 'intervals' ? player.cursorUs / 1000 : 0;
   const drawn = useMemo(() => {
     if (content === undefined || width === 0) return <Empty />;
