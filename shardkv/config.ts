@@ -12,7 +12,7 @@ export interface ShardConfig {
   readonly num: ConfigNum;
   /** The group that owns each shard, by shard number. */
   readonly shards: readonly Gid[];
-  /** The servers of each group, in the same order as in their own peer lists. */
+  /** The server addresses of each group, in the same order as in that group's Raft peer list. */
   readonly groups: Readonly<Record<Gid, readonly string[]>>;
 }
 
@@ -27,7 +27,7 @@ export class InvalidConfig extends RangeError {
   override readonly name = 'InvalidConfig';
 }
 
-/** Returns a key's shard, computed from the hash of its bytes like the course's `Key2Shard`. */
+/** Returns a key's shard. It hashes the key's bytes, like `Key2Shard` in the MIT 6.5840 labs. */
 export function shardOf(key: string, shards: number): number {
   return fnv1a(key) % shards;
 }
@@ -74,7 +74,7 @@ export function checkConfig(config: ShardConfig): void {
   }
 }
 
-/** Serialises a configuration for the store. Equal configurations give equal strings. */
+/** Serialises a configuration to JSON for storage. Equal configurations give equal strings. */
 export function configText({ num, shards, groups }: ShardConfig): string {
   // Integer keys are serialised in ascending order, regardless of insertion order.
   return JSON.stringify({ num, shards, groups: { ...groups } });

@@ -30,13 +30,13 @@ export interface WrongGroup {
  */
 export interface OldConfig {
   readonly err: 'ErrOldConfig';
-  /** The newest configuration number that the shard has seen. */
+  /** The newest configuration number that the group has seen for this shard. */
   readonly num: ConfigNum;
 }
 
 export interface FreezeArgs {
   readonly shard: number;
-  /** Number of the configuration that moves the shard. */
+  /** The number of the configuration that assigns the shard to its new owner. */
   readonly num: ConfigNum;
 }
 
@@ -54,7 +54,7 @@ export type FreezeReply =
 
 export interface InstallArgs {
   readonly shard: number;
-  /** The shard's state, or one {@link part} of it. */
+  /** The shard's serialised data, or one piece of that data if {@link part} is set. */
   readonly state: string;
   readonly num: ConfigNum;
   /** Set if the state is too large for one log entry and is sent in several pieces. */
@@ -79,10 +79,13 @@ export interface DeleteArgs {
 
 export type DeleteReply = { readonly err: 'OK' } | OldConfig | WrongGroup;
 
-/** The error replies that a server may send for any request. */
+/**
+ * The errors that a group's server may return for any request: not the leader, or request too
+ * large.
+ */
 export type Refused = WrongLeader | TooLarge;
 
-/** The state of a shard at a group. */
+/** One group's state for one shard, as exposed to invariant checks and to the viewer. */
 export interface ShardView {
   readonly status: 'serving' | 'frozen' | 'absent';
   /** The largest configuration number that the group has seen for this shard, or 0 if none. */
@@ -95,7 +98,8 @@ export interface ShardView {
 }
 
 /**
- * A live view of a group's shards on one server. After a crash, it keeps showing the last state.
+ * A live view of a group's shards on one server. If the server crashes, the view keeps the state
+ * from just before the crash.
  */
 export interface GroupView {
   /** Incremented whenever a shard's status or configuration number changes. */
@@ -129,15 +133,17 @@ export interface ShardGroupHost extends ReplicatedKvHost {
   readonly shards: number;
   /** The shards that the group owns in the first configuration. */
   readonly owned: readonly number[];
-  /** The nodes that store the configurations, for groups that query them directly. */
+  /**
+   * The addresses of the servers that store the configurations, for groups that read them directly.
+   */
   readonly store?: readonly string[];
 }
 
 export interface MakeShardGroup {
   (env: Env, host: ShardGroupHost): ShardGroup;
   /**
-   * True if the server creates no promises as long as its Raft and its replicated state machine
-   * create none. The simulator can run such a server many times faster.
+   * True if the server's own code never creates promises. If its Raft and its replicated state
+   * machine do not either, the simulator can run the server many times faster.
    */
   readonly isSynchronous?: boolean;
 }
@@ -148,11 +154,16 @@ export interface Tried<R> {
   readonly reply: R | undefined;
   /** Number of requests sent. */
   readonly sent: number;
-  /** Number of failed requests that may have been executed, or may still be. */
+  /**
+   * The number of attempts that failed with an unknown outcome. Each may have been executed, or may
+   * still be executed later.
+   */
   readonly failed: number;
 }
 
-/** Called after each failed request with the number sent so far. Returns true to stop retrying. */
+/**
+ * Called after each failed attempt, with the number of attempts so far. Returns true to give up.
+ */
 export type GivesUp = (sent: number) => boolean;
 
 /** A client of one group. It finds the leader and counts the attempts whose outcome is unknown. */
@@ -183,7 +194,7 @@ export type ChangeResult =
        */
       readonly isUntold?: boolean;
     }
-  /** Nothing was changed, because the requested configuration's number is not available. */
+  /** Nothing was changed, because the requested configuration's number is not the next free one. */
   | { readonly err: 'ErrTaken'; readonly reason: string }
   /**
    * It is unknown whether the requested configuration ever took effect, because a later
@@ -212,8 +223,9 @@ export interface ShardCtrler {
    */
   queryNext?(): Promise<ShardConfig | undefined>;
   /**
-   * Moves shards until `config` is the current configuration. Its number must be the next one.
-   * Returns once any controller has completed the change, or once it can never complete.
+   * Moves shards until `config` is the current configuration. `config.num` must be one more than
+   * the current number. Returns once any controller has completed the change, or once the change
+   * can never complete.
    * @throws InvalidConfig if the configuration is malformed
    */
   changeConfigTo(config: ShardConfig): Promise<ChangeResult>;

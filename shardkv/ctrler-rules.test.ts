@@ -23,7 +23,8 @@ describe('a configuration that a controller wants to install', () => {
     { what: 'may be stored as the next one', store: both(config(2), config(2)), claim: 'free' },
     { what: 'is already the next one', store: both(config(2), wanted), claim: 'posted' },
     { what: 'is already the current one', store: both(wanted, wanted), claim: 'in force' },
-    // The controller reads `next` before `current`, so `next` can be the older of the two.
+    // The controller reads the key `next` before the key `current`. If a change completes between
+    // the two reads, it sees a `next` that is older than `current`.
     { what: 'became current between two reads', store: both(wanted, config(2)), claim: 'in force' },
   ])('$what', ({ store, claim }) => {
     expect(ctrlerRules.claim(wanted, store, false)).toBe(claim);
@@ -45,7 +46,8 @@ describe('a configuration that a controller wants to install', () => {
     const later = both(config(5), config(5));
 
     expect(ctrlerRules.claim(wanted, later, true)).toEqual({ err: 'ErrMaybe' });
-    // A different configuration 3 is current, so the put of `wanted` has certainly failed.
+    // The current configuration has number 3 but is not `wanted`. The controller's earlier put of
+    // `wanted`, which also has number 3, must therefore have failed.
     const other = both(config(3, 2), config(3, 2));
     expect(ctrlerRules.claim(wanted, other, true)).toMatchObject({ err: 'ErrTaken' });
   });

@@ -2,11 +2,14 @@ import type { GetReply } from '../kvsrv/index.ts';
 import { configText, parseConfig, type ShardConfig } from './config.ts';
 import type { ChangeResult } from './contract.ts';
 
-/** A configuration as read from the store. */
+/** A configuration, as read from the key/value service in which the controller keeps its state. */
 export interface Stored {
   /** Undefined if no configuration has been stored yet. */
   readonly config: ShardConfig | undefined;
-  /** The version of the store's key, needed for the put that replaces it. */
+  /**
+   * The version of the key/value entry (`config/current` or `config/next`) that held this
+   * configuration. A conditional put must pass this version to overwrite the entry.
+   */
   readonly version: number;
 }
 
@@ -16,9 +19,13 @@ export interface StoredConfigs {
   readonly next: Stored;
 }
 
-/** Whether a controller can claim the number of the configuration that it wants to install. */
+/**
+ * The result of a controller's attempt to reserve a configuration number for a new configuration.
+ */
 export type Claim =
-  /** The number is free, so the controller should store its configuration as the next one. */
+  /**
+   * No configuration has this number yet, so the controller should store its own as the next one.
+   */
   | 'free'
   /** The configuration that the controller wants to install is already stored as the next one. */
   | 'posted'
@@ -42,7 +49,8 @@ export interface CtrlerRules {
    */
   isSuperseded(num: number, seen: number): boolean;
   /**
-   * Returns true if `config`, whose shards have all moved, may replace the current configuration.
+   * Returns true if the controller may store `config` as the current configuration. Called after
+   * all shards have moved to their owners in `config`.
    */
   mayReplace(current: ShardConfig | undefined, config: ShardConfig): boolean;
 }
@@ -76,8 +84,8 @@ export const ctrlerRules: CtrlerRules = {
   unfinished: ({ current, next }) =>
     (next.config?.num ?? 0) > (current.config?.num ?? 0) ? next.config : undefined,
 
-  // A change starts only after the previous one is complete. So if a group has seen a later number,
-  // another controller has already completed change `num`.
+  // A configuration change starts only after the previous one is complete. So if a group has seen a
+  // number above `num`, another controller has already completed the change to configuration `num`.
   isSuperseded: (num, seen) => seen > num,
 
   // A delayed controller must not roll the configuration back.
@@ -92,7 +100,7 @@ function taken(reason: string): Claim {
   return { err: 'ErrTaken', reason };
 }
 
-/** Parses the store's reply to a get. */
+/** Parses the configuration in the key/value service's reply to a get. */
 export function storedIn({ value, version }: Pick<GetReply, 'value' | 'version'>): Stored {
   return { config: version === 0 ? undefined : parseConfig(value), version };
 }

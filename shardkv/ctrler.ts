@@ -21,7 +21,10 @@ import {
 import { knownGroups } from './known-groups.ts';
 import { type Move, movesBetween } from './rebalance.ts';
 
-/** The keys of the current and the next configuration. A controller has no other state. */
+/**
+ * The keys under which the controller stores the current and the next configuration in the
+ * key/value service. A controller has no other state.
+ */
 const CURRENT = 'config/current';
 const NEXT = 'config/next';
 
@@ -31,7 +34,7 @@ const NEXT = 'config/next';
  */
 const ROUNDS = 4;
 
-/** How often `query` polls the store while no configuration exists yet, in ms. */
+/** How often `query` polls for the first configuration while none exists yet, in ms. */
 const WAIT_MS = 50;
 
 /**
@@ -40,11 +43,11 @@ const WAIT_MS = 50;
  */
 const PIECE_LENGTH = 131_072;
 
-/** The steps of moving a shard. Each is idempotent. */
+/** The steps of moving a shard from one group to another. Each step is idempotent. */
 export interface Steps {
   /**
-   * Stops the source from serving the shard. Returns its state, or undefined if it has already
-   * moved.
+   * Tells the shard's old owner to stop serving it. Returns the shard's data, or undefined if the
+   * shard has already moved.
    */
   freeze(move: Move): Promise<string | undefined>;
   install(move: Move, state: string): Promise<void>;
@@ -72,7 +75,9 @@ export const ctrlerPorts: CtrlerPorts = {
   },
 };
 
-/** Thrown when another controller has finished the configuration that this one is working on. */
+/**
+ * Thrown when another controller has completed the configuration change that this one is making.
+ */
 class Superseded extends Error {}
 
 class Controller implements ShardCtrler {
@@ -145,8 +150,8 @@ class Controller implements ShardCtrler {
         await this.complete(both.current.config, config);
         return { err: 'OK' };
       }
-      // The put failed or its outcome is unknown. The next iteration reads the store again, to find
-      // out whose configuration was stored under this number.
+      // The put of the next configuration failed, or its outcome is unknown. The next iteration
+      // reads the key again, to find out which controller's configuration was stored.
       isMaybe ||= outcome === 'ErrMaybe';
     }
   }
@@ -174,7 +179,8 @@ class Controller implements ShardCtrler {
     for (;;) {
       const current = await this.read(CURRENT);
       if (!this.rules.mayReplace(current.config, config)) return;
-      // If the put fails, the key may have changed since it was read, so read it again.
+      // If this conditional put fails, another controller may have written the key. The loop then
+      // reads the key again.
       if ((await this.store.put(CURRENT, configText(config), current.version)) === 'OK') return;
     }
   }
@@ -183,13 +189,16 @@ class Controller implements ShardCtrler {
     const { num } = config;
     const source = ({ from }: Move) => this.groups(from, before.groups[from]!);
     const destination = ({ to }: Move) => this.groups(to, config.groups[to]!);
-    const moveError = ({ shard, from, to }: Move, step: string, kind: string): Error =>
+    const moveError = ({ shard, from, to }: Move, step: 'freezeShard' | 'deleteShard'): Error =>
       withKind(
         new Error(
           `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
             `${num}: group ${from} replied ErrWrongGroup to ${step}`,
         ),
-        `configuration ${num}: ${kind} shard ${shard}, which is to go from ${from} to ${to}`,
+        // Saved failures are matched by this text, so it must not change.
+        `configuration ${num}: the source has ` +
+          `${step === 'freezeShard' ? 'never had' : 'not frozen'} shard ${shard}, ` +
+          `which is to go from ${from} to ${to}`,
       );
     return {
       freeze: async (move) => {
@@ -199,8 +208,7 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, servers, (givesUp) =>
           group.freezeShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup')
-          throw moveError(move, 'freezeShard', 'the source has never had');
+        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'freezeShard');
         return reply.err === 'OK' ? reply.state : undefined;
       },
       install: async (move, state) => {
@@ -218,8 +226,7 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, before.groups[from]!.length, (givesUp) =>
           group.deleteShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup')
-          throw moveError(move, 'deleteShard', 'the source has not frozen');
+        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'deleteShard');
       },
     };
   }
@@ -246,7 +253,10 @@ class Controller implements ShardCtrler {
     }
   }
 
-  /** Throws InvalidConfig if there is no current configuration, or if the shard counts differ. */
+  /**
+   * Throws InvalidConfig if there is no current configuration, or if the new configuration has a
+   * different number of shards than the current one.
+   */
   private checkSuccessor(current: ShardConfig | undefined, { num, shards }: ShardConfig): void {
     if (current?.shards.length === shards.length) return;
     const prefix = `configuration ${num}: `;
@@ -283,7 +293,11 @@ class Controller implements ShardCtrler {
   }
 }
 
-/** Builds the lab 5 controller. `rules` makes its decisions, and `ports` orders its shard moves. */
+/**
+ * Builds the shard controller of lab 5.
+ * @param rules the protocol decisions, such as whether a configuration number is still free
+ * @param ports the functions that run the freeze, install and delete steps of each shard move
+ */
 export function shardCtrler(rules: CtrlerRules, ports: CtrlerPorts): MakeShardCtrler {
   return (env, store, groups) => new Controller(env, store, groups, { rules, ports });
 }

@@ -5,7 +5,9 @@ import { type Peer, World } from '../sim/index.ts';
 import type { GroupClerk, Tried } from './contract.ts';
 import { groupClerk, groupClerkPorts, makeGroupClerk } from './group-clerk.ts';
 
-/** Returns a server's reply to the n-th request overall. Undefined means a timeout. */
+/**
+ * Returns `server`'s reply to the n-th request that the clerk sends, or undefined for a timeout.
+ */
 type ReplyScript = (n: number, server: number) => unknown;
 
 interface Request {
@@ -54,7 +56,9 @@ const wrongLeader = (more: Partial<WrongLeader> = {}): WrongLeader => ({
 const ok = { err: 'OK' };
 const silence = undefined;
 
-/** Returns the given replies in order, then repeats the last one forever. */
+/**
+ * Returns a script that gives the listed replies in order, and then repeats the last one forever.
+ */
 const inTurn =
   (...replies: readonly unknown[]): ReplyScript =>
   (n) =>

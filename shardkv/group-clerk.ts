@@ -9,7 +9,9 @@ import { CommandTooLarge } from '../raft/index.ts';
 import type { Env, Peer } from '../sim/index.ts';
 import type { GivesUp, GroupClerk, MakeGroupClerk, Refused, Tried } from './contract.ts';
 
-/** The clerk tries another server after this many ms, because a slow one may be partitioned. */
+/**
+ * The RPC timeout, in ms. The clerk then tries another server, since this one may be partitioned.
+ */
 const CALL_TIMEOUT_MS = 1000;
 
 /** The RPC methods of a group. */
@@ -19,7 +21,10 @@ type Method = keyof GroupClerk;
 export interface GroupClerkPorts {
   /** Sends a request. Resolves with undefined if no reply arrives in time. */
   call(server: Peer, method: Method, args: unknown): Promise<unknown>;
-  /** Waits after a round in which no server was the leader. `rounds` starts at 1. */
+  /**
+   * Waits after the clerk has tried every server without finding the leader. `rounds` is the number
+   * of such passes so far, starting at 1.
+   */
   pause(env: Env, rounds: number): Promise<void>;
 }
 

@@ -28,9 +28,9 @@ export interface InitialShards {
 }
 
 /**
- * A group's state machine: one versioned map per shard, fenced by configuration numbers. Whether
- * the group serves a shard is decided here, when the request is applied. An earlier check would be
- * unsafe, because the shard could be frozen before the request commits.
+ * A group's state machine: one versioned key/value map per shard, fenced by configuration numbers.
+ * It checks whether the group serves a shard when it applies a request. Checking when the request
+ * arrives would be unsafe, because the shard could be frozen before the request commits.
  */
 export class GroupMachine implements StateMachine, GroupView {
   changes = 0;

@@ -4,13 +4,16 @@ import type { DeleteReply, FreezeReply, InstallReply, ShardView } from './contra
 
 /** A group's state for one shard. */
 export interface Shard extends ShardView {
-  /** The shard's keys. Empty while the shard is absent. */
+  /** The shard's keys and values. Empty if this group does not hold the shard. */
   readonly entries: Map<string, Entry>;
-  /** The pieces received so far, while the shard is being installed here. */
+  /** The pieces received so far, while a large shard is being transferred to this group. */
   readonly arriving?: Arriving;
 }
 
-/** The first pieces of an incoming shard, and the number of the configuration that moves it. */
+/**
+ * The pieces of a large shard that have arrived so far, and the number of the configuration that
+ * assigns the shard to this group.
+ */
 export interface Arriving {
   readonly num: ConfigNum;
   readonly pieces: readonly string[];
@@ -47,14 +50,15 @@ type Row = readonly [
   status: Shard['status'],
   num: ConfigNum,
   state: string,
-  // The pieces received so far. Present only while the shard is being installed.
+  // The pieces of a large shard that have arrived so far. Present only during its transfer.
   ...arriving: Arriving[],
 ];
 
 export const groupRules: GroupRules = {
   ...serverRules,
 
-  // A frozen shard is moving. A write accepted here would be missing at its destination.
+  // Do not serve a frozen shard. Its data is being copied to another group, which would miss any
+  // write that this group still accepted.
   mayServe: ({ status }) => status === 'serving',
 
   // Compare `num` with the shard's own configuration number, and not with one for the whole group,
@@ -73,7 +77,8 @@ export const groupRules: GroupRules = {
     return num === seen ? 'done' : 'OK';
   },
 
-  // Only delete a shard that was frozen for this configuration. Any other may be the only copy.
+  // Delete a shard only if it was frozen for configuration `num`. Otherwise this group may hold the
+  // only copy of the data.
   judgeDelete({ status, num: seen }, num) {
     if (num < seen) return 'ErrOldConfig';
     return num === seen && status !== 'serving' ? 'OK' : 'ErrWrongGroup';
@@ -82,14 +87,14 @@ export const groupRules: GroupRules = {
   // Keep the entries, because this is the only copy until the shard is installed elsewhere.
   frozen: (shard, num) => ({ ...shard, status: 'frozen', num }),
 
-  // Keep the configuration number, in order to reject requests from delayed controllers.
+  // Remember the deleted shard's configuration number, to reject stale requests for that shard.
   deleted: (_shard, num) => ({ status: 'absent', num, entries: new Map() }),
 
   stateOf: ({ entries }) => kvMachineRules.snapshotOf(entries),
   entriesOf: (state) => kvMachineRules.entriesOf(state),
 
-  // Include each shard's status and number. Without them, a restored group would revert to its
-  // initial shards.
+  // Include each shard's status and configuration number in the snapshot. Without them, a restored
+  // group would go back to the shards that it owned in the first configuration.
   snapshotOf: (all) =>
     JSON.stringify(
       all.map(({ status, num, entries, arriving }): Row => {

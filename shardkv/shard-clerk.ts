@@ -11,7 +11,10 @@ export const MAX_VALUE = 65_536;
 /** Number of times to try all servers of a group before rereading the configuration. */
 const ROUNDS = 2;
 
-/** Pause before retrying groups that do not serve the shard, in ms. Moves are usually quick. */
+/**
+ * The pause, in ms, before the clerk retries when no group serves a key's shard. It is short
+ * because a shard usually moves quickly.
+ */
 const PAUSE_MS = 30;
 
 /** The shard clerk's protocol decisions. Tests override one of them to inject a bug. */
@@ -27,14 +30,17 @@ export interface ShardClerkRules extends ClerkRules {
 
 export const shardClerkRules: ShardClerkRules = {
   ...clerkRules,
-  // Keep the earlier count. A put that the old group executed before the freeze has moved with the
-  // shard, so it can cause an ErrVersion at the new group.
+  // Keep counting the uncertain attempts at earlier groups. If the old owner executed the put, the
+  // write has moved with the shard, so a retry at the new owner can fail with ErrVersion.
   carriedOver: (before, here) => before + here,
 };
 
 /** The function that the shard clerk uses to wait between retries. */
 export interface ShardClerkPorts {
-  /** Waits before trying the groups again. `rounds` counts the failed rounds, starting at 1. */
+  /**
+   * Waits before the clerk retries. `rounds` is how often it has tried all of the key's possible
+   * owners without success, starting at 1.
+   */
   pause(env: Env, rounds: number): Promise<void>;
 }
 

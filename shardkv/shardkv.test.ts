@@ -30,7 +30,10 @@ interface Tools {
   readonly clerk: KvClerk;
 }
 
-/** Three groups on `perfectRsm`, a configuration store, and the programs that use them. */
+/**
+ * A test cluster with three shard groups, a configuration store and clients. The groups use
+ * `perfectRsm`, an idealized replicated state machine, instead of Raft.
+ */
 class Cluster {
   readonly world: World;
 
@@ -316,7 +319,7 @@ describe('the controller', () => {
 
 const GROUPS = { 1: serversOf(1), 2: serversOf(2) };
 
-/** Runs a put against scripted groups: first group 1, then group 2. */
+/** Runs one put against two fake groups with scripted replies: first group 1, then group 2. */
 async function putThrough(
   answers: readonly Tried<unknown>[],
   rules = shardClerkRules,
