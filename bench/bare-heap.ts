@@ -56,7 +56,10 @@ export class BareHeap {
   }
 }
 
-/** A linear congruential generator that gives both sides of a comparison the same delays. */
+/**
+ * Generates pseudo-random delays with a linear congruential generator, so that a benchmark and its
+ * baseline use the same sequence.
+ */
 export class Delays {
   private state = 12345;
 

@@ -49,18 +49,18 @@ const generators = {
   append: appendHistory,
 };
 
-/** Generates the history of a case. */
+/** Generates the history that a benchmark case checks. */
 export function generateHistory(each: Case): History {
   const history: History = generators[each.model](each);
   return each.opened === true ? openMaybe(history as VersionedKvOperation[]) : history;
 }
 
-/** Checks the history of a case once. */
+/** Runs the linearizability checker once on the history of a benchmark case. */
 export function checkCase(each: Case, history: History): Outcome {
   return checkOperations(models[each.model]!, history, { maxSteps: MAX_STEPS });
 }
 
-/** Checks the history of a case repeatedly, and returns the result with the median times. */
+/** Checks a benchmark case's history `rounds` times. Returns the verdict and the median times. */
 export async function timeCheck(each: Case, rounds: number): Promise<Outcome & MedianTiming> {
   const history = generateHistory(each);
   const { value, wallMs, cpuMs } = await time(() => checkCase(each, history));
@@ -70,10 +70,10 @@ export async function timeCheck(each: Case, rounds: number): Promise<Outcome & M
   return { verdict, steps, ...(await timeRounds(() => checkCase(each, history), rounds)) };
 }
 
-/** Times a native sort of two timestamps per operation, as a baseline for the checker. */
+/** Times a native sort of `2 * operations` timestamps, as a baseline for the checker's speed. */
 export function timeSort(operations: number, rounds: number): Promise<MedianTiming> {
   const timestamps = new Float64Array(2 * operations);
-  // Multiply by an odd constant to scatter the values.
+  // Fill the array in a scrambled order, by multiplying each index by a large odd constant.
   for (let index = 0; index < timestamps.length; index++) {
     timestamps[index] = Math.imul(index, 0x9e3779b1) >>> 0;
   }

@@ -1,4 +1,6 @@
-/** The benchmark cases for queues, sets, consistency levels and transactions. */
+/**
+ * Benchmarks the checkers for queues, sets, causal and sequential consistency, and transactions.
+ */
 import {
   checkConsistency,
   checkOperations,
@@ -20,7 +22,10 @@ import { callInChild } from './measure.ts';
 import { peakMb } from './peak.ts';
 import type { Cell, Table } from './table.ts';
 
-/** Generates a history, and returns a function that checks it and names the result. */
+/**
+ * Generates a history, and returns a function that checks it. That function returns the verdict, or
+ * for transactions the isolation level that the history satisfies.
+ */
 type LevelCase = (random: RandomSource, size: HistorySize) => () => string;
 
 const SIZES = [10_000, 100_000];
@@ -32,7 +37,10 @@ function registers(level: 'causal' | 'sequential'): LevelCase {
   };
 }
 
-/** @param lag the number of commits that a snapshot may miss; 0 gives strict serializability */
+/**
+ * Returns a benchmark case that checks the isolation level of a generated transaction history.
+ * @param lag the number of commits that a snapshot may miss; 0 gives strict serializability
+ */
 function transactions(write: 'append' | 'w', lag: number): LevelCase {
   return (random, size) => {
     const history = drawTransactions(random, write, size, { lag, detectsConflicts: true, skew: 0 });
@@ -57,7 +65,7 @@ const CASES: Readonly<Record<string, LevelCase>> = {
   'rw-register, serial': transactions('w', 0),
 };
 
-/** Checks a case once. Returns the result, the CPU time in ms and the peak memory in MB. */
+/** Runs one benchmark case. Returns the checker's result, CPU time in ms and peak memory in MB. */
 export function measureLevelCase([name, operations]: readonly [string, number]): Cell[] {
   const check = CASES[name]!(randomSource(1), { operations, clients: 10, keys: 8, pending: 1 });
   const before = process.cpuUsage();
@@ -69,7 +77,9 @@ export function measureLevelCase([name, operations]: readonly [string, number]):
 /** Measures each case in a new process, so that the times include the JIT compiler's work. */
 export function measureLevels(): Table {
   return {
-    title: 'Collections, levels and transactions (10 clients, 1% pending, history in memory)',
+    title:
+      'Checking queues, sets, consistency levels and transactions ' +
+      '(10 clients, 1% of operations never return, history already in memory)',
     columns: ['history', 'operations', 'result', 'CPU ms', 'peak MB'],
     rows: Object.keys(CASES).flatMap((name) =>
       SIZES.map((size) => [

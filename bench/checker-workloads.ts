@@ -4,13 +4,16 @@
  */
 import type { Operation, VersionedKvOperation } from '../porcupine-ts/index.ts';
 
-/** The size of a generated history and the faults in it. */
+/** The size of a history to generate, and the anomalies to put in it. */
 export interface WorkloadOptions {
   readonly operations: number;
   readonly clients: number;
   /** Number of keys in a versioned KV history. Default: 1. */
   readonly keys?: number;
-  /** If true, one read 90% into the history returns a value that is 200 writes old. */
+  /**
+   * If true, the history has one stale read. It comes after 90% of the operations, and returns a
+   * value that is 200 writes old.
+   */
   readonly faulty?: boolean;
   /** Percentage of puts whose reply is lost. Default: 0. */
   readonly maybePercent?: number;
@@ -140,7 +143,9 @@ function closedLoop(
   return history;
 }
 
-/** Marsaglia, "Xorshift RNGs" (2003), 32 bits. */
+/**
+ * Returns a 32-bit generator of random integers below `bound` (Marsaglia, "Xorshift RNGs", 2003).
+ */
 function xorshift(seed: number): (bound: number) => number {
   let state = Math.imul(seed + 1, 0x9e3779b1) | 1;
   return (bound) => {

@@ -53,7 +53,7 @@ function describeCase({ model, operations, clients, faulty, maybePercent, opened
   return parts.join(', ');
 }
 
-/** Checks a case once. Returns the resident memory before the check and at its peak, in MB. */
+/** Checks one history. Returns the resident memory in MB as [before the check, at its peak]. */
 export function measureMemory(each: Case): number[] {
   const history = generateHistory(each);
   const beforeMb = process.memoryUsage.rss() / 1e6;
@@ -65,7 +65,7 @@ async function measureCase(each: Case): Promise<Cell[]> {
   const { operations } = each;
   const rounds = operations >= 1_000_000 ? 5 : 15;
   const { verdict, steps, wallMs, cpuMs } = await timeCheck(each, rounds);
-  // Time the baseline right after the case, so that both see the same machine load.
+  // Time the baseline sort right after the check, so that both run under the same machine load.
   const sort = await timeSort(operations, rounds);
   const ratios = [cpuMs / sort.cpuMs, (cpuMs * 1e6) / (operations * Math.log2(operations))];
   const memory = callInChild(import.meta.url, measureMemory, each);

@@ -1,7 +1,8 @@
 /**
- * Orders the extra scenarios that `faultlab grade` runs, so that known bugs are found as early as
- * possible. It repeatedly picks the scenario whose first seed finds the most new bugs per unit of
- * CPU time. Each lab's pack lists its extra scenarios (`beyond`) in this order.
+ * Computes the best order for the scenarios that `faultlab grade` runs in addition to the course's
+ * tests, so that known bugs are found as early as possible. It repeatedly picks the scenario whose
+ * first seed finds the most new bugs per unit of CPU time. Each lab's `beyond` list uses this
+ * order.
  */
 import { Registry } from '../harness/define/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../harness/grade/grading.ts';

@@ -14,7 +14,10 @@ const FACTORS = [1, 10, 100];
  */
 const WARM_UP_NS = 2e9;
 
-/** The workloads. Each scales its base size by `factor` and resolves to the number of events. */
+/**
+ * The workloads by name. Each runs at `factor` times its base size, and resolves to the number of
+ * events that it simulated.
+ */
 const cases: Readonly<Record<string, (factor: number) => Promise<number>>> = {
   '10 nodes, each calling 5 others': (factor) => callsAmong(10 * factor),
   'Raft, 600 commands in one minute': (factor) => steadyRaft({ operationsPerSecond: 10 * factor }),

@@ -25,7 +25,9 @@ async function runToEnd(world: World): Promise<void> {
   if (world.failure !== undefined) throw new Error(world.failure.message);
 }
 
-/** Runs `events` pops and pushes on a bare heap that always holds `pending` values. */
+/**
+ * The baseline: pops and pushes `events` times on a plain heap that always holds `pending` values.
+ */
 function bareEvents(pending: number, events: number): Promise<number> {
   const heap = new BareHeap(pending + 1);
   const delays = new Delays();
@@ -165,7 +167,10 @@ export const calls: Comparison = {
   baseline: () => barePingPong(nodeHost()),
 };
 
-/** The baseline for RPCs: the same calls on a bare heap, where each event resolves one promise. */
+/**
+ * The baseline for the RPC benchmark. It makes the same calls without the simulator, on a plain
+ * heap in which each event resolves one promise.
+ */
 function barePingPong(host: Host): Promise<number> {
   const heap = new BareHeap(2 * NODES);
   const delays = new Delays();

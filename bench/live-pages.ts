@@ -13,7 +13,7 @@ import type { Cell } from './table.ts';
 
 const QUIET = 'raft/initial-election';
 
-/** The scenarios whose live pages are measured, from small to large. */
+/** The scenarios for measuring pages that rerun the simulation in the browser, smallest first. */
 const CHANGED = [
   ['Raft election', QUIET],
   ['Raft chaos, 5 servers', 'raft/chaos-5'],
@@ -34,8 +34,8 @@ export async function measureLive(browser: Browser, folder: string): Promise<Cel
     const opened = performance.now() - started;
     await page.getByRole('tab', { name: 'Try' }).click();
     const changed = await clicks(page);
-    // Measure dragging only in the scenario without faults, because only there does the crash that
-    // the benchmark adds appear at a known position on the screen.
+    // Measure dragging a fault only in the fault-free scenario. The benchmark adds a crash and
+    // drags it, and other faults would make the crash's position on screen unpredictable.
     const rate = scenario === QUIET ? await dragging(page) : undefined;
     await page.close();
     rows.push([name, opened / 1000, changed, rate]);

@@ -52,31 +52,46 @@ function parsePositiveInteger(text: string): number {
 }
 
 addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import('./kernel.ts'));
-addBenchmark('scenarios', 'time whole runs and tracing', () => import('./scenarios.ts'));
+addBenchmark(
+  'scenarios',
+  'time complete runs with and without tracing',
+  () => import('./scenarios.ts'),
+);
 addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
 addBenchmark('growth', 'time simulations of growing size', () => import('./growth.ts'));
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
 addBenchmark('raft', 'time Raft clusters and the lab 3 tests', () => import('./raft.ts'));
 addBenchmark('shardkv', 'time a cluster of 100 shard groups', () => import('./shardkv.ts'));
-addBenchmark('mapreduce', 'time a 1 TB sort and a word count', () => import('./mapreduce.ts'));
-addBenchmark('sweep', 'measure the overhead of sweeps', () => import('./sweep.ts'));
-addBenchmark('shrink', 'shrink failures of every known bug', () => import('./shrink.ts')).argument(
-  '[count]',
-  'number of failing seeds to shrink per bug',
-  parsePositiveInteger,
-  1,
+addBenchmark(
+  'mapreduce',
+  'time a simulated 1 TB MapReduce sort and a word count',
+  () => import('./mapreduce.ts'),
 );
+addBenchmark('sweep', 'measure the overhead of `faultlab sweep`', () => import('./sweep.ts'));
+addBenchmark(
+  'shrink',
+  'measure how well failures of each known bug are minimized',
+  () => import('./shrink.ts'),
+).argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1);
 addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
   '[filter]',
   'measure only the pages whose name contains this word, such as "history" or "live"',
   '',
 );
-addBenchmark('finds', 'rank scenarios by bugs found', () => import('./finds.ts')).addArgument(
-  new Argument('[labs...]', 'the labs to rank')
+addBenchmark(
+  'finds',
+  'rank scenarios by known bugs found per CPU time',
+  () => import('./finds.ts'),
+).addArgument(
+  new Argument('[labs...]', 'the labs whose scenarios to rank')
     .choices(['1', '2', '3', '4', '5'])
     .default(['1', '2', '3', '4', '5'], 'all labs'),
 );
-addBenchmark('reveals', 'list the bugs that each fault exposes', () => import('./reveals.ts'));
+addBenchmark(
+  'reveals',
+  'list the known bugs that each kind of fault exposes',
+  () => import('./reveals.ts'),
+);
 addBenchmark('mutants', 'check that grading detects mutated code', () => import('./mutants/run.ts'))
   .addArgument(
     new Argument('[subjects...]', 'the code to mutate')

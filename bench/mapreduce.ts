@@ -112,7 +112,7 @@ async function measureWordCount(folder: string): Promise<Cell[][]> {
 export async function run(): Promise<Table[]> {
   return [
     {
-      title: "The 1 TB sorts of the paper's Figure 3, one process per run",
+      title: "The 1 TB sorts of the MapReduce paper's Figure 3, one process per run",
       columns: ['run', ['wall s', 1], ['CPU s', 1], 'events', 'peak MB'],
       rows: Object.entries(SORTS).map(([name, params]) => [
         name,

@@ -21,7 +21,7 @@ export interface ComparisonResult {
   readonly subjectNs: number;
   /** Wall time per operation of the baseline, in ns. */
   readonly baselineNs: number;
-  /** The subject's speed relative to the baseline. 1 is equally fast, and 0.5 is half as fast. */
+  /** The speed of the workload under test relative to the baseline. 0.5 means half as fast. */
   readonly relativeSpeed: number;
 }
 
@@ -66,7 +66,8 @@ export async function compare(
     const { wallMs, value: operations } = await time(workload);
     return (wallMs * 1e6) / operations;
   };
-  // Alternate the order, so that neither workload always inherits the other's garbage.
+  // Alternate which workload runs first, so that the same one does not always pay for collecting
+  // the other's garbage.
   const samples = await repeat(rounds, async (round) =>
     round % 2 === 0
       ? { subject: await nsPerOperation(subject), baseline: await nsPerOperation(baseline) }

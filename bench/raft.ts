@@ -34,7 +34,7 @@ async function measureCluster(name: string, runOnce: () => Promise<Run>): Promis
   ];
 }
 
-/** Times each of the course's lab 3 tests, with a different seed in each round. */
+/** Times each Raft test ported from MIT 6.5840 lab 3, with a different seed in each round. */
 async function measureCourseTests(): Promise<Cell[][]> {
   const tests = courseTests(3);
   const rounds = await repeat(ROUNDS, async (round) => {

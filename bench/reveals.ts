@@ -26,8 +26,9 @@ const bugs = registry.specimens.filter(
 );
 
 /**
- * Returns profiles that add no network or clock faults, for testing one kind of fault. The `limp`
- * fault slows a machine down, so it needs hardware on which work takes time.
+ * Returns simulator settings without background network or clock faults, so that faults of the
+ * given `kind` are tested in isolation. The `limp` fault slows a machine down, so it also needs
+ * simulated hardware on which work takes time.
  */
 function worldSettings(kind: string): object {
   const hardware = kind === 'limp' ? 'server' : 'ideal';
@@ -52,7 +53,8 @@ function faultFreePlans(kind: string): Plan[] {
 }
 
 /**
- * Returns the ids of the bugs that the plans expose. Throws if the reference implementation fails.
+ * Runs each fault plan with each known bug, and returns the IDs of the bugs that were caught.
+ * Throws if the reference implementation fails one of the plans.
  */
 async function findCaughtBugs(plans: readonly Plan[]): Promise<string[]> {
   const caught: string[] = [];

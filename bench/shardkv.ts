@@ -1,4 +1,7 @@
-/** Measures simulating and checking a large lab 5 cluster, and one pass of the lab 5 tests. */
+/**
+ * Measures how long it takes to simulate and check a large sharded key/value cluster, and to run
+ * each test of that service (lab 5) once.
+ */
 import { timeBaselineEventNs } from './kernel.ts';
 import { callInChild, medianBy, time } from './measure.ts';
 import { peakMb } from './peak.ts';
@@ -17,7 +20,7 @@ const PARAMS = {
   forMs: 10_000,
 };
 
-/** The minimum amount of work that a run must do for its measurement to count. */
+/** The benchmark throws if a run completes fewer client operations or shard moves than this. */
 const MIN_OPERATIONS = 50_000;
 const MIN_SHARD_MOVES = 500;
 

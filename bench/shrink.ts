@@ -1,6 +1,7 @@
 /**
- * Measures how small failing plans become when they are shrunk, and how long shrinking takes. Each
- * known bug runs in the first scenario that it lists, in a worker thread as in the CLI.
+ * Measures how small the fault plans of failing runs become when they are minimized (shrunk), and
+ * how long that takes. Each known bug is run in the first scenario that is listed as catching it.
+ * The runs use a worker thread, as the CLI does.
  */
 import { packs } from '../scenarios/catalogue.ts';
 import { Registry } from '../harness/define/registry.ts';
@@ -51,7 +52,7 @@ async function shrinkFailures(
   return samples;
 }
 
-/** Formats the medians before and after shrinking, and the maximum after, such as `6 -> 0 (3)`. */
+/** Formats a plan size as `median before -> median after (maximum after)`, such as `6 -> 0 (3)`. */
 function change(samples: readonly Sample[], count: keyof PlanSize): string {
   const before = median(samples.map(({ shrunk }) => shrunk.before[count]));
   const after = samples.map(({ shrunk }) => shrunk.after[count]);
@@ -73,7 +74,7 @@ function row(name: string, samples: readonly Sample[]): string[] {
   ];
 }
 
-/** Returns true if a failure was shrunk to a size that is easy to read, in a tolerable time. */
+/** Returns true if a failure was shrunk to at most 3 faults and 20 operations within 20 s. */
 function meetsGoal({ shrunk: { after }, wallMs }: Sample): boolean {
   return after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
 }

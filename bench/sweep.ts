@@ -1,6 +1,7 @@
 /**
- * Measures the overhead of sweeps, using whole processes. It compares a one-worker sweep with a
- * plain loop, and a two-worker sweep with two processes that split the seeds.
+ * Measures the overhead of `faultlab sweep`, which runs a scenario with many seeds. It compares a
+ * sweep on one worker with a plain loop, and a sweep on two workers with two separate processes
+ * that each run half of the seeds.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';

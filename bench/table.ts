@@ -1,6 +1,6 @@
 import { alignColumns } from '../report/text/table.ts';
 
-/** A column heading, optionally with the number of decimals to print. The default is 0. */
+/** A column heading, optionally with the number of decimals to print (by default none). */
 export type Column = string | readonly [heading: string, decimals: number];
 
 /** A table cell. Undefined if the column does not apply to the row. */

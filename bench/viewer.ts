@@ -188,7 +188,10 @@ async function measurePages(browser: Browser, folder: string, filter: string): P
   return tables.filter((table) => table.rows.length > 0);
 }
 
-/** Measures the pages whose name contains `filter`. The filter `live` selects the live pages. */
+/**
+ * Measures the pages whose name contains `filter`. The filter `live` selects the pages that rerun
+ * the simulation in the browser.
+ */
 export async function run(filter: string): Promise<Table[]> {
   const names = [...[...CASES, ...HISTORIES].map(([name]) => name), 'live'];
   if (!names.some((name) => name.includes(filter))) {

@@ -1,7 +1,7 @@
 /**
- * Compiles all mutants of a source file into one instrumented source. Each mutation site calls
- * `$choose(id, right, ...wrong)`. The code is therefore built only once, and a run of the original
- * reveals which mutants would have changed that run.
+ * Compiles all mutants of a source file into one instrumented source. Each mutated expression
+ * becomes a call `$choose(id, originalValue, ...mutatedValues)`. The code therefore has to be built
+ * only once, and a run with the original values shows which mutants would have changed that run.
  */
 import { type Node, parseSync, visitorKeys } from 'oxc-parser';
 
@@ -17,8 +17,9 @@ export interface Mutant {
 }
 
 /**
- * The mutations of each comparison operator. `<`, `<=`, `>` and `>=` change only for equal
- * operands. `===` and `!==` change either for a smaller or for a larger left operand.
+ * The replacements for each comparison operator. A mutant of `<`, `<=`, `>` or `>=` differs from
+ * the original only if the operands are equal. A mutant of `===` or `!==` differs only if the left
+ * operand is smaller, or only if it is larger.
  */
 const BOUNDS: Readonly<Record<string, readonly string[]>> = {
   '<': ['<='],

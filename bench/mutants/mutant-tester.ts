@@ -3,14 +3,14 @@ import type { Trial } from './trials.ts';
 /** The outcome of testing a mutant. */
 export type Outcome =
   | { readonly kind: 'caught'; readonly by: Trial; readonly check: string }
-  /** The run was aborted because it took many times the steps of the original code. */
+  /** The mutant's run was aborted, because it took far more steps than the original code needs. */
   | { readonly kind: 'hung' }
   /** The mutated expression had the same value as the original in every run. */
   | { readonly kind: 'unchanged' }
   /** The mutant computed different values, but all checks passed. */
   | { readonly kind: 'survived' };
 
-/** A trial's run with the original, unmutated code. */
+/** The result of running one test and seed (a trial) with the unmutated code. */
 interface OriginalRun {
   readonly trial: Trial;
   readonly events: number;
@@ -50,8 +50,8 @@ export class MutantTester {
   };
 
   /**
-   * Runs a trial with the unmutated code, and records which mutants would have changed the run.
-   * Call this before testing mutants. Throws if the unmutated code fails the trial.
+   * Runs one test and seed with the unmutated code, and records which mutants would have changed
+   * the run. Call this before testing mutants. Throws if the unmutated code fails the test.
    */
   async recordOriginal(trial: Trial): Promise<void> {
     this.differing = new Set();
@@ -64,8 +64,8 @@ export class MutantTester {
   }
 
   /**
-   * Runs the trials that a mutant affects, until one of them detects the mutant.
-   * @param maxEvents no further trial starts once the mutant's runs total this many events
+   * Runs the tests and seeds whose execution a mutant changes, until one of them detects it.
+   * @param maxEvents no further run starts once the mutant's runs total this many events
    */
   async testMutant(mutant: number, maxEvents: number = Infinity): Promise<Outcome> {
     this.mutant = mutant;
@@ -87,7 +87,8 @@ export class MutantTester {
   }
 
   /**
-   * Returns a trial's sort key. Short runs, low seeds and tests that caught other mutants go first.
+   * Returns the sort key that decides which runs a mutant is tested in first. Short runs, low seeds
+   * and tests that have caught other mutants come first.
    */
   private priority({ trial, events }: OriginalRun): number {
     return ((events + 500) * trial.seed) / (1 + (this.catches.get(trial.test) ?? 0));

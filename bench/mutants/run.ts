@@ -19,7 +19,10 @@ interface Options {
   readonly events?: number;
 }
 
-/** Tests the mutants of one subject, and prints the unexplained survivors to stderr. */
+/**
+ * Tests the mutants of one implementation. Prints to stderr each mutant that no test detected,
+ * unless survivors.ts explains why.
+ */
 async function testSubject(subject: string, options: Options): Promise<Outcome[]> {
   const { count, only = [''], all } = options;
   const tester = new MutantTester();

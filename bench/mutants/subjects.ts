@@ -10,7 +10,9 @@ export interface Subject {
    * default nothing is replaced.
    */
   readonly impl?: string;
-  /** Changes that turn the files into another correct design before they are mutated. */
+  /**
+   * Source edits to apply before mutating. They turn the code into a different but correct design.
+   */
   readonly design?: readonly Change[];
 }
 

@@ -21,7 +21,7 @@ export interface Trial {
 
 /**
  * Returns the runs that `faultlab grade --count <count>` would execute. It omits the scenarios that
- * set `once`, because they measure the heap.
+ * measure memory usage, which are those with the `once` flag.
  * @param layers the components under test. If empty, the reference implementation is used.
  */
 export function trialsOf(labs: readonly string[], layers: Layers, count: number): Trial[] {
@@ -42,7 +42,7 @@ export function trialsOf(labs: readonly string[], layers: Layers, count: number)
   });
 }
 
-/** Returns the plan overrides, namely parameters and schedule, with which a test is graded. */
+/** Returns the scenario parameters and the schedule that `faultlab grade` uses for a test. */
 export function overridesOf({ set, schedule }: GradedTest): PlanOverrides {
   const pairs = set.map((pair) => pair.split('=') as [string, string]);
   const params = Object.fromEntries(pairs.map(([key, text]) => [key, JSON.parse(text) as Json]));

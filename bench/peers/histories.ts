@@ -1,5 +1,6 @@
 /**
- * A history in the format that `checker/main.go` reads, so that both checkers get the same input.
+ * Converts histories to the format that the Porcupine program (`checker/main.go`) reads, so that
+ * Porcupine and Faultlab's checker get the same input.
  */
 import * as fs from 'node:fs';
 import { join } from 'node:path';

@@ -9,13 +9,13 @@ import { userCpuNs, type Workload } from '../measure.ts';
 import { generatedHistory, type History, publicHistories } from './histories.ts';
 import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './toolchains.ts';
 
-/** One workload, run by both Faultlab and a peer tool. */
+/** One workload that runs on both Faultlab and a comparable tool, such as MadSim or Porcupine. */
 export interface Row {
   readonly peer: string;
   readonly work: string;
   /** Runs the workload on Faultlab and resolves to its CPU time in ns. */
   readonly timeFaultlab: () => Promise<number>;
-  /** Runs the workload on the peer and returns its CPU time in ns. */
+  /** Runs the workload on the other tool and returns its CPU time in ns. */
   readonly timePeer: () => number;
 }
 
@@ -127,7 +127,10 @@ function checked(program: string, work: string, all: readonly History[]): Row {
   };
 }
 
-/** Short checks are repeated for at least this long, as in `checker/main.go`. */
+/**
+ * A fast check is repeated for at least this many ns, to time it accurately. The Porcupine program
+ * (`checker/main.go`) does the same.
+ */
 const MIN_MEASURED_NS = 20_000_000;
 
 function timeCheckNs({ model, operations }: History): number {

@@ -1,6 +1,6 @@
 /**
- * Compares Faultlab with similar tools, measuring them alternately. It needs cargo, go and c++, and
- * reports each peer that it has to skip.
+ * Compares Faultlab's speed with that of similar tools, running the two alternately. It needs
+ * cargo, go and c++, and reports each tool that it has to skip.
  */
 import { median, medianBy, repeat } from '../measure.ts';
 import type { Table } from '../table.ts';
@@ -14,7 +14,7 @@ function formatTime(ns: number): string {
 }
 
 export async function run(): Promise<Table[]> {
-  console.error('Building the peer programs. The first build takes a few minutes.');
+  console.error('Building the tools to compare with. The first build takes a few minutes.');
   const all = allRows();
   const cases = all.filter((row) => 'work' in row);
   const measureRound = async () => {
@@ -39,7 +39,7 @@ export async function run(): Promise<Table[]> {
   });
   return [
     {
-      title: `Faultlab and its peers on the same work (CPU time, median of ${ROUNDS} rounds)`,
+      title: `Faultlab vs. similar tools, same workloads (CPU time, median of ${ROUNDS} rounds)`,
       columns: ['workload', 'peer', 'Faultlab time', 'peer time', ['speedup', 2], 'speedup range'],
       rows,
       notes: all.flatMap((row) => ('reason' in row ? [`Skipped ${row.peer}: ${row.reason}`] : [])),

@@ -6,12 +6,17 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The folder of the peers' sources. The path is relative to dist/bench/peers/. */
+/**
+ * The source folder of the programs that Faultlab is compared with. The URL is relative to this
+ * file's compiled location, dist/bench/peers/.
+ */
 const sources: string = fileURLToPath(new URL('../../../bench/peers/', import.meta.url));
 /** The folder for all build output. */
 export const built: string = join(sources, 'built');
 
-/** Thrown if a peer cannot be built, for example because its toolchain is missing. */
+/**
+ * Thrown if a tool to compare with cannot be built, for example because its compiler is missing.
+ */
 export class MissingPeer extends Error {}
 
 /** Builds the MadSim and Turmoil programs. Their usage is `PROGRAM calls|messages COUNT`. */
