@@ -6,8 +6,8 @@ import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 
 /**
- * Verifies that an order is a linearization of the part: it contains every completed operation,
- * respects real-time order, and is legal in the model.
+ * Verifies that `order` is a linearization of one partition of a history, such as one key. The
+ * order must contain every completed operation, respect real-time order, and be legal in the model.
  *
  * Every `ok` verdict goes through this check, whether it comes from the search or from a model's
  * `decide`.
@@ -20,9 +20,9 @@ export function certify<S, I, O>(
   part: { readonly operations: OperationList<I, O>; readonly timeline: Timeline },
   order: ArrayLike<number>,
 ): void {
-  const problem = orderProblem(part.timeline, order);
-  if (problem !== undefined) {
-    throw new ModelError(model.name, `decide returned an order that ${problem}`);
+  const isInvalidInThisWay = orderProblem(part.timeline, order);
+  if (isInvalidInThisWay !== undefined) {
+    throw new ModelError(model.name, `decide returned an order that ${isInvalidInThisWay}`);
   }
   // The model's `isLegalSequence` only returns true or false. If it is missing or returns false,
   // `replay` runs the model step by step and reports the illegal step.
@@ -51,11 +51,12 @@ export function replay<S, I, O>(
     const { input, output } = operations.at(index)!;
     const after = model.step(state, input, output);
     if (after === ILLEGAL) {
-      const orElse = model.decide === undefined ? '' : ', or decide returned an invalid order';
+      const otherPossibleCause =
+        model.decide === undefined ? '' : ', or decide returned an invalid order';
       throw new ModelError(
         model.name,
         `step returned different results for the same state and operation ` +
-          `(${JSON.stringify(input)})${orElse}`,
+          `(${JSON.stringify(input)})${otherPossibleCause}`,
       );
     }
     state = after;
@@ -63,7 +64,8 @@ export function replay<S, I, O>(
 }
 
 /**
- * Describes how an order omits an operation or violates real-time order. Undefined if it is valid.
+ * Describes how a proposed linearization omits an operation or violates real-time order. Returns
+ * undefined if the linearization has no such problem.
  */
 function orderProblem(
   { operationCount, returnedCount, callAt, returnAt }: Timeline,

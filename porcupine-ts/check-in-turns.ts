@@ -72,8 +72,8 @@ export function* checkInTurns<S, I, O>(
 }
 
 /**
- * Tries to decide a part with the model's exact algorithms. Returns undefined if a search is
- * needed.
+ * Tries to decide whether one partition of a history, such as one key, is linearizable by using the
+ * model's own fast algorithms. Returns undefined if the general search is needed.
  */
 function decisionOn<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): Decision | undefined {
   const decision = model.decide?.(part);

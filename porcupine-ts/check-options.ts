@@ -15,9 +15,10 @@ export interface CheckOptions {
    */
   readonly maxSteps?: number | undefined;
   /**
-   * Time limit in milliseconds. If it is exceeded, the verdict is `unknown`. It is checked every
-   * few thousand steps, but not while an exact algorithm runs. This option makes verdicts depend on
-   * the machine, so prefer `maxSteps` when results must be comparable. Default: unlimited.
+   * Time limit in milliseconds. If the limit is exceeded, the verdict is `unknown`. The clock is
+   * read every few thousand search steps, but not while a model's own algorithm (`Model.decide`)
+   * runs. This option makes verdicts depend on the machine, so prefer `maxSteps` when results must
+   * be comparable. Default: unlimited.
    */
   readonly timeoutMs?: number | undefined;
   /**
@@ -28,9 +29,9 @@ export interface CheckOptions {
   /** Called every few thousand search steps, with the number of steps taken so far. */
   readonly onProgress?: ((steps: number) => void) | undefined;
   /**
-   * `auto` uses an exact algorithm where the model has one that applies, and the general search
-   * otherwise. `search` always uses the general search, which is useful as an oracle. Default:
-   * `auto`.
+   * Selects the checking algorithm. `auto` uses the model's own fast algorithm if one applies, and
+   * the general backtracking search otherwise. `search` always uses the general search, which is
+   * useful for cross-checking the fast algorithms. Default: `auto`.
    */
   readonly algorithm?: 'auto' | 'search' | undefined;
   /**
@@ -42,8 +43,9 @@ export interface CheckOptions {
 }
 
 /**
- * Returns a function for a check to call regularly, with its step count if it is searching. The
- * function reports the progress, and returns a reason if the check has timed out or been aborted.
+ * Creates the callback that a running check calls regularly to find out whether it must stop. The
+ * callback passes the current step count, if there is one, to `onProgress`. It returns `time` if
+ * the check has timed out, `aborted` if the signal was aborted, and otherwise undefined.
  *
  * @throws RangeError if `maxSteps` or `timeoutMs` is negative or NaN
  */

@@ -73,16 +73,18 @@ export interface PartResult<I, O> {
   /** The partition key. Undefined if the model does not partition. */
   readonly key: string | undefined;
   readonly verdict: CheckVerdict;
-  /** Indices of the part's operations, ascending. */
+  /** The history indices of the operations in this partition, in ascending order. */
   readonly operations: readonly number[];
-  /** The part's violation. Set if and only if the verdict is `illegal`. */
+  /** Why this partition is not linearizable. Set if and only if the verdict is `illegal`. */
   readonly violation?: Violation<I, O>;
   /**
-   * For a legal part, a list containing only its linearization. Otherwise, for each operation, the
-   * longest legal prefix found that contains it, longest first and without duplicates. An operation
-   * that appears in none could not be placed anywhere. Each prefix is a list of operation indices.
+   * The legal orders that the search found, each as a list of operation indices. If the partition
+   * is linearizable, the only entry is its linearization. Otherwise the entries are incomplete
+   * orders: for each operation, the longest legal order found that contains it. They are sorted
+   * longest first, without duplicates. An operation that appears in no entry could not be placed
+   * anywhere.
    *
-   * The search skips equivalent operations and dead ends, so longer prefixes may exist.
+   * The search skips equivalent operations and dead ends, so longer legal orders may exist.
    */
   readonly partialLinearizations: readonly (readonly number[])[];
 }
@@ -96,7 +98,10 @@ export interface Violation<I, O> {
   /** The history index of the operation that exposes the violation, such as a stale read. */
   readonly index: number;
   readonly operation: Operation<I, O>;
-  /** Indices of all operations that the reason refers to, including `index`. */
+  /**
+   * The history indices of all operations that the explanation in `reason` mentions, including the
+   * operation at `index`.
+   */
   readonly operations: readonly number[];
   /**
    * The category of the violation, without keys, values, versions or clients. Use it to group
@@ -105,17 +110,21 @@ export interface Violation<I, O> {
   readonly kind: string;
   /** A one-line explanation of the violation. */
   readonly reason: string;
-  /** How far the general search got. Absent if an exact algorithm found the violation. */
+  /**
+   * The longest legal order that the search found before it got stuck. Absent if a model-specific
+   * algorithm found the violation without a search.
+   */
   readonly attempt?: Attempt;
 }
 
 /**
- * The point at which the search for a linearization got stuck, which is the return of the
- * violation's `operation`.
+ * Describes where the search for a linearization got stuck. It got stuck at the return of the
+ * operation that the violation blames (`Violation.operation`).
  *
- * The operations that had returned by then, including that one, have no legal order, whatever the
- * operations still in progress did. Without that operation a legal order exists, unless the model
- * uses `deadStates`. To find the bug, start with that operation and those concurrent with it.
+ * The operations that had returned by that time, including the blamed one, have no legal order,
+ * whatever the operations still in progress did. Without the blamed operation a legal order exists,
+ * unless the model uses `deadStates`. To find the bug, start with the blamed operation and the
+ * operations that are concurrent with it.
  */
 export interface Attempt {
   /**

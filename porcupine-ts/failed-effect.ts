@@ -3,12 +3,16 @@ import type { Operation } from './history/operation.ts';
 import type { Model } from './model/model.ts';
 import type { MinimalHistory } from './explain/minimise.ts';
 
-/** Step budget for testing whether a failed operation explains a contradiction. */
+/**
+ * The maximum number of search steps for testing whether an illegal history becomes linearizable if
+ * an operation that was recorded as failed had in fact taken effect.
+ */
 const MAX_STEPS = 200_000;
 
 /**
- * Finds an operation that was recorded as failed but would resolve the contradiction if it had
- * taken effect. This happens with databases that report a timeout as a failure.
+ * Finds an operation that was recorded as failed, but that would make an illegal history
+ * linearizable if it had in fact taken effect. This happens with databases that report a timeout as
+ * a failure.
  *
  * @param failed - operations that were left out of the history because they reportedly had no
  * effect

@@ -19,8 +19,9 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
 
 /**
- * A verbose check shows the longest legal order of each illegal partition. Exact algorithms do not
- * compute that order, so the general search runs for this many steps (about 10 ms) to find it.
+ * With the `verbose` option, the result shows the longest legal order for each partition that is
+ * not linearizable. Model-specific algorithms do not compute that order, so the general search runs
+ * for this many steps (about 10 ms) to find it.
  */
 const STEPS_TO_SHOW = 200_000;
 
@@ -33,7 +34,7 @@ export class Findings<S, I, O> {
   private readonly parts: readonly Part<I, O>[];
   private readonly verbose: boolean;
   private readonly found: Finding<I, O>[];
-  /** Indices of the parts that an exact algorithm found illegal. */
+  /** The indices of the partitions that a model-specific algorithm proved not linearizable. */
   private readonly proved: number[] = [];
   private violation: Violation<I, O> | undefined;
   private isOutOfMemory = false;
@@ -51,7 +52,10 @@ export class Findings<S, I, O> {
     return this.violation !== undefined && !this.verbose;
   }
 
-  /** Verifies and records a linearization. `order` contains indices into the part's operations. */
+  /**
+   * Verifies and records the linearization of the partition with index `number`. The elements of
+   * `order` are indices into that partition's operations.
+   */
   ok(number: number, order: ArrayLike<number>): void {
     const part = this.parts[number]!;
     certify(this.model, part, order);
@@ -59,13 +63,19 @@ export class Findings<S, I, O> {
     this.found[number] = { verdict: 'ok', partialLinearizations: [linearization] };
   }
 
-  /** Records that an exact algorithm proved a part illegal. */
+  /**
+   * Records that a model-specific algorithm proved the partition with index `number` not
+   * linearizable.
+   */
   proven(number: number, evidence: Evidence): void {
     this.illegal(number, provenViolation(this.parts[number]!, evidence), []);
     this.proved.push(number);
   }
 
-  /** Records the outcome of a search that has finished or run out of budget. */
+  /**
+   * Records the outcome of the search for one partition, after the search has finished or run out
+   * of budget.
+   */
   searched(number: number, search: PartitionSearch<S, I, O>, outcome: SearchOutcome): void {
     search.assertPure();
     if (outcome === 'ok') {
@@ -84,8 +94,8 @@ export class Findings<S, I, O> {
   }
 
   /**
-   * Searches for the longest legal orders in the parts that an exact algorithm found illegal, so
-   * that a verbose result can show them.
+   * Searches for the longest legal orders in the partitions that a model-specific algorithm proved
+   * not linearizable, so that a verbose result can show those orders.
    */
   *explore(): Generator<undefined, void, UnknownReason | undefined> {
     for (const number of this.proved) {
@@ -143,8 +153,8 @@ export class Findings<S, I, O> {
 }
 
 /**
- * Converts indices into a part to indices into the whole history. A loop is ten times as fast as
- * `Array.from` here.
+ * Converts operation indices within one partition to indices into the whole history. It uses a
+ * plain loop, which is ten times as fast as `Array.from`.
  */
 function globalOrder({ indices }: Part<unknown, unknown>, order: ArrayLike<number>): number[] {
   const global: number[] = [];

@@ -4,13 +4,14 @@
  */
 interface Host {
   readonly performance: { now(): number };
-  /** Only available in Node. */
+  /** Schedules a callback for the next turn of the event loop. Only Node provides this function. */
   readonly setImmediate?: (callback: () => void) => unknown;
-  /** Available on every host. */
+  /** Schedules a callback after `ms` milliseconds. Node, browsers and workers all provide it. */
   readonly setTimeout: (callback: () => void, ms: number) => unknown;
 }
 
-// Captured at load time, so that fake timers or a simulation's guards cannot break a check.
+// Save these globals when the module loads. Tests may later replace them with fake timers, and a
+// simulation may block them, and neither should break a linearizability check.
 const { performance, setImmediate, setTimeout } = globalThis as unknown as Host;
 
 /** Returns a monotonic time in milliseconds. */

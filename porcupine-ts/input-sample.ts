@@ -2,14 +2,15 @@ import type { Operation } from './history/operation.ts';
 import { ModelError } from './model/model-error.ts';
 
 /**
- * Maximum number of operations to sample. A model that mutates its arguments does so for every
- * operation of a kind, so a sample is enough. Copying all would take longer than an exact
- * algorithm.
+ * The maximum number of operations that are copied in order to detect a model that mutates its
+ * arguments. Such a model mutates every operation of some kind, so a sample is enough. Copying all
+ * operations could take longer than checking the history.
  */
 const MAX_SAMPLED = 64;
 
 /**
- * Values nested deeper than this are compared by identity, because unknown fields may be cyclic.
+ * Inputs and outputs are copied and compared only to this depth, and by identity below it. The
+ * limit prevents infinite recursion on user data that contains a cycle.
  */
 const MAX_DEPTH = 100;
 
@@ -47,8 +48,11 @@ export class InputSample {
           ? output
           : UNCHANGED;
       if (wasChanged === UNCHANGED) continue;
-      const what = JSON.stringify(wasChanged);
-      throw new ModelError(modelName, `step changed ${what}, the input or output of an operation`);
+      const originalValue = JSON.stringify(wasChanged);
+      throw new ModelError(
+        modelName,
+        `step changed ${originalValue}, the input or output of an operation`,
+      );
     }
   }
 }

@@ -18,7 +18,7 @@ export interface LinearizationInfo {
   readonly verdict: CheckVerdict;
   /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
-  /** Steps of the general search. */
+  /** The number of search steps that the check took. A step applies the model once. */
   readonly steps: number;
   readonly operations: readonly DescribedOperation[];
   readonly parts: readonly DescribedPart[];
@@ -37,29 +37,29 @@ export interface DescribedOperation {
   readonly metadata?: string;
 }
 
-/** One part of the history, described for display. */
+/** One partition of the history, such as one key, in the form that the viewer displays. */
 export interface DescribedPart {
   /** The partition key. Absent if the model does not partition. */
   readonly key?: string;
   readonly verdict: CheckVerdict;
-  /** Indices of the part's operations, in ascending order. */
+  /** The history indices of the operations in this partition, in ascending order. */
   readonly operations: readonly number[];
-  /** The part's violation. Set if and only if the verdict is `illegal`. */
+  /** Why this partition is not linearizable. Set if and only if the verdict is `illegal`. */
   readonly violation?: DescribedViolation;
   /** The distinct states that the linearizations pass through, starting with the initial state. */
   readonly states: readonly string[];
   /**
-   * The longest legal orders that were found for this part (see {@link PartResult}). An illegal
-   * part has at least one, which may be empty.
+   * The longest legal orders that were found for this partition (see {@link PartResult}). A
+   * partition that is not linearizable has at least one such order, which may be empty.
    */
   readonly partialLinearizations: readonly DescribedLinearization[];
 }
 
-/** Why a part is not linearizable. */
+/** Why a partition of the history, such as one key, is not linearizable. */
 export interface DescribedViolation {
-  /** The operation to look at first. */
+  /** The index of the operation that exposes the violation, such as a stale read. */
   readonly operation: number;
-  /** All operations that the reason refers to. */
+  /** The indices of all operations that the explanation of the violation mentions. */
   readonly operations: readonly number[];
   readonly kind: string;
   readonly reason: string;
@@ -69,25 +69,32 @@ export interface DescribedViolation {
 export interface DescribedLinearization {
   readonly operations: readonly number[];
   /**
-   * The state after each operation, as an index into the part's `states`, or -1 if it was omitted
-   * because of {@link InfoLimits}.
+   * For each operation in this order, the model's state after it, as an index into
+   * `DescribedPart.states`. It is -1 if the state was omitted to stay within {@link InfoLimits}.
    */
   readonly states: readonly number[];
-  /** The operations that real-time order allows next, but that are illegal in the final state. */
+  /**
+   * The operations that real-time order allows at the end of this order, but whose results the
+   * model rejects there.
+   */
   readonly illegalNext: readonly number[];
 }
 
 /**
- * Limits on the size of the result. The states of a growing list take quadratic space, and so can
- * the many prefixes that a long search finds.
+ * Limits on the size of the data for the viewer. Without limits, the size can be quadratic in the
+ * length of the history, because every state of a growing list is stored, and because a long search
+ * can find many partial linearizations.
  */
 export interface InfoLimits {
   /**
-   * Maximum total length of one part's partial linearizations. The longest are kept, and always at
-   * least one. Default: no limit.
+   * The maximum total number of operations in the partial linearizations of one partition. The
+   * longest partial linearizations are kept, and at least one is always kept. Default: no limit.
    */
   readonly places?: number;
-  /** Maximum total number of characters in one part's states. Default: no limit. */
+  /**
+   * The maximum total length of the state descriptions of one partition, in characters. Default: no
+   * limit.
+   */
   readonly stateCharacters?: number;
 }
 
@@ -226,8 +233,8 @@ class StateTexts<S> {
   numberOf(state: S): number {
     if (this.left < 0) return -1;
     const text = describeState(this.model, state);
-    // A state that was seen before counts towards the character limit too. The limit then also
-    // bounds the time that is spent on formatting states.
+    // Charge every state description to the character limit, even one that is already stored. The
+    // limit then also bounds the time that is spent on formatting states.
     this.left -= text.length;
     const number = this.numbers.get(text) ?? this.numbers.size;
     this.numbers.set(text, number);
@@ -236,8 +243,8 @@ class StateTexts<S> {
 }
 
 /**
- * Returns the operations that real-time order allows next: those called before any remaining one
- * returned.
+ * Returns the operations that real-time order allows to be linearized next. An operation qualifies
+ * if it was called before every other remaining operation returned.
  */
 function candidatesAfter(
   history: readonly Operation<unknown, unknown>[],

@@ -33,11 +33,11 @@ export interface NondeterministicModel<S, I, O> extends Pick<
 
 /**
  * Converts a nondeterministic model to a deterministic one by the power-set construction (Rabin &
- * Scott 1959). Its state is the set of possible states, and an operation is legal if it is legal in
- * any of them.
+ * Scott 1959). The new model's state is the set of possible states, and an operation is legal if it
+ * is legal in any of them.
  *
- * No operation is read-only in the result, because even a read narrows down the set. You can add
- * `decide` and `deadStates` to the result.
+ * The new model treats no operation as read-only, because even a read can remove states from the
+ * set. You can add `decide` and `deadStates` to the returned model.
  */
 export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<readonly S[], I, O> {
   const { init: _init, step: _step, stateKey: _stateKey, ...rest } = model;

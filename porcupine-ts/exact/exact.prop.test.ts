@@ -15,17 +15,20 @@ import type { FaultyWorkload } from '../testing/workloads.ts';
 const histories = 10 * fc.readConfigureGlobal().numRuns!;
 
 /**
- * The minimum number of the 2,500 generated histories that must fall into each category. With
- * fewer, the comparison of the algorithms would prove little.
+ * The minimum numbers of the 2,500 generated histories that must be illegal, and that must be
+ * decided without a search. With fewer, agreement between the algorithms would prove little.
  */
 interface MinimumCounts {
   readonly illegal: number;
-  /** The minimum number of histories that an exact algorithm must decide without any search. */
+  /**
+   * The minimum number of histories that a model-specific algorithm must decide without a search.
+   */
   readonly exact: number;
 }
 
 /**
- * Replaces a result with another operation's result, a truncated one, a guess, or an unknown one.
+ * Corrupts an operation's result. The replacement is another operation's result, a truncated
+ * result, a random result, or an unknown result.
  */
 function misreport<S, I extends { readonly op: string }, O>(
   workload: FaultyWorkload<S, I, O>,
@@ -52,7 +55,10 @@ function cut<O>(output: O, random: RandomSource): O {
   return Object.fromEntries(fields) as O;
 }
 
-/** Generates a short legal history, and usually mutates it. */
+/**
+ * Generates a short linearizable history. In most cases it then corrupts the history, which may or
+ * may not make it illegal.
+ */
 function suspiciousHistory<S, I extends { readonly op: string }, O>(
   workload: FaultyWorkload<S, I, O>,
   random: RandomSource,
@@ -99,7 +105,10 @@ function agreement<S, I extends { readonly op: string }, O>(
   expect(counts.exact).toBeGreaterThan((least.exact * histories) / 2500);
 }
 
-/** Asserts that the violation lists the blamed operation, and only operations of its partition. */
+/**
+ * Asserts that a violation's list of operations includes the operation that it blames, and that all
+ * listed operations belong to the same partition, such as one key.
+ */
 function expectEvidence<S, I, O>(
   { model }: FaultyWorkload<S, I, O>,
   history: readonly Operation<I, O>[],

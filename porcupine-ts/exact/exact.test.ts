@@ -14,7 +14,10 @@ import { registerModel, type RegisterInput } from '../models/register.ts';
 import { writeOnceRegisterModel, type WriteOnceInput } from '../models/write-once-register.ts';
 import { done, pending } from '../testing/build-history.ts';
 
-/** Returns the exact algorithm's explanation, and asserts that no search was needed. */
+/**
+ * Checks an illegal history and returns the explanation of its violation. Asserts that a
+ * model-specific algorithm found the violation without a search.
+ */
 function reasonOf<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): string {
   const { verdict, violation, steps } = checkOperations(model, history);
   expect(steps).toBe(0);

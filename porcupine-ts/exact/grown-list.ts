@@ -76,12 +76,13 @@ class GrownList extends BlockObject<ListEffect> {
       if (values === elements) continue;
       for (let place = 0; place < values.length; place++) {
         if (values[place] === elements[place]) continue;
+        const clientReadOneList = wording.did(longest);
+        const clientReadAnotherList = wording.did(operation);
         return {
           kind: 'lists that disagree',
           reason:
-            `${wording.where}${wording.did(longest)}, and ` +
-            `${wording.did(operation)}: neither is a ` +
-            `prefix of the other, because element ${place + 1} is ` +
+            `${wording.keyPrefix}${clientReadOneList}, and ${clientReadAnotherList}: ` +
+            `neither is a prefix of the other, because element ${place + 1} is ` +
             `${formatValue(elements[place])} in the first and ` +
             `${formatValue(values[place])} in the second`,
           culprit: operation,
@@ -106,7 +107,10 @@ class GrownList extends BlockObject<ListEffect> {
     return undefined;
   }
 
-  /** Finds the append of each element that was read, and orders these appends as in the list. */
+  /**
+   * For each element of the longest list that was read, finds the append that wrote it. Requires
+   * those appends to take effect in the order of the list.
+   */
   private placeAppends(): Evidence | 'not applicable' | undefined {
     const { blocks, elements } = this;
     const appends = new Map<unknown, number>();
@@ -124,14 +128,16 @@ class GrownList extends BlockObject<ListEffect> {
         return this.explainImpossibleRead(
           'element that nobody appended',
           place + 1,
-          ', which no client appended',
+          (clientReadList, value) =>
+            `${clientReadList}, containing ${value}, which no client appended`,
         );
       }
       if (blocks.has(append)) {
         return this.explainImpossibleRead(
           'element read twice',
           place + 1,
-          ' twice, although it was appended only once',
+          (clientReadList, value) =>
+            `${clientReadList}, containing ${value} twice, although it was appended only once`,
         );
       }
       blocks.place(append, INITIAL_BLOCK, 2 * place + 1);
@@ -140,7 +146,11 @@ class GrownList extends BlockObject<ListEffect> {
   }
 
   /** Explains why no read can have returned the first `length` elements of the longest list. */
-  private explainImpossibleRead(kind: string, length: number, why: string): Evidence {
+  private explainImpossibleRead(
+    kind: string,
+    length: number,
+    describe: (clientReadList: string, element: string) => string,
+  ): Evidence {
     const { longest, wording } = this;
     const element = this.elements[length - 1];
     let reader = longest;
@@ -153,7 +163,7 @@ class GrownList extends BlockObject<ListEffect> {
     }
     return {
       kind,
-      reason: `${wording.where}${wording.did(reader)}, containing ${formatValue(element)}${why}`,
+      reason: wording.keyPrefix + describe(wording.did(reader), formatValue(element)),
       culprit: reader,
       operations: [reader],
     };

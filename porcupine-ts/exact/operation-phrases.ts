@@ -12,7 +12,7 @@ export interface OperationText {
   /** The past participle, as in `client 1 had written "a"`. */
   readonly done: string;
   readonly what: string;
-  /** True if the operation can change the state. */
+  /** True if the operation can change the object's state, as a write can. */
   readonly changes: boolean;
 }
 
@@ -27,7 +27,7 @@ export class OperationPhrases {
   }
 
   /** The start of an explanation, such as `key "x": `. Empty if the history has no keys. */
-  get where(): string {
+  get keyPrefix(): string {
     const { key } = this.part;
     return key === undefined || key === '' ? '' : `key ${JSON.stringify(key)}: `;
   }
@@ -60,12 +60,12 @@ export class OperationPhrases {
   }
 
   /** Returns a phrase like `called at 10`. */
-  call(operation: number): string {
+  calledAt(operation: number): string {
     return `called at ${this.callStamp(operation)}`;
   }
 
   /** Returns a phrase like `returned at 20`. */
-  return(operation: number): string {
+  returnedAt(operation: number): string {
     return `returned at ${this.returnStamp(operation)}`;
   }
 

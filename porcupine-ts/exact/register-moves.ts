@@ -6,22 +6,28 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import type { ValueEffect } from './unique-values.ts';
 
 /**
- * A write, followed by the operations up to the next write. Each time is an index into the
- * history's list of calls and returns.
+ * A segment of a linearization that consists of one write and all operations up to the next write.
+ * Each time in this type is an index into the time-ordered list of all calls and returns.
  */
 interface Block {
   /**
-   * The sort key of this group of operations. It is 2t + 1 if the group's write takes effect at
-   * time t. If the search inserts a group just before an existing write at time t, the new group
-   * gets the key 2t, so that it sorts first.
+   * The sort key that orders this segment of the linearization relative to the others. The key is
+   * 2t + 1 if the segment's write takes effect at time t. A segment that is inserted later, just
+   * before that write, gets the key 2t.
    */
   readonly rank: number;
-  /** Index of the write that comes first in this group, or -1 for the register's initial value. */
+  /**
+   * The index of the write that starts this segment of the linearization, or -1 for the segment in
+   * which the register still has its initial value.
+   */
   readonly write: number;
   readonly start: number;
-  /** The time at which the next write takes effect, or {@link NEVER} if there is none yet. */
+  /**
+   * The time at which the next write overwrites the register, or {@link NEVER} if no later write
+   * has been added to the linearization yet.
+   */
   readonly end: number;
-  /** The register's value just before the next write. */
+  /** The register's value at the end of this segment of the linearization. */
   readonly value: unknown;
 }
 
@@ -35,32 +41,37 @@ interface Placement {
   readonly previous: Placement | undefined;
 }
 
-/** A legal order of all operations that have returned, and of some that are in progress. */
+/**
+ * An unfinished linearization that the beam search may extend. It contains every operation that has
+ * returned so far, and some of the operations that are still in progress.
+ */
 export interface Candidate {
-  /** The operations that have been called but are not in the order yet. */
+  /** The operations that have been called, but are not in this unfinished linearization yet. */
   readonly unplaced: readonly number[];
   readonly current: Block;
   /**
-   * Earlier blocks (a write and the operations up to the next write) into which an unordered
-   * compare-and-set may still be inserted.
+   * The most recent segments of this unfinished linearization, each a write and the operations up
+   * to the next write. A compare-and-set that is not linearized yet may still be inserted into one
+   * of these segments.
    */
   readonly recent: readonly Block[];
   readonly placed: Placement | undefined;
   /**
-   * An estimate of how easy this order is to extend. Each write that is not in the order yet raises
-   * the score, because it can supply a value. Each read that is not in the order yet lowers the
-   * score, because it needs a value.
+   * Estimates how easy this unfinished linearization is to extend, where higher is better. Each
+   * write that is not linearized yet raises the score, because it can still supply a value. Each
+   * read that is not linearized yet lowers the score, because it still needs a value.
    */
   readonly score: number;
   /**
-   * A tie-breaker between candidate orders, where higher is better. It measures how much freedom
-   * the search has left: for each compare-and-set that is not in the order yet, it adds the latest
-   * time at which that operation could still be inserted into the existing order.
+   * Breaks ties between unfinished linearizations with the same `score`, where higher is better.
+   * Each compare-and-set that is not linearized yet has a latest time at which it could still be
+   * inserted among the linearized operations. This field is the sum of those times.
    */
   readonly lateness: number;
   /**
-   * A hash for finding equivalent candidates. It covers the register's value, the operations that
-   * are not in the order yet, and whether each of those can be inserted at an earlier point.
+   * A hash for detecting equivalent unfinished linearizations. It covers the register's value, the
+   * operations that are not linearized yet, and whether each of those operations can still be
+   * inserted among the linearized ones.
    */
   readonly hash: number;
 }
@@ -72,8 +83,8 @@ export interface Candidate {
 const MAX_CHAIN = 3;
 
 /**
- * The maximum number of earlier writes after which the search may still insert an operation. A
- * candidate order forgets older writes.
+ * The search can insert an operation after one of the earlier writes in an unfinished
+ * linearization. To limit the cost, it remembers only this many of the most recent writes.
  */
 const MAX_RECENT = 128;
 
@@ -93,8 +104,9 @@ export class RegisterMoves {
   }
 
   /**
-   * Adds the newly called operations to a candidate order, and returns the ways to extend that
-   * order so that it includes `due`, the operation that returns next.
+   * Advances an unfinished linearization (`before`) to the next return in the history. `calls` are
+   * the operations that were called since the previous return, and `due` is the operation that
+   * returns now. Returns the possible extensions of `before` that include `due`.
    */
   pass(before: Candidate, calls: readonly number[], due: number): Candidate[] {
     const candidate =
@@ -108,8 +120,9 @@ export class RegisterMoves {
     if (effect.kind === 'read') return this.supply(candidate, effect.value, [due], now);
     if (effect.kind === 'cas' && effect.held === true)
       return this.supply(candidate, effect.from, [due], now);
-    // The operation is a failed compare-and-set that expected the current value. It becomes legal
-    // after any operation that changes the value.
+    // The returning operation is a failed compare-and-set, but the register currently holds the
+    // value that it expected. To make the failure legal, first linearize any operation that changes
+    // the value.
     const changes = candidate.unplaced.flatMap((operation) => {
       const other = this.effects[operation]!;
       if (other.kind === 'write') return this.startBlock(candidate, [operation], now);
@@ -119,7 +132,7 @@ export class RegisterMoves {
     return changes.filter(({ unplaced }) => !unplaced.includes(due));
   }
 
-  /** Returns the operations that a candidate has ordered so far, from first to last. */
+  /** Returns the operations in an unfinished linearization, from first to last. */
   linearizationOf({ placed }: Candidate): number[] {
     const all: Placement[] = [];
     for (let each = placed; each !== undefined; each = each.previous) all.push(each);
@@ -130,9 +143,9 @@ export class RegisterMoves {
   }
 
   /**
-   * Returns the ways to add the operations in `chain` to the order, one directly after another. The
-   * first of them needs the register to hold `value`, so a write of `value` may have to be added
-   * too.
+   * Returns the ways to extend an unfinished linearization with the consecutive operations in
+   * `chain`. The first operation in `chain` is legal only if the register holds `value`, so a write
+   * of `value` may have to be linearized before it.
    */
   private supply(
     candidate: Candidate,
@@ -145,9 +158,9 @@ export class RegisterMoves {
     const found = [current, ...recent]
       .filter((block) => block.value === value && chain.every((each) => callAt[each]! < block.end))
       .map((block) => this.extend(candidate, block, chain));
-    // Choose a write that supplies the needed value. If several do, prefer the one that returns
-    // first. `write` is chosen among all of them. `earlyWrite` is chosen among those that were
-    // called early enough to be inserted before the latest write in the order.
+    // Choose an unused write of the required value, preferring the write that returns first.
+    // `write` is the best choice overall. `earlyWrite` is the best choice among the writes that
+    // were called early enough to be inserted before the most recently linearized write.
     let [write, earlyWrite]: (number | undefined)[] = [];
     const sooner = (a: number | undefined, b: number): number =>
       a === undefined || returnAt[b]! < returnAt[a]! ? b : a;
@@ -168,8 +181,9 @@ export class RegisterMoves {
   }
 
   /**
-   * Returns the ways to add the operations in `chain`, the first of which is a write. They can take
-   * effect now or, if they were all called early enough, just before the latest write in the order.
+   * Returns the ways to extend an unfinished linearization with the operations in `chain`, the
+   * first of which is a write. They can take effect at the time `now`. If they were all called
+   * early enough, they can also take effect just before the most recently linearized write.
    */
   private startBlock(candidate: Candidate, chain: readonly number[], now: number): Candidate[] {
     const { current, recent } = candidate;
@@ -186,8 +200,9 @@ export class RegisterMoves {
   }
 
   /**
-   * Adds the operations in `chain` to the end of `block`, which is a write and the operations that
-   * follow it. After each one, also adds the waiting reads that the register's new value satisfies.
+   * Linearizes the operations in `chain` at the end of `block`, which is a write and the operations
+   * that follow it. After each operation, also linearizes the in-progress reads that returned the
+   * register's new value.
    */
   private extend(candidate: Candidate, block: Block, chain: readonly number[]): Candidate {
     const { callAt } = this.timeline;

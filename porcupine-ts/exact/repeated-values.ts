@@ -14,15 +14,15 @@ import { type Candidate, RegisterMoves } from './register-moves.ts';
 import { expectedValueOf, type ValueEffect } from './unique-values.ts';
 
 /**
- * The initial number of candidate orders that the beam search keeps. It is multiplied by
- * `WIDTH_FACTOR` each time that all of them fail.
+ * The initial beam width, which is the number of unfinished linearizations that the search keeps.
+ * The width is multiplied by `WIDTH_FACTOR` whenever none of them can be extended.
  */
 const MIN_WIDTH = 2;
 const MAX_WIDTH = 2048;
 const WIDTH_FACTOR = 4;
 /**
- * When no candidate order can be extended, the search backtracks by this many returns. It
- * backtracks twice as far after a second failure at the same point, and so on.
+ * When the beam search is stuck, it goes back in the history by this many return events and tries
+ * again. If it gets stuck at the same point again, it goes back twice as far, and so on.
  */
 const REWIND_RETURNS = 64;
 /**
@@ -93,7 +93,8 @@ function beamSearch(
   { byReturn, operationCount }: Timeline,
 ): Candidate | undefined {
   /**
-   * The candidate orders, saved once per `REWIND_RETURNS` returns so that the search can go back.
+   * Snapshots of the unfinished linearizations in the beam. One is saved after every
+   * `REWIND_RETURNS` return events, so that a stuck search can restart from an earlier point.
    */
   const checkpoints: (readonly Candidate[])[] = [];
   const maxWork = MIN_WORK + WORK_PER_OPERATION * operationCount;
@@ -121,9 +122,10 @@ function beamSearch(
 }
 
 /**
- * Sorts candidate orders from the most to the least promising, and removes redundant ones. A
- * candidate is redundant if a better one is equivalent to it (has the same `hash`) and leaves at
- * least as much freedom to insert operations (`lateness`).
+ * Sorts unfinished linearizations from the most to the least promising, and removes redundant ones.
+ * A linearization is redundant if a better one has the same `hash`, which means that the two are
+ * equivalent, and a `lateness` that is at least as high, which means that it leaves as much room to
+ * insert operations.
  */
 function distinct(candidates: Candidate[]): Candidate[] {
   const latenessOf = new Map<number, number>();

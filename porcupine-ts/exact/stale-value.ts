@@ -12,9 +12,10 @@ interface Observation {
 }
 
 /**
- * A placeholder for the value that a successful compare-and-set observed. A compare-and-set from 1
- * to 2 shows that the register held two different values. Whatever value a later read returns, the
- * register therefore held another one, so this placeholder is unequal to every value.
+ * A placeholder that is unequal to every register value. It is recorded as the value that a
+ * successful compare-and-set observed. For example, during a compare-and-set from 1 to 2, the
+ * register held both 1 and 2. Any value that a later read returns differs from at least one of the
+ * two, and the placeholder expresses that.
  */
 const ANOTHER = Symbol('another value');
 
@@ -76,8 +77,9 @@ function observedValueOf(effect: ValueEffect): unknown {
 }
 
 /**
- * Given a value, finds the latest-called operation that observed a different value. It stores only
- * two observations: the latest one, and the latest one that has another value than the first.
+ * Finds the most recently called operation that observed a register value other than a given one.
+ * Two stored observations are enough for this: the most recent one, and the most recent one whose
+ * value differs from it.
  */
 class LatestObservations {
   private last: Observation | undefined;
@@ -105,16 +107,17 @@ function explainStaleRead(
 ): Decision {
   const wording = new OperationPhrases(part, (operation) => textOfValue(effects[operation]!));
   const earlier = observation.operation;
-  const value = formatValue(expectedValueOf(effects[culprit]!)!.found);
+  const staleValue = formatValue(expectedValueOf(effects[culprit]!)!.found);
+  const clientSawStaleValue = `${wording.did(culprit)} (${wording.calledAt(culprit)})`;
+  const callAndReturnTimes = `${wording.calledAt(earlier)}, ${wording.returnedAt(earlier)}`;
+  const clientSawNewerValue = `${wording.did(earlier)} (${callAndReturnTimes})`;
+  const [startTime, endTime] = [wording.callStamp(earlier), wording.returnStamp(culprit)];
   return {
     verdict: 'illegal',
     kind: 'state read after it was replaced',
     reason:
-      `${wording.where}${wording.did(culprit)} (${wording.call(culprit)}) after ` +
-      `${wording.did(earlier)} (${wording.call(earlier)}, ` +
-      `${wording.return(earlier)}), but no write of ` +
-      `${value} was in progress between ${wording.callStamp(earlier)} and ` +
-      wording.returnStamp(culprit),
+      `${wording.keyPrefix}${clientSawStaleValue} after ${clientSawNewerValue}, ` +
+      `but no write of ${staleValue} was in progress between ${startTime} and ${endTime}`,
     culprit,
     operations: [earlier, culprit],
   };

@@ -53,7 +53,10 @@ class UniqueValues extends BlockObject<ValueEffect> {
   private readonly found = new Map<unknown, number>();
   /** For each value, the compare-and-set that replaced it. */
   private readonly replacedBy = new Map<unknown, number>();
-  /** For each block (a write and the operations that depend on it), the value that was written. */
+  /**
+   * For each block, the value that its first write wrote. A block is a write together with the
+   * reads and compare-and-sets that depend on its value.
+   */
   private readonly firstValues: unknown[];
 
   constructor(part: Part<unknown, unknown>, initial: unknown, effects: readonly ValueEffect[]) {
@@ -67,13 +70,16 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 
   describeInvariant(block: number): string {
-    const value = formatValue(this.firstValues[block]);
+    const overwrittenValue = formatValue(this.firstValues[block]);
     return block === INITIAL_BLOCK
-      ? `no client wrote ${value} back`
-      : `${value} was written only once`;
+      ? `no client wrote ${overwrittenValue} back`
+      : `${overwrittenValue} was written only once`;
   }
 
-  /** Finds the writer of each observed value. Every such value must have exactly one. */
+  /**
+   * Finds the write of each value that an operation observed. Returns evidence of a violation if a
+   * value has no write, and `not applicable` if it has several.
+   */
   findWriters(): Evidence | 'not applicable' | undefined {
     const { effects, writers, repeated, found } = this;
     for (const [operation, effect] of effects.entries()) {
@@ -89,7 +95,7 @@ class UniqueValues extends BlockObject<ValueEffect> {
       if (Number.isNaN(value.found)) return 'not applicable';
       found.set(value.found, found.get(value.found) ?? operation);
     }
-    // The loop also visits values that are added while it runs.
+    // Iterating over a Map also visits the entries that the loop body adds to `found`.
     for (const [value, finder] of found) {
       const writer = writers.get(value);
       if (value === this.initial ? writer !== undefined : repeated.has(value))
@@ -107,9 +113,10 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 
   /**
-   * Returns true for a compare-and-set that failed or may have failed, if the register held its
-   * expected value at some point. The operation is then legal only at certain times, and this
-   * algorithm cannot choose among them.
+   * Returns true for a compare-and-set that failed, or may have failed, although the register held
+   * the expected value at some point in the history. Such a failure is legal only while the
+   * register holds another value. This algorithm cannot choose such a time, so the general search
+   * is needed.
    */
   private mayConstrain(effect: ValueEffect): boolean {
     if (effect.kind !== 'cas' || effect.held === true) return false;
@@ -151,8 +158,9 @@ class UniqueValues extends BlockObject<ValueEffect> {
   }
 
   /**
-   * Adds to a group of adjacent operations (`block`) the reads of the value `first`, then the
-   * compare-and-set that replaced that value, then the reads of the new value, and so on.
+   * Follows a chain of compare-and-sets that starts at the value `first`. Adds to `block` the reads
+   * of `first`, then the compare-and-set that replaced `first`, then the reads of the new value,
+   * and so on. A block is a group of operations that must be adjacent in a linearization.
    */
   private fillFrom(
     first: unknown,
@@ -183,13 +191,14 @@ class UniqueValues extends BlockObject<ValueEffect> {
 
   private explainUnwrittenValue(value: unknown, finder: number): Evidence {
     const { wording } = this;
-    const detail =
+    const clientObservedValue = wording.did(finder);
+    const explanation =
       this.effects[finder]!.kind === 'read'
-        ? ', which no client wrote'
-        : `, but no client wrote ${formatValue(value)}`;
+        ? `${clientObservedValue}, which no client wrote`
+        : `${clientObservedValue}, but no client wrote ${formatValue(value)}`;
     return {
       kind: 'value that nobody wrote',
-      reason: `${wording.where}${wording.did(finder)}${detail}`,
+      reason: wording.keyPrefix + explanation,
       culprit: finder,
       operations: [finder],
     };
@@ -199,13 +208,16 @@ class UniqueValues extends BlockObject<ValueEffect> {
     const { wording } = this;
     const { from } = this.effects[first] as { from: unknown };
     const writer = this.writers.get(from);
-    const once =
+    const replacedValue = formatValue(from);
+    const valueHeldOnlyOnce =
       writer === undefined
-        ? `no client wrote ${formatValue(from)} back`
-        : `${formatValue(from)} was written only once`;
+        ? `no client wrote ${replacedValue} back`
+        : `${replacedValue} was written only once`;
     return {
       kind: 'value replaced twice',
-      reason: `${wording.where}${wording.did(first)}, and ${wording.did(second)}, but ${once}`,
+      reason:
+        `${wording.keyPrefix}${wording.did(first)}, and ${wording.did(second)}, ` +
+        `but ${valueHeldOnlyOnce}`,
       culprit: second,
       operations: [...(writer === undefined ? [] : [writer]), first, second],
     };
@@ -213,18 +225,20 @@ class UniqueValues extends BlockObject<ValueEffect> {
 
   private explainCycle(start: number): Evidence {
     const cycle = [start];
-    // The values form a cycle. Each has one writer and was replaced once, so following the writers
-    // leads back to `start`.
+    // These compare-and-sets form a cycle, such as 1 to 2 and 2 to 1. Collect the cycle by moving
+    // from each one to the writer of the value that it expected. Each value was written once and
+    // replaced once, so this walk leads back to `start`.
     for (;;) {
       const { from } = this.effects[cycle.at(-1)!] as { from: unknown };
       const before = this.writers.get(from)!;
       if (before === start) break;
       cycle.push(before);
     }
+    const compareAndSets = cycle.map((each) => this.wording.did(each)).join('; ');
     return {
       kind: 'values that come from each other',
       reason:
-        `${this.wording.where}${cycle.map((each) => this.wording.did(each)).join('; ')}: ` +
+        `${this.wording.keyPrefix}${compareAndSets}: ` +
         'each compare-and-set expects the value that another one writes, so none can be first',
       culprit: start,
       operations: cycle,

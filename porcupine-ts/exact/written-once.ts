@@ -13,7 +13,10 @@ export type OnceEffect =
   | { readonly kind: 'read'; readonly value: unknown }
   | { readonly kind: 'nothing' };
 
-/** Sort keys for operations before the successful write, for that write, and for later ones. */
+/**
+ * A write-once register has one successful write. These three sort keys order the operations that
+ * precede that write, the write itself, and the operations that follow it.
+ */
 const BEFORE = 0;
 const WRITE = 1;
 const AFTER = 2;
@@ -57,14 +60,17 @@ class WrittenOnce extends BlockObject<OnceEffect> {
       const other = this.effects[first] as { value: unknown };
       const twice = effect.kind === 'write' && this.effects[first]!.kind === 'write';
       if (effect.value === other.value && !twice) {
-        // Remember a write rather than a read, so that a second successful write is detected.
+        // Compare the remaining operations with this write instead of with an earlier read.
+        // Otherwise a second successful write of the same value would go unnoticed.
         if (effect.kind === 'write') first = operation;
         continue;
       }
+      const clientSawOneWrite = this.wording.did(first);
+      const clientSawAnotherWrite = this.wording.did(operation);
       return {
         kind: twice ? 'two writes accepted' : 'two values',
         reason:
-          `${this.wording.where}${this.wording.did(first)}, and ${this.wording.did(operation)}, ` +
+          `${this.wording.keyPrefix}${clientSawOneWrite}, and ${clientSawAnotherWrite}, ` +
           'but the register accepts only one write',
         culprit: operation,
         operations: [first, operation],
@@ -89,8 +95,8 @@ class WrittenOnce extends BlockObject<OnceEffect> {
   }
 
   /**
-   * Returns the write that reported success, or else the earliest-called one that may have
-   * succeeded.
+   * Returns the write that set the write-once register. That is the write that reported success. If
+   * none did, it is the earliest-called write that may have succeeded.
    */
   private findWriter(): number {
     const { effects } = this;
@@ -119,9 +125,12 @@ class WrittenOnce extends BlockObject<OnceEffect> {
 
   private explainUnwrittenValue(operation: number): Evidence {
     const { wording } = this;
+    const clientFoundRegisterWritten = wording.did(operation);
     return {
       kind: 'value that nobody wrote',
-      reason: `${wording.where}${wording.did(operation)}, but no earlier write can have succeeded`,
+      reason:
+        `${wording.keyPrefix}${clientFoundRegisterWritten}, ` +
+        'but no earlier write can have succeeded',
       culprit: operation,
       operations: [operation],
     };
@@ -139,7 +148,7 @@ class WrittenOnce extends BlockObject<OnceEffect> {
   }
 }
 
-/** Returns true if the effect reveals the value that was written. */
+/** Returns true if an operation's result shows which value the write-once register holds. */
 function knowsValue(
   effect: OnceEffect,
 ): effect is Exclude<OnceEffect, { readonly kind: 'nothing' }> {

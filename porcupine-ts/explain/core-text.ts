@@ -23,9 +23,9 @@ const MAX_CHARACTERS = 160;
 const MAX_PLAIN_TIMESTAMP = 1_000_000;
 
 /**
- * Formats a minimal contradiction as several lines of text. It lists the operations in call order,
- * each with a bar from call to return, its client and its timestamps, and then says what is assumed
- * about the other operations.
+ * Formats a minimal set of contradictory operations as several lines of text. The operations are
+ * listed in call order, each with its client, its timestamps and a bar from call to return. The
+ * last lines say that the contradiction does not depend on the remaining operations.
  *
  * @param history - the history that was minimised
  */
@@ -63,14 +63,15 @@ export function describeMinimal<S, I, O>(
 
 function describeEarlier(count: number): string[] {
   if (count === 0) return [];
-  const operations = count === 1 ? 'the earlier operation' : `the ${count} earlier operations`;
-  return [`This holds regardless of what ${operations} did.`];
+  const earlierOperations =
+    count === 1 ? 'the earlier operation' : `the ${count} earlier operations`;
+  return [`This holds regardless of what ${earlierOperations} did.`];
 }
 
 function describeRelaxed(count: number): string[] {
   if (count === 0) return [];
-  const operations = count === 1 ? '1 other operation' : `${count} other operations`;
-  return [`This holds regardless of whether and when ${operations} took effect.`];
+  const otherOperations = count === 1 ? '1 other operation' : `${count} other operations`;
+  return [`This holds regardless of whether and when ${otherOperations} took effect.`];
 }
 
 /** Formats intervals as `[1.2 s, 1.3 s]` or `[10, 20]`. Large timestamps are shown as offsets. */

@@ -37,7 +37,7 @@ function planted<S, I, O>(
   return { history, fault };
 }
 
-/** Returns the pending version of an operation. */
+/** Returns a copy of an operation without its return and result, which makes it pending. */
 function relaxed<I, O>({ clientId, input, call }: Operation<I, O>): Operation<I, O> {
   return { clientId, input, call };
 }
@@ -70,7 +70,8 @@ function expectMinimal<S, I, O>(
 }
 
 /**
- * Asserts that the reported contradiction holds whichever of the earlier operations took effect.
+ * Asserts that the reported operations contradict each other no matter which of the operations that
+ * returned before them took effect.
  */
 function expectIndependent<S, I, O>(
   model: Model<S, I, O>,

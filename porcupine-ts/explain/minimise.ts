@@ -15,8 +15,9 @@ import { StatesBefore } from './states-before.ts';
 /** Options for {@link minimise}. */
 export interface MinimiseOptions {
   /**
-   * The step budget for all trials. A trial costs half a step per operation, plus the steps of any
-   * search. When the budget runs out, the best result so far is returned. A step takes at most
+   * The maximum total number of steps that the minimiser may spend. Each attempt to drop results
+   * costs half a step per operation, plus the steps of any linearizability search that it needs.
+   * When the steps run out, the smallest contradiction so far is returned. A step takes at most
    * about a microsecond. Default: 2,000,000.
    */
   readonly maxSteps?: number | undefined;
@@ -30,13 +31,15 @@ export interface MinimalHistory<I, O> {
    */
   readonly core: readonly number[];
   /**
-   * Operations whose results are ignored. The operations in `core` contradict each other whether
-   * these took effect at any time after their call, or never.
+   * The indices of the operations whose results are ignored. Each of them may have taken effect at
+   * any time after its call, or never. In every case, the operations in `core` still contradict
+   * each other.
    */
   readonly relaxed: readonly number[];
   /**
-   * Operations that returned before any operation in `core` was called. The contradiction holds
-   * whichever of them took effect, and in any order.
+   * The indices of the operations that returned before any operation in `core` was called. The
+   * operations in `core` contradict each other no matter which of these earlier operations took
+   * effect, or in which order.
    */
   readonly before: readonly number[];
   /**
@@ -53,18 +56,17 @@ export interface MinimalHistory<I, O> {
 
 /** The default of {@link MinimiseOptions.maxSteps}. */
 const MAX_STEPS = 2_000_000;
-/**
- * Each attempt to prove a smaller contradiction (a trial) may take at least this many search steps.
- */
+/** The step limit for one attempt to prove a smaller contradiction is never set lower than this. */
 const TRIAL_STEPS_MIN = 25_000;
 /**
- * Each attempt to prove a smaller contradiction (a trial) may take this many times as many search
- * steps as the first attempt. Later attempts have more pending operations, which slow the search.
+ * The step limit for each attempt to prove a smaller contradiction is this multiple of the steps
+ * that the first attempt took. Later attempts need more steps because they treat more operations as
+ * pending.
  */
 const TRIAL_FACTOR = 4;
 /**
- * The search for a small contradiction starts with this many operations on each side of the
- * violation.
+ * The minimiser first looks for a contradiction among the operations near the violation. It starts
+ * with this many operations on each side.
  */
 const WINDOW_FIRST = 4;
 /**
@@ -146,8 +148,8 @@ function shrink<I, O>(
     trials.giveUp();
     return [...start];
   }
-  // Try to drop the results of reads first. That is cheap, whereas a write without a result becomes
-  // pending and slows down all later trials.
+  // Try to drop the results of reads before those of writes. A write whose result is dropped
+  // becomes a pending write, which slows down every later linearizability check.
   const rank = (operation: number): number =>
     isEvidence(operation) ? 2 : trials.isReadOnly(operation) ? 0 : 1;
   const groups = [0, 1].map((wanted) => start.filter((operation) => rank(operation) === wanted));
@@ -164,8 +166,9 @@ function shrink<I, O>(
 }
 
 /**
- * Doubles a window of operations around the violation until the window alone is illegal, and
- * returns it. Returns undefined if there is no such window.
+ * Returns a small set of operations around the violation that is contradictory on its own. It tries
+ * a window of neighbouring operations, and doubles the window until it is contradictory. Returns
+ * undefined if no window is.
  */
 function firstWindow<I, O>(
   trials: Trials<I, O>,
@@ -196,9 +199,9 @@ class Trials<I, O> {
   private trialSteps = Infinity;
   private readonly statesBefore: StatesBefore<unknown, I, O>;
   /**
-   * Records how the latest contradiction was proved. True if the operations that returned before it
-   * were replaced by the set of states that they can produce. False if they were treated as
-   * pending.
+   * Records how the most recent contradiction was proved. The proof must account for the operations
+   * that returned before the contradictory ones were called. True if it did so by trying every
+   * state that those earlier operations can produce. False if it treated them as pending.
    */
   private hasStart = false;
 
@@ -211,15 +214,18 @@ class Trials<I, O> {
   }
 
   /**
-   * Returns the time before which the latest proof of a contradiction ignored the order of the
-   * operations, and considered only the states that they can produce. The time is the first call
-   * among `kept`, as a position in the timeline. Returns 0 if the proof did not use this shortcut.
+   * Returns the time at which the most recent proof of a contradiction starts. If the proof tried
+   * every state that the earlier operations can produce, it starts at the first call among the
+   * operations in `kept`. Otherwise it covers the whole history, and the result is 0. The time is
+   * an index into the time-ordered list of calls and returns.
    */
   startOf(kept: readonly number[]): number {
     return this.hasStart ? this.firstCall(kept) : 0;
   }
 
-  /** Discards the rest of the budget, so that the result is reported as not minimal. */
+  /**
+   * Sets the remaining step budget to 0, so that minimising stops and reports `isMinimal: false`.
+   */
   giveUp(): void {
     this.stepsLeft = 0;
   }

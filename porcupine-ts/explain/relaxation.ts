@@ -17,7 +17,7 @@ import type { Part } from '../history/partition.ts';
  */
 export class Relaxation<I, O> {
   private readonly part: Part<I, O>;
-  /** The pending version of each operation. */
+  /** For each operation, a pending copy of it that has no return and no result. */
   private readonly pending: readonly Operation<I, O>[];
 
   constructor(part: Part<I, O>) {
@@ -30,8 +30,10 @@ export class Relaxation<I, O> {
   }
 
   /**
-   * Returns the part in which only the completed operations in `kept` keep their results.
-   * @param from - operations that returned before this position are omitted; default: none are
+   * Returns a weaker copy of the partition, in which only the completed operations in `kept` have
+   * results. The other operations become pending.
+   * @param from - an index into the time-ordered list of calls and returns. Operations that
+   * returned before it are omitted. Default: none are omitted.
    */
   keeping(kept: readonly number[], from: number = 0): Part<I, O> {
     const { key, operations, indices, timeline } = this.part;
@@ -42,8 +44,8 @@ export class Relaxation<I, O> {
       counts[operation] = 1;
       horizon = Math.max(horizon, returnAt[operation]!);
     }
-    // Renumber the operations that were called before the last kept result. They include all of
-    // `kept`.
+    // Omit the operations that were called after every operation in `kept` had returned, and assign
+    // new consecutive indices to the rest.
     const renumbered = new Int32Array(operationCount).fill(-1);
     const chosen: number[] = [];
     for (let operation = 0; operation < operationCount; operation++) {

@@ -28,8 +28,8 @@ test('visiting many candidates counts towards the step limit', () => {
     return { clientId: index, call: 0, return: 1, input: { op: 'add', delta: 1 } as const };
   });
   const { model, asked } = counting(counterModel);
-  // All 1,000 operations overlap, so listing the operations in progress at each return visits half
-  // a million entries. That alone exceeds the limit of 7,000 steps.
+  // All 1,000 operations overlap. Before the search starts, it lists the operations in progress at
+  // each return, which is half a million entries. That work alone exceeds the limit of 7,000 steps.
   expect(searchRelaxed(model, partOf(adds), 7000)).toEqual({ isIllegal: false, steps: 7000 });
   expect(asked()).toBe(0);
   searchRelaxed(model, partOf(adds), 9000);

@@ -5,8 +5,8 @@ import { contentKeyIfAny } from '../search/content-key.ts';
 import { INITIAL_STATE, NO_STATE, States } from '../search/states.ts';
 
 /**
- * Comparing this many characters of states, or visiting this many operations, counts as one step of
- * the budget.
+ * The search charges one step of its budget for comparing this many characters of states, or for
+ * looking at this many operations.
  */
 const WORK_PER_STEP = 64;
 
@@ -19,13 +19,14 @@ export interface RelaxedOutcome {
 /** A state of the search: the operations that are placed in the order, and the model's state. */
 interface Configuration {
   /**
-   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
-   * whose operations have all been placed in the order.
+   * Tracks which operations have been linearized. With the operations sorted by return time, this
+   * is the index of the first one that has not been linearized yet.
    */
   readonly front: number;
   /**
-   * A bit mask of the later operations that are already in the order. Bit i stands for operation
-   * `front + i` in return order, so bit 0 is never set.
+   * A bit mask of the operations that were linearized ahead of return order. With the operations
+   * sorted by return time, bit i is set if operation `front + i` is linearized. Bit 0 is never set,
+   * because `front` is the first operation that is not linearized.
    */
   readonly ahead: bigint;
   readonly state: number;
@@ -37,7 +38,8 @@ interface Configuration {
 }
 
 /**
- * Checks whether a partition of a history with few results and many pending operations is illegal.
+ * Checks whether a partition of a history is not linearizable. This search is designed for
+ * partitions that have few results and many pending operations.
  *
  * `PartitionSearch` would try every subset of the pending operations. This search visits
  * configurations in order of how many pending operations they use, and drops one that uses a
@@ -67,8 +69,8 @@ class RelaxedSearch<S, I, O> {
   private readonly states: States<S, I, O>;
   private readonly readOnly: Uint8Array;
   /**
-   * For each return, the operations in progress just before it, as descending indices into
-   * `Timeline.byReturn`.
+   * For each return event, the operations that are in progress just before it. Each operation is
+   * given by its index in return order, and each list is sorted in descending order.
    */
   private readonly candidatesAt: readonly (readonly number[])[];
   /** The pending operations, grouped by equal input and in call order. */
@@ -79,8 +81,9 @@ class RelaxedSearch<S, I, O> {
    */
   private readonly layers: Configuration[][] = [[]];
   /**
-   * For each combination of placed operations and state, the sets of pending operations with which
-   * the search has reached it.
+   * The visited search states. The key encodes a model state and the completed operations that have
+   * been linearized. The value lists each set of pending operations that the search has applied to
+   * get there.
    */
   private readonly visited = new Map<string, (readonly number[])[]>();
 
@@ -122,8 +125,8 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Queues a search state for exploration. It first adds to the order every read-only operation
-   * that is legal in that state.
+   * Queues a search state (a model state and a set of linearized operations) for exploration.
+   * Before that, linearizes every read-only operation that is legal in the model state.
    */
   private offer(configuration: Configuration): void {
     let { front, ahead } = configuration;
@@ -176,8 +179,9 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Returns true if the search has already reached this configuration with a subset of its pending
-   * operations. Otherwise records the configuration.
+   * Returns true if the search has already visited a search state that equals this one, or that
+   * differs only in having applied fewer of the pending operations. Otherwise records this search
+   * state as visited.
    */
   private isKnown({ front, ahead, state, used }: Configuration): boolean {
     const key = `${front},${ahead},${state}`;
@@ -190,9 +194,9 @@ class RelaxedSearch<S, I, O> {
   }
 
   /**
-   * Returns the operations that real-time order allows next, given that the first `front`
-   * operations to return are already in the order. Both `front` and the results index
-   * `Timeline.byReturn`.
+   * Returns the operations that real-time order allows to be linearized next, given that the first
+   * `front` operations to return are already linearized. Each operation is given by its index in
+   * return order.
    */
   private candidates(front: number): readonly number[] {
     return this.candidatesAt[front] ?? [];
@@ -223,7 +227,7 @@ function candidatesOf({ timeline }: Part<unknown, unknown>, limit: number): numb
   const { byReturn, returnAt, operationCount, entries } = timeline;
   const rankOf = new Int32Array(operationCount);
   byReturn.forEach((operation, rank) => (rankOf[operation] = rank));
-  // Sorted from the latest return to the earliest, so the operation that returns next is the last.
+  // The operations in progress, sorted by descending return time. The last element returns next.
   const open: number[] = [];
   const candidates: number[][] = [];
   let count = 0;
@@ -258,7 +262,8 @@ function classesOf({ operations, timeline }: Part<unknown, unknown>): number[][]
   for (const entry of entries) {
     if (entry >= operationCount || returnAt[entry] !== NEVER) continue;
     const { input } = operations[entry]!;
-    // An input whose content cannot be inspected is only equal to itself.
+    // Group the operations by the content of their input. An input that is not plain data cannot be
+    // compared by content, so it is compared by identity.
     const key = contentKeyIfAny(input) ?? input;
     const members = classes.get(key);
     if (members === undefined) classes.set(key, [entry]);

@@ -3,9 +3,12 @@ import type { Part } from '../history/partition.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { contentKeyIfAny } from '../search/content-key.ts';
 
-/** The maximum number of possible states to enumerate. With more, the enumeration gives up. */
+/** The enumeration of an object's possible states gives up if it finds more states than this. */
 const MAX_STATES = 64;
-/** The maximum number of distinct inputs to apply. With more, the state enumeration gives up. */
+/**
+ * The enumeration of an object's possible states gives up if the earlier operations have more
+ * distinct inputs than this.
+ */
 const MAX_INPUTS = 64;
 
 /**
@@ -16,7 +19,10 @@ const MAX_INPUTS = 64;
 export class StatesBefore<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly part: Part<I, O>;
-  /** Each operation's input as a string key, or undefined if it has none. */
+  /**
+   * Each operation's input encoded as a string, for finding equal inputs. Undefined if the input is
+   * not plain data.
+   */
   private readonly texts: readonly (string | undefined)[];
 
   constructor(model: Model<S, I, O>, part: Part<I, O>) {
@@ -26,9 +32,10 @@ export class StatesBefore<S, I, O> {
   }
 
   /**
-   * Returns the possible states at a timeline position, or undefined if there are too many.
-   * @param after - the operations checked from there on; the model may merge states that they
-   * cannot distinguish
+   * Returns the states that the object can have at `position`, which is an index into the
+   * time-ordered list of calls and returns. Returns undefined if there are too many states.
+   * @param after - the operations that will be checked starting from those states. The model may
+   * merge states that these operations cannot tell apart.
    */
   at(position: number, after: readonly Operation<I, O>[]): S[] | undefined {
     const inputs = new Map<string, I>();
@@ -47,7 +54,8 @@ export class StatesBefore<S, I, O> {
     const { model } = this;
     const states = [model.init()];
     const seen = new Set([this.keyOf(states[0]!)]);
-    // The loop also visits states that are added while it runs.
+    // This is a breadth-first search: the loop also visits the states that its body adds to
+    // `states`.
     for (const state of states) {
       for (const input of inputs.values()) {
         const next = model.step(state, input, undefined);

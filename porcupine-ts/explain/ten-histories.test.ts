@@ -16,7 +16,10 @@ type Input = Readonly<Record<string, unknown>>;
 /** One line of a history file: client, call, return (undefined if pending), input and output. */
 type Row = readonly [client: string, call: number, end: number | undefined, Input, object?];
 
-/** Returns the reason and the minimal contradiction that are reported for these lines. */
+/**
+ * Checks a history that is given as rows. Returns the explanation of its violation and the minimal
+ * set of contradictory operations, as text.
+ */
 function explanation(modelName: string, rows: readonly Row[]): string {
   const text = rows
     .map(([client, invoked, completed, input, output = {}], id) =>

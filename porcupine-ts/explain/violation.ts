@@ -5,7 +5,10 @@ import type { Model } from '../model/model.ts';
 import type { PartitionSearch } from '../search/partition-search.ts';
 import { describeOperation, describeState } from './describe.ts';
 
-/** Converts an exact algorithm's evidence to a violation with indices into the whole history. */
+/**
+ * Converts a violation that a model-specific algorithm found in one partition to the public
+ * `Violation` type, whose operation indices refer to the whole history.
+ */
 export function provenViolation<I, O>(part: Part<I, O>, evidence: Evidence): Violation<I, O> {
   const { kind, reason, culprit, operations } = evidence;
   return {

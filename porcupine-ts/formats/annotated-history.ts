@@ -3,9 +3,12 @@ import type { Operation } from '../history/operation.ts';
 
 /** A parser's warning, for example about input that it skipped. Show it to the user. */
 export interface HistoryWarning {
-  /** One-based number of the first line concerned. Undefined if the whole file is concerned. */
+  /**
+   * The one-based number of the first line that the warning is about. Undefined if the warning is
+   * about the whole file.
+   */
   readonly line?: number;
-  /** Number of the last line concerned. Default: `line`. */
+  /** The number of the last line that the warning is about. Default: the same as `line`. */
   readonly lastLine?: number;
   readonly message: string;
 }
@@ -20,13 +23,13 @@ export interface AnnotatedHistory<I, O> {
   /** Reports each part of the file that was skipped or that needed an assumption. */
   readonly warnings?: readonly HistoryWarning[];
   /**
-   * Builds the complete history. Set only if the parser has already checked some keys and left them
-   * out of `history`.
+   * Builds the history of all keys. To save memory, a parser may check keys while it reads the
+   * file, and omit the linearizable ones from `history`. This function is set only in that case.
    */
   readonly whole?: () => readonly Operation<I, O>[];
   /**
-   * The size of the complete history. Set only if the parser has already checked some keys and left
-   * them out of `history`.
+   * The numbers of operations and keys in the whole file. Set only if the parser checked keys while
+   * it read the file, and omitted the linearizable ones from `history`.
    */
   readonly size?: { readonly operations: number; readonly partitions: number };
 }

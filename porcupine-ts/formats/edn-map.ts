@@ -24,7 +24,10 @@ export function parseEdnMap(line: NumberedLine): Map<string, string> {
   return fields;
 }
 
-/** Decodes an EDN string literal, or returns undefined. The logs only use JSON's escapes. */
+/**
+ * Decodes an EDN string literal, or returns undefined if `written` is not one. Only JSON's escape
+ * sequences are supported, because Porcupine's logs use no others.
+ */
 export function ednText(written: string): string | undefined {
   if (!written.startsWith('"')) return undefined;
   try {

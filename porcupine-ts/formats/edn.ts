@@ -12,8 +12,8 @@ const GAP = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
 /** Matches a number, keyword, symbol, character or tag. */
 const TOKEN = /\\[^]\w*|[^\s,()[\]{}";\\]+/y;
 /**
- * Common characters that cannot start whitespace or a comment. Checking for them first is faster
- * than matching `GAP`.
+ * Characters that often start an EDN token and never start whitespace or a comment. If the next
+ * character is one of these, the reader skips the slower regular expression for whitespace.
  */
 const INSIDE: ReadonlySet<string | undefined> = new Set(':{}[]()"0123456789n');
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
@@ -22,8 +22,9 @@ const FLOAT = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/;
 /** Matches the next string or brace of a JSON object. */
 const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
 /**
- * Matches a string that could be mistaken for another type when it is used as a map key, such as
- * "1", ":a" or "true". Such a key keeps its quotes.
+ * Matches a string that looks like a value of another type, such as "1", ":a" or "true". EDN map
+ * keys are converted to strings, so such a string key keeps its quotes. Otherwise the keys "1" and
+ * 1 would collide.
  */
 const AMBIGUOUS_KEY = /^(?:[-\d:[{"\\]|(?:true|false|null)$)/;
 const ESCAPES: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
@@ -74,7 +75,8 @@ export class EdnReader {
    * undefined at the end.
    */
   peek(depth: number = 0): string | undefined {
-    // Fast path, because there is usually one space or none.
+    // Handle a single space without the regular expression, because most tokens are separated by
+    // one space or none.
     if (this.text[this.at] === ' ') this.at++;
     if (INSIDE.has(this.text[this.at])) return this.text[this.at];
     for (this.at = this.match(GAP); this.text.startsWith('#_', this.at);) {
@@ -213,7 +215,10 @@ export class EdnReader {
     return token.endsWith('M') && token.length > 17 ? token : Number(token.replace(/M$/, ''));
   }
 
-  /** Fast path for the most common token, which is up to 15 digits before a space, `,` or `]`. */
+  /**
+   * Parses an integer of up to 15 digits that is followed by a space, `,` or `]`. Returns undefined
+   * for any other token. This is a fast path, because such integers are the most common tokens.
+   */
   private smallInteger(): number | undefined {
     const { text, at } = this;
     let value = 0;

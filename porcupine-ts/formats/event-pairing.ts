@@ -15,12 +15,15 @@ export const UNNAMED_PROCESS = '(no process)';
 export interface LogEvent {
   /** One-based line number in the log. */
   readonly line: number;
-  /** The event's position among all events. Default: its line number. */
+  /**
+   * The event's position among all events, which becomes the timestamp of its call or return.
+   * Default: the event's line number.
+   */
   readonly stamp?: number;
   readonly timeUs?: number | undefined;
   readonly process: string | number;
   readonly type: EventType;
-  /** Name of the function, which is the same in the start and end events. */
+  /** The name of the operation, such as `read`. It is the same in the start and end events. */
   readonly name: string;
 }
 
@@ -81,7 +84,7 @@ export class EventPairing<I, O> {
     return this.openFor(event).operation!.input;
   }
 
-  /** Completes the process's operation with an output. */
+  /** Records that the operation in progress on the event's process returned `output`. */
   return(event: LogEvent, output: O): void {
     const ended = this.close(event);
     const { clientId, input, call } = ended.operation!;
@@ -89,14 +92,20 @@ export class EventPairing<I, O> {
     ended.operation = { clientId, input, call, output, return: stampOf(event), metadata };
   }
 
-  /** Removes the process's operation from the history, because it had no effect. */
+  /**
+   * Removes the operation in progress on the event's process from the history, because the event
+   * reports that the operation had no effect.
+   */
   discard(event: LogEvent): void {
     const ended = this.close(event);
     this.failed.push(ended.operation!);
     ended.operation = undefined;
   }
 
-  /** Leaves the process's operation pending forever, and lets the process start another. */
+  /**
+   * Marks the operation in progress on the event's process as pending forever, so that the process
+   * can start another operation.
+   */
   abandon(event: LogEvent): void {
     this.close(event);
   }
@@ -110,11 +119,13 @@ export class EventPairing<I, O> {
   private openFor(event: LogEvent): OpenOperation<I, O> {
     const begun = this.open.get(event.process);
     if (begun?.event.name === event.name) return begun;
-    const open = begun && `its call in progress is ${begun.event.name} (line ${begun.event.line})`;
-    const problem = open ?? 'it has no call in progress';
-    throw new HistoryError(`process ${event.process} completes ${event.name}, but ${problem}`, {
-      line: event.line,
-    });
+    const { process, name, line } = event;
+    const message =
+      begun === undefined
+        ? `process ${process} completes ${name}, but it has no call in progress`
+        : `process ${process} completes ${name}, but its call in progress is ` +
+          `${begun.event.name} (line ${begun.event.line})`;
+    throw new HistoryError(message, { line });
   }
 }
 

@@ -1,4 +1,4 @@
-/** Tests that no format rounds or drops input on the way to a verdict. */
+/** Tests that the parsers never round a number or drop input, which could change a verdict. */
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { AnyModel } from '../model/model.ts';
@@ -92,7 +92,7 @@ describe('timestamps that a double cannot hold', () => {
   });
 });
 
-/** Writers of each format, for a write followed by a read. */
+/** For each file format, a function that returns a history of one write followed by one read. */
 const FORMATS: Readonly<Record<string, (written: string, read: string) => string>> = {
   jsonl: (written, read) =>
     line(1, '1', '2', `{"op":"write","value":${written}}`, '{}') +

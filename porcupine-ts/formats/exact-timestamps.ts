@@ -10,7 +10,7 @@ type AnyOperation = Operation<unknown, unknown>;
 export interface RebasedHistory {
   readonly operations: AnyOperation[];
   readonly annotations: Annotation[];
-  /** Explains how the new timestamps relate to those in the file. */
+  /** A warning for the user that explains how the new timestamps relate to those in the file. */
   readonly warning: HistoryWarning;
 }
 
@@ -22,9 +22,9 @@ export interface RebasedHistory {
  * replaces every timestamp by its exact offset from the earliest one.
  */
 export class ExactTimestamps {
-  /** Literals of the operations' timestamps, by line number. */
+  /** The original text of each operation's long timestamps, by the operation's line number. */
   readonly ofLine: Map<number, ExactInterval> = new Map();
-  /** Literals of the annotations' timestamps, by annotation index. */
+  /** The original text of each annotation's long timestamps, by the annotation's index. */
   readonly ofAnnotation: Map<number, ExactInterval> = new Map();
 
   /** True if the file has a timestamp that a double cannot hold. */
@@ -32,7 +32,10 @@ export class ExactTimestamps {
     return this.ofLine.size + this.ofAnnotation.size > 0;
   }
 
-  /** Returns copies of the operations and annotations whose timestamps are exact offsets. */
+  /**
+   * Returns copies of the operations and annotations with smaller timestamps that a double can hold
+   * exactly, such as offsets from the earliest timestamp. The order of the timestamps is unchanged.
+   */
   rebase(operations: readonly AnyOperation[], annotations: readonly Annotation[]): RebasedHistory {
     const literals: string[] = [];
     const add = (start: number, end: number | undefined, exact: ExactInterval = {}): void => {
@@ -62,26 +65,34 @@ export class ExactTimestamps {
 
 const MAX_OFFSET = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** Maps decimal literals to safe integers that have the same order, and describes the mapping. */
+/**
+ * Converts timestamps, given as decimal strings, to safe integers in the same order. Also returns a
+ * message that explains the conversion to the user.
+ */
 function toOffsets(literals: readonly string[]): { offsets: number[]; message: string } {
   const decimals = literals.map(parseDecimal);
   const exponent = decimals.reduce((least, each) => Math.min(least, each.exponent), 0);
   const values = decimals.map((each) => each.digits * 10n ** BigInt(each.exponent - exponent));
   const min = values.reduce((a, b) => (b < a ? b : a));
   const max = values.reduce((a, b) => (b > a ? b : a));
-  const intro = 'the timestamps have too many digits to display, so they are shown as';
+
   if (max - min <= MAX_OFFSET) {
+    const earliestTimestamp = literals[values.indexOf(min)];
     const unit = exponent === 0 ? '' : ` in units of 1e${exponent}`;
     return {
       offsets: values.map((value) => Number(value - min)),
-      message: `${intro} offsets from ${literals[values.indexOf(min)]}${unit}`,
+      message:
+        'the timestamps have too many digits to display, ' +
+        `so they are shown as offsets from ${earliestTimestamp}${unit}`,
     };
   }
   const sorted = [...new Set(values)].sort((a, b) => (a < b ? -1 : 1));
   const rankOf = new Map(sorted.map((value, rank) => [value, rank]));
   return {
     offsets: values.map((value) => rankOf.get(value)!),
-    message: `${intro} their ranks in time order`,
+    message:
+      'the timestamps have too many digits to display, ' +
+      'so they are shown as their ranks in time order',
   };
 }
 

@@ -12,7 +12,7 @@ const JSON_MARKER = /"type"\s*:\s*":?(invoke|ok|fail|info)"|"(?:invoked|call|sta
 const MICRO_OPERATION = /\[\s*[:"](append|r|w|read|write)[\s"]/g;
 const TRANSACTION = /\[\s*\[\s*[:"](?:append|r|w|read|write)[\s"]/;
 
-/** Number of characters at the start of a file that are examined. */
+/** The format of a file is guessed from this many characters at its start. */
 const SAMPLE_LENGTH = 20_000;
 
 /** Guesses the format of a history file from its first characters. */

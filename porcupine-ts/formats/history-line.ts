@@ -1,7 +1,10 @@
 import type { Operation } from '../history/operation.ts';
 import type { JsonLine } from './json-fields.ts';
 
-/** An operation parsed from a line. `counts` is false if it is known to have had no effect. */
+/**
+ * An operation parsed from one line of a history file. `counts` is false if the line says that the
+ * operation failed without effect, so that it must not be checked.
+ */
 export interface ReadOperation {
   readonly operation: Operation<unknown, unknown>;
   readonly counts: boolean;
@@ -15,7 +18,8 @@ export interface HistoryLineMetadata {
   readonly session?: unknown;
   readonly tags?: unknown;
   /**
-   * Virtual times of the call and return in µs, for files whose timestamps are sequence numbers.
+   * The simulated times of the operation's call and return, in µs. They are for display, in files
+   * whose timestamps are only sequence numbers.
    */
   readonly invokedUs?: number;
   readonly completedUs?: number;
@@ -50,8 +54,8 @@ export function readHistoryLine(line: JsonLine): ReadOperation {
     line.timestamp('invoked', 'start'),
     metadataOf(line, id),
   ];
-  // Use object literals. Objects built with a spread take twice the memory, and there can be
-  // millions.
+  // Build the operation with a plain object literal and no spread syntax. An object built with a
+  // spread takes twice the memory, and a history can have millions of operations.
   const operation: Operation<unknown, unknown> =
     completed === undefined
       ? { clientId, input, call, metadata }
@@ -69,7 +73,8 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
   const { session, tags, invokedUs, completedUs } = fields;
   if (session !== undefined) metadata.session = session;
   if (tags !== undefined) metadata.tags = tags;
-  // These times are only for display. They never affect the order or the verdict.
+  // `invokedUs` and `completedUs` are only displayed. They never affect the order of the operations
+  // or the verdict.
   if (typeof invokedUs === 'number') {
     metadata.invokedUs = invokedUs;
     if (typeof completedUs === 'number') metadata.completedUs = completedUs;

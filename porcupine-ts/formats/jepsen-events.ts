@@ -13,12 +13,18 @@ import { assertWithinLimits, numberedLines } from './lines.ts';
 export interface JepsenEvent {
   /** One-based line number in the file. */
   readonly line: number;
-  /** The process, without a keyword's colon. Undefined if the event names none. */
+  /**
+   * The event's `:process` field, which identifies the client. A keyword such as `:nemesis` loses
+   * its colon. Undefined if the event has no such field.
+   */
   readonly process: string | number | undefined;
   readonly type: EventType;
   /** The `:f` field without its colon, such as `read`. Undefined if the event has none. */
   readonly name: string | undefined;
-  /** The `:key` field, which some tests use instead of key/value pairs. */
+  /**
+   * The event's `:key` field. Some Jepsen tests put the key here, and others put a `[key value]`
+   * pair in `:value`.
+   */
   readonly key: unknown;
   readonly value: unknown;
   /** Time of the event, in nanoseconds. */
@@ -80,7 +86,8 @@ function* ednEvents(text: string): Generator<JepsenEvent, void> {
 
 /** Yields the events of a JSON history, which is a list of objects or a sequence of objects. */
 function* jsonEvents(text: string): Generator<JepsenEvent, void> {
-  // JSON and EDN agree on the brackets, commas and whitespace between the objects.
+  // Use the EDN reader to step from one JSON object to the next. This works because the brackets,
+  // commas and whitespace between the objects are valid EDN too.
   const reader = new EdnReader(text);
   const isList = reader.peek() === '[';
   if (isList) reader.skip();
@@ -107,16 +114,16 @@ function* jsonEvents(text: string): Generator<JepsenEvent, void> {
 }
 
 /**
- * Reads events from lines like `0 :invoke :write 3`. Jepsen prints an event's error unescaped after
- * its value, so the lines after such an event may continue the error. A log also contains other
- * messages.
+ * Reads events from text lines like `0 :invoke :write 3`. Two kinds of other line are skipped with
+ * a warning: unrelated log messages, and the continuation lines of an error. Jepsen prints an
+ * event's error without escaping newlines, so an error can span several lines.
  */
 function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[] {
   const events: JepsenEvent[] = [];
   /**
-   * Describes what the next non-event line would be part of, such as a multi-line error message.
-   * The parser skips such a line and puts this description in a warning. If this is undefined, a
-   * non-event line is a parse error.
+   * If lines that are not events may be skipped at this point, this describes them for the warning,
+   * such as `the rest of the error on line 7`. If it is undefined, a line that is not an event is a
+   * parse error.
    */
   let context: string | undefined;
   let skipped: { line: number; lastLine: number; message: string } | undefined;
@@ -156,7 +163,10 @@ function toEvent(line: number, fields: Readonly<Record<string, unknown>>): Jepse
   return { line, process: id, type, name: nameOf(f), key: key ?? undefined, value, time };
 }
 
-/** Converts a keyword or any other value to a name. Returns undefined for nil. */
+/**
+ * Converts a field's value to a string, and removes the colon of a keyword such as `:read`. Returns
+ * undefined for nil.
+ */
 function nameOf(value: unknown): string | undefined {
   if (value === undefined || value === null || value === END) return undefined;
   const text = textOf(value);

@@ -13,7 +13,10 @@ const map = ([process, type, name, value]: Event, index: number): string =>
 const line = (event: Event): string =>
   event.map((word, i) => (i % 3 === 0 ? word : `:${word}`)).join('\t');
 
-/** Writers for each format in which Jepsen or Maelstrom stores a history. */
+/**
+ * For each format in which Jepsen or Maelstrom stores a history, a function that prints events in
+ * that format.
+ */
 const forms: Readonly<Record<string, (events: readonly Event[]) => string>> = {
   'history.edn, one map per line': (events) => `${events.map(map).join('\n')}\n`,
   'history.edn, one vector': (events) => `[${events.map(map).join('\n ')}]\n`,

@@ -44,9 +44,11 @@ export function parseJepsenHistory(
   const functions = new Set(calls.map(({ name }) => name));
   for (const [, { line, process, name }] of others) {
     if (process === 'nemesis' && !functions.has(name)) continue;
-    const owner =
-      process === undefined ? 'it has no :process' : `:process ${process} is not a client`;
-    warnings.push({ line, message: `this event is not checked, because ${owner}` });
+    const message =
+      process === undefined
+        ? 'this event is not checked, because it has no :process'
+        : `this event is not checked, because :process ${process} is not a client`;
+    warnings.push({ line, message });
   }
   const annotations = toAnnotations(others);
   return { history: pairing.operations, annotations, failed: pairing.failed, warnings };
@@ -79,8 +81,8 @@ function record(
   isKeyed: boolean,
   model: AnyModel,
 ): void {
-  // Default to `txn`, because Elle ignores the `:f` field of a transaction and so its histories
-  // often omit the field.
+  // For a transactional model, an event without `:f` is treated as `txn`. Jepsen's transaction
+  // checker, Elle, ignores that field, so histories written for Elle often omit it.
   const name = given ?? (isTransactional(model) ? 'txn' : undefined);
   if (name === undefined) {
     const problem = 'expected the name of a function, such as :read, got nothing';
@@ -97,8 +99,9 @@ function record(
 }
 
 /**
- * Converts the events that belong to no client. The nemesis logs each action twice, when it starts
- * and when it ends, and each such pair becomes one annotation.
+ * Converts events that do not come from a client to annotations. Jepsen's fault injector (the
+ * nemesis) logs each fault twice, when it starts and when it ends, and each such pair becomes one
+ * annotation.
  */
 function toAnnotations(events: readonly [stamp: number, event: JepsenEvent][]): Annotation[] {
   const annotations: Annotation[] = [];

@@ -23,7 +23,10 @@ const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'append-list', 'log']);
  * other operations, the `:ok` event only repeats the argument of the call.
  */
 const VALUE_RETURNING: ReadonlySet<string> = new Set(['read', 'get', 'dequeue']);
-/** The short name of each kind of transaction step, by every spelling in Elle and Knossos. */
+/**
+ * Maps each name that Jepsen's checkers (Elle and Knossos) use for a transaction step to the name
+ * used here, such as `read` to `r`.
+ */
 const MICRO_OPERATIONS: ReadonlyMap<unknown, string> = new Map(
   Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }).flatMap(
     ([spelling, name]): [string, string][] => [
@@ -54,7 +57,10 @@ export function inputOf({ name: op, process, key, value }: JepsenCall, model: An
   return isCustom ? { ...keyed, ...argument } : { ...keyed, value: scalar(value) };
 }
 
-/** Converts an `:ok` event to the model's output. A custom model always receives the value. */
+/**
+ * Converts a Jepsen `:ok` event to the model's output. For a built-in model, the event's value is
+ * used only if the operation has a result. A user-defined model always receives the value.
+ */
 export function outputOf({ name, value }: JepsenCall, model: AnyModel): Fields {
   if (isTransactional(model)) return { value: microOperationsOf(value) };
   const isCustom = models[model.name] !== model;
@@ -67,7 +73,10 @@ export function outputOf({ name, value }: JepsenCall, model: AnyModel): Fields {
   return { ...result, values: Array.isArray(value) ? value.map(convert) : (value ?? []) };
 }
 
-/** Converts a value for a built-in model, which only compares strings, numbers and null. */
+/**
+ * Converts an EDN value to a string, a number or null, which are the only types that the built-in
+ * models can compare.
+ */
 function scalar(value: unknown): string | number | null {
   return value === null || typeof value === 'number' ? value : textOf(value);
 }
@@ -77,15 +86,19 @@ function customScalar(value: unknown): string | number | boolean | null {
 }
 
 /**
- * Returns the fields that a custom model receives for a value. A nested value arrives twice: as a
- * canonical string in `value`, which can be compared with `===`, and as plain data in `data`.
+ * Converts a Jepsen value to the input or output fields for a user-defined model. A nested value is
+ * passed in two forms: `value` holds a canonical string that can be compared with `===`, and `data`
+ * holds the plain data.
  */
 function customFields(value: unknown): Fields {
   const isNested = typeof value === 'object' && value !== null;
   return isNested ? { value: textOf(value), data: value } : { value: customScalar(value) };
 }
 
-/** Normalizes the names in `[[:r k v] ...]` in place. The model rejects any other shape later. */
+/**
+ * Normalizes the step names of a transaction such as `[[:r k v] ...]` in place, for example `:r` to
+ * `r`. A malformed transaction is left for the model's validation to reject.
+ */
 function microOperationsOf(value: unknown): unknown {
   if (!Array.isArray(value)) return value;
   for (const step of value) {

@@ -21,12 +21,13 @@ export class JsonLine {
   readonly number: number;
   readonly fields: Readonly<Record<string, unknown>>;
   /**
-   * The original text of the timestamps that {@link timestamp} had to round. Undefined if it
-   * rounded none.
+   * The original text of this line's timestamps, if they have too many digits for a double.
+   * {@link timestamp} sets this field, which is undefined if no timestamp had to be rounded.
    */
   exact: ExactInterval | undefined;
   /**
-   * A copy of `fields` in which long decimal fractions are strings. Undefined if there are none.
+   * The line's fields, with every decimal fraction that a double would round kept as a string.
+   * Undefined if the line has no such fraction.
    */
   private readonly fractions: Readonly<Record<string, unknown>> | undefined;
 
@@ -43,8 +44,9 @@ export class JsonLine {
   }
 
   /**
-   * Reads the timestamp at the start or end of the line's interval, or throws a HistoryError. If a
-   * double cannot hold it, returns the nearest double and stores the literal in {@link exact}.
+   * Reads the field `name` as a timestamp, or throws a HistoryError. `side` says whether it is the
+   * start or the end time. If a double cannot hold the timestamp, this method returns the nearest
+   * double and stores the original text in {@link exact}.
    */
   timestamp(name: string, side: keyof ExactInterval): number {
     const literal = [this.fields[name], this.fractions?.[name]].find(isLongTimestamp);
@@ -74,7 +76,10 @@ export class JsonLine {
     throw this.unexpected(name, words.map((word) => JSON.stringify(word)).join(' or '));
   }
 
-  /** Creates an error for a field with an unexpected value. */
+  /**
+   * Creates the error for a field with an unexpected value. `expected` describes the valid values,
+   * such as `a finite number`.
+   */
   unexpected(name: string, expected: string): HistoryError {
     return this.error(`expected ${expected}, got ${shown(this.fields[name])}`, name);
   }
@@ -98,12 +103,12 @@ function parseObject({ number, text, isEnded }: NumberedLine): Readonly<Record<s
     value = parseJsonExactly(text);
   } catch {
     // Do not pass on the message of JSON.parse, because it differs between JavaScript engines.
-    const how = text.startsWith('[')
+    const hint = text.startsWith('[')
       ? '; a history has one object per line, with no enclosing list'
       : !isEnded && number > 1
         ? ' (this last line has no newline, so the file may be truncated)'
         : '';
-    throw new HistoryError(`not JSON: ${excerpt(text)}${how}`, { line: number });
+    throw new HistoryError(`not JSON: ${excerpt(text)}${hint}`, { line: number });
   }
   if (typeof value === 'object' && value && !Array.isArray(value)) {
     return value as Readonly<Record<string, unknown>>;

@@ -131,9 +131,9 @@ function checkHeader(line: JsonLine): void {
   line.word('kind', 'history');
   const version = line.finiteNumber('format');
   if (version > HISTORY_FORMAT_VERSION) {
-    const newest = `the newest supported version is ${HISTORY_FORMAT_VERSION}`;
     throw line.error(
-      `version ${version} is not supported; ${newest}, so upgrade Faultlab`,
+      `version ${version} is not supported; ` +
+        `the newest supported version is ${HISTORY_FORMAT_VERSION}, so upgrade Faultlab`,
       'format',
     );
   }
@@ -155,8 +155,9 @@ function checkOperation(
   model: AnyModel,
 ): void {
   const { input, output } = operation;
-  // Reject deeply nested values only if the model has no `validate` function. Otherwise `validate`
-  // checks the fields that the model uses, and the depth of the remaining fields does not matter.
+  // Limit the nesting depth only if the model has no `validate` function. A `validate` function
+  // checks the fields that the model reads, and the other fields are never read, so their depth
+  // does not matter.
   if (model.validate === undefined && isNestedDeeper([input, output], MAX_DEPTH + 1)) {
     throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
   }
@@ -169,9 +170,9 @@ function checkIdentities(operations: readonly Operation<unknown, unknown>[]): vo
   for (const { metadata } of operations) {
     const { id, line } = metadata as HistoryLineMetadata;
     if (id === undefined) continue;
-    const earlier = lines.get(id);
-    if (earlier !== undefined) {
-      throw new HistoryError(`${shown(id)} is also the id of line ${earlier}`, {
+    const earlierLine = lines.get(id);
+    if (earlierLine !== undefined) {
+      throw new HistoryError(`${shown(id)} is also the id of line ${earlierLine}`, {
         line,
         field: 'id',
       });

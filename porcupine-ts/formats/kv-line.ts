@@ -33,8 +33,9 @@ export function operationOf(kvLine: KvLine): VersionedKvOperation {
 /** Matches one JSON token. A string followed by a colon is a field name. */
 const TOKEN = /"[^"]*"(\s*:)?|-?\d[\d.eE+-]*|./g;
 /**
- * When a regular expression is built from an example line, these JSON strings must match exactly.
- * Every other string value in the line becomes a capture group.
+ * The JSON strings that determine what kind of line this is: its status and its operation. When the
+ * parser builds a regular expression from an example line, it keeps these strings literally, and
+ * turns every other string value into a capture group.
  */
 const KINDS = ['"ok"', '"get"', '"put"'];
 /**
@@ -58,8 +59,8 @@ interface Places {
 }
 
 /**
- * A pattern for versioned key/value lines that differ only in their strings and numbers. Matching
- * it is three times as fast as parsing the line.
+ * A regular expression for the history lines that have the same fields in the same order, and
+ * differ only in their strings and numbers. Matching it is three times as fast as parsing JSON.
  */
 class LineShape {
   private readonly pattern: RegExp;
@@ -68,7 +69,11 @@ class LineShape {
   private readonly isIdText: boolean;
   private readonly isClientText: boolean;
 
-  /** @param text - an example line without escapes, from which the operation was parsed */
+  /**
+   * Builds a regular expression that matches all lines with the same layout as an example line.
+   * @param text - the example line, which must not contain escape sequences. The second argument is
+   * the operation that was parsed from it.
+   */
   constructor(text: string, { clientId, input, metadata }: VersionedKvOperation) {
     this.isGet = input.op === 'get';
     this.isIdText = typeof (metadata as { readonly id: unknown }).id === 'string';
@@ -93,7 +98,8 @@ class LineShape {
     const { isGet } = this;
     const { value, version } = isGet ? output : input;
     const [call, end] = [Number(found[invoked]), Number(found[completed])];
-    // Leave invalid lines to the full parser, which reports the error.
+    // The return is before the call. Decline the line, so that the full JSON parser reads it and
+    // reports the error.
     if (end < call) return undefined;
     return {
       line: number,
@@ -111,8 +117,8 @@ class LineShape {
 }
 
 /**
- * For speed, the parser builds regular expressions from example lines. These constants limit
- * the number of examples and the length of each.
+ * For speed, the parser builds a regular expression for each line layout that it sees in a file.
+ * These two constants limit how many example lines it uses for that, and how long each may be.
  */
 const MAX_EXAMPLES = 16;
 const EXAMPLE_LENGTH_MAX = 1000;
@@ -124,7 +130,10 @@ export class LineShapes {
   private readonly shapes: LineShape[] = [];
   private examples = 0;
 
-  /** Parses a line if a learned pattern matches it, and otherwise returns undefined. */
+  /**
+   * Parses a line with one of the regular expressions that were built from earlier lines. Returns
+   * undefined if none of them matches.
+   */
   read(line: NumberedLine): KvLine | undefined {
     for (const shape of this.shapes) {
       const found = shape.read(line);
@@ -134,7 +143,8 @@ export class LineShapes {
   }
 
   /**
-   * Learns a pattern from a fully parsed line. The pattern is kept only if applying it to that line
+   * Builds a regular expression from a line that the full JSON parser has read, so that later lines
+   * with the same layout parse faster. The expression is saved only if applying it to that line
    * gives the same operation.
    */
   learn(line: NumberedLine, operation: VersionedKvOperation): KvLine | undefined {

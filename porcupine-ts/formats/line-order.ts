@@ -6,7 +6,9 @@ import type { HistoryLineMetadata } from './history-line.ts';
  * checks for duplicate IDs and overlapping calls can be skipped.
  */
 export class LineOrder {
-  /** True if the ids have been increasing so far, which rules out duplicates. */
+  /**
+   * True if the operation IDs in the file have been increasing so far, which rules out duplicates.
+   */
   isRising: boolean = true;
   /**
    * True if each client has so far called only after its previous operation returned. No two
@@ -24,7 +26,10 @@ export class LineOrder {
     this.follow((metadata as HistoryLineMetadata).id, clientId, call, end);
   }
 
-  /** Like {@link add}, but takes the fields directly to avoid allocating an operation. */
+  /**
+   * Records the ID, client and timestamps of the file's next operation. Unlike {@link add}, it does
+   * not need an operation object, which saves an allocation.
+   */
   follow(id: unknown, clientId: string | number, call: number, end: number = call): void {
     if (typeof id === 'number' && id > this.lastId) this.lastId = id;
     else if (id !== undefined) this.isRising = false;

@@ -38,7 +38,8 @@ export function* numberedLines(text: Lines): Generator<NumberedLine, void> {
 }
 
 /**
- * Applies the limits on lines to a text whose parser does not read it line by line.
+ * Checks that a file does not exceed the maximum number of lines or the maximum line length.
+ * Parsers that read line by line check this as they go, and all other parsers call this function.
  * @throws HistoryError if there are too many lines, or a line is too long
  */
 export function assertWithinLimits(text: string): void {

@@ -38,7 +38,7 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     this.key = key;
   }
 
-  /** Total number of operations. */
+  /** The total number of operations on this key, however they are stored. */
   get size(): number {
     return this.lines.length + this.others.length;
   }
@@ -56,16 +56,17 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
   }
 
   /**
-   * Adds an operation as an object instead of in the columns. This is for lines that needed the
-   * full JSON parser.
+   * Stores an operation as an ordinary object instead of in the compact per-field arrays. This is
+   * for unusual lines that only the full JSON parser could read.
    */
   addOther(operation: VersionedKvOperation): void {
     this.others.push(operation);
   }
 
   /**
-   * Returns true if the exact algorithm finds a linearization, and false if a full check is needed.
-   * Operation objects are only created on demand, which saves a sixth of the time.
+   * Quickly checks the operations on this key. Returns true if they are linearizable, and false if
+   * a full check is needed. It creates operation objects only on demand, which saves a sixth of the
+   * time.
    *
    * It treats each ErrMaybe put as completed. That is stricter than treating the put as pending, so
    * a linearization found here is valid under both readings.
@@ -83,12 +84,14 @@ export class PackedKey implements OperationList<VersionedKvInput, VersionedKvOut
     return true;
   }
 
-  /** Number of operations that are stored in columns. */
+  /**
+   * The number of operations in the compact per-field arrays. It excludes those from `addOther`.
+   */
   get length(): number {
     return this.lines.length;
   }
 
-  /** Builds the operation at an index of the columns. */
+  /** Builds an operation object from the entries at `index` in the compact per-field arrays. */
   at(index: number): VersionedKvOperation {
     return operationOf({
       line: this.lines[index]!,

@@ -20,7 +20,8 @@ export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /**
- * Matches the log of Jepsen's original etcd test, where a failed `:cas` means a failed comparison.
+ * Matches a log from Jepsen's original etcd test. That log needs its own parser, because `:fail` on
+ * a `:cas` there means that the comparison failed, and is a result that must be checked.
  */
 const ETCD_LOG = /^\s*INFO\s+jepsen\.util -/;
 
@@ -78,14 +79,15 @@ function parseJepsen(text: string, model: AnyModel): AnnotatedHistory<unknown, u
   if (ETCD_LOG.test(text) && !OTHER_CALL.test(text))
     return { history: forModel(parseJepsenLog(text), model), annotations: [] };
   const parsed = parseJepsenHistory(text, model);
-  // Failed transactions are examined too, because reading their writes is an anomaly.
+  // Validate the aborted transactions too. The isolation check needs them, because reading a value
+  // that an aborted transaction wrote is an anomaly.
   if (isTransactional(model)) forModel(parsed.failed ?? [], model);
   return { ...parsed, history: forModel(parsed.history, model) };
 }
 
 /**
- * Validates the operations against the chosen model. A file format may imply another model than the
- * one that the user chose.
+ * Validates the parsed operations against the model that the user chose. This is needed because
+ * some file formats produce operations for one specific model, which may be a different one.
  */
 function forModel(
   history: readonly Operation<unknown, unknown>[],

@@ -7,7 +7,7 @@ import { EventPairing, type EventType, type LogEvent } from './event-pairing.ts'
 import { parseInteger } from './exact-numbers.ts';
 import { numberedLines } from './lines.ts';
 
-/** One parsed line. */
+/** One line of a Porcupine key/value log, which is the start or the end of an operation. */
 interface KvEvent extends LogEvent {
   readonly key: string;
   /** The value, or undefined for nil. */
@@ -37,10 +37,14 @@ export function parsePorcupineKv(text: string): Operation<AppendInput, AppendOut
 
 function inputOf({ line, name, key, value }: KvEvent): AppendInput {
   if (name === 'get') return { op: 'get', key };
+  const putOrAppend = name === 'put' ? 'put' : 'append';
   if (value === undefined) {
-    throw new HistoryError(`expected a string to ${name}, got nil`, { line, field: ':value' });
+    throw new HistoryError(`expected a string to ${putOrAppend}, got nil`, {
+      line,
+      field: ':value',
+    });
   }
-  return { op: name === 'put' ? 'put' : 'append', key, value };
+  return { op: putOrAppend, key, value };
 }
 
 function outputOf({ line, key, value }: KvEvent, input: AppendInput): AppendOutput {

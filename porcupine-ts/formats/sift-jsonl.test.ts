@@ -21,7 +21,7 @@ function lineOf(operation: VersionedKvOperation, id: unknown, isReversed: boolea
   return JSON.stringify(Object.fromEntries(isReversed ? fields.toReversed() : fields));
 }
 
-/** Generates a file with a mix of line shapes, sometimes including invalid lines. */
+/** Generates a JSONL history whose lines vary in layout, and that sometimes has invalid lines. */
 function randomFile(random: RandomSource): string {
   const variety = { keys: 3, values: random.chance(50) ? 3 : 50, flavour: 'strict' } as const;
   const loop = { operations: 5 + random.below(60), clients: 1 + random.below(5) };

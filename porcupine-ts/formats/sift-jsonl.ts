@@ -10,7 +10,9 @@ import { inLineOrder, PackedKey } from './packed-key.ts';
 /**
  * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
  * key's operations exist as objects at a time, which halves the time and memory for a large file.
- * The returned history contains the first key that does not pass, or nothing.
+ * The result's `history` holds the operations of the first key that fails the check, and is empty
+ * if all keys pass. If the file's IDs or timestamps need further validation, no key is checked, and
+ * `history` holds all operations.
  *
  * @param passes - returns true if one key's operations are linearizable
  * @throws HistoryError with the number of the first invalid line

@@ -52,8 +52,8 @@ export function operationsOf<I, O>(events: readonly Event<I, O>[]): Operation<I,
     const id = JSON.stringify(event.id);
     if (event.kind === 'call') {
       if (known !== undefined) {
-        const first = `event ${operations[known]!.call}`;
-        throw new HistoryError(`id ${id} was called before, by ${first}`, { event: at });
+        const firstCallEvent = `event ${operations[known]!.call}`;
+        throw new HistoryError(`id ${id} was called before, by ${firstCallEvent}`, { event: at });
       }
       byId.set(event.id, operations.length);
       const { clientId, value, metadata } = event;
@@ -79,16 +79,17 @@ function returned<I, O>(
   { clientId, id, value, metadata }: ReturnEvent<O>,
   at: number,
 ): Operation<I, O> {
-  const what = `id ${JSON.stringify(id)}`;
+  const operationId = JSON.stringify(id);
   if (operation.return !== undefined) {
-    const first = `event ${operation.return}`;
-    throw new HistoryError(`${what} has already returned, at ${first}`, { event: at });
+    throw new HistoryError(`id ${operationId} has already returned, at event ${operation.return}`, {
+      event: at,
+    });
   }
   if (operation.clientId !== clientId) {
     const client = JSON.stringify(clientId);
     const caller = JSON.stringify(operation.clientId);
     throw new HistoryError(
-      `${what} returns to client ${client}, ` +
+      `id ${operationId} returns to client ${client}, ` +
         `but client ${caller} called it at event ${operation.call}`,
       { event: at },
     );

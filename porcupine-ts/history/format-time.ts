@@ -1,6 +1,6 @@
 import type { Operation } from './operation.ts';
 
-/** Optional times in an operation's metadata, in µs. */
+/** The simulated call and return times that an operation's metadata may contain, in µs. */
 interface Times {
   readonly invokedUs?: unknown;
   readonly completedUs?: unknown;
@@ -9,7 +9,8 @@ interface Times {
 type Stamped = Pick<Operation<unknown, unknown>, 'call' | 'return' | 'metadata'>;
 
 /**
- * Formats the call time: like `1.204 s` if the metadata has a time, and otherwise as the timestamp.
+ * Formats the time of an operation's call. If the operation's metadata has a simulated time, the
+ * result is like `1.204 s`. Otherwise it is the raw `call` timestamp.
  */
 export function calledAt({ call, metadata }: Stamped): string {
   return timeOr(call, (metadata as Times | undefined)?.invokedUs);

@@ -16,20 +16,23 @@ export interface Part<I, O> {
   readonly timeline: Timeline;
 }
 
-/** The part of a model that defines its partitioning. See `Model.partitionKey`. */
+/** The subset of the `Model` interface that assigns operations to partitions, such as keys. */
 interface Partition<I> {
   partitionKey?(input: I): string;
 }
 
-/** The assignment of operations to parts. */
+/** The assignment of a history's operations to partitions, such as one partition per key. */
 interface Grouping {
-  /** Keys of the parts, in order of first appearance. */
+  /** The key of each partition, in the order in which the keys first appear in the history. */
   readonly keys: readonly (string | undefined)[];
-  /** The part index of each operation. */
+  /** For each operation, the index of the partition that it belongs to. */
   readonly partOf: Int32Array;
 }
 
-/** Splits a history by the model's partition key. Parts are in order of first appearance. */
+/**
+ * Splits a history into partitions by the model's `partitionKey`. The partitions are returned in
+ * the order in which their keys first appear.
+ */
 export function partitionHistory<I, O>(
   model: Partition<I>,
   history: readonly Operation<I, O>[],
@@ -37,7 +40,7 @@ export function partitionHistory<I, O>(
 ): Part<I, O>[] {
   const { keys, partOf } = groupByKey(model, history);
   const sizes = new Int32Array(keys.length);
-  /** The index of each operation within its part. */
+  /** For each operation of the history, its index among the operations of its own partition. */
   const localOf = partOf.map((part) => sizes[part]!++);
   if (keys.length === 1) {
     return [{ key: keys[0], operations: history, indices: localOf, timeline }];

@@ -33,8 +33,8 @@ interface Keys {
 }
 
 /**
- * Returns each timestamp's offset from the minimum, or undefined unless all are safe integers or
- * Infinity.
+ * Returns sort keys that are each timestamp's offset from the smallest timestamp. Returns undefined
+ * if any timestamp is neither a safe integer nor Infinity.
  */
 function distances(stamps: Float64Array): Keys | undefined {
   let min = Infinity;

@@ -1,7 +1,10 @@
 import type { Operation } from './operation.ts';
 import { ascending } from './stamp-order.ts';
 
-/** The position of a pending operation's return, which is after every other position. */
+/**
+ * The value of `returnAt` for an operation that never returned. It is greater than the index of any
+ * real call or return.
+ */
 export const NEVER = 0x7fffffff;
 
 /**
@@ -23,9 +26,12 @@ export interface Timeline {
    * count as concurrent.
    */
   readonly entries: Int32Array;
-  /** Position of each operation's call. */
+  /** For each operation, the index of its call in `entries`, the time-ordered list of events. */
   readonly callAt: Int32Array;
-  /** Position of each operation's return; {@link NEVER} if it is pending. */
+  /**
+   * For each operation, the index of its return in `entries`, the time-ordered list of events.
+   * {@link NEVER} if the operation is pending.
+   */
   readonly returnAt: Int32Array;
   /** The operations that returned, in return order. */
   readonly byReturn: Int32Array;
@@ -34,7 +40,8 @@ export interface Timeline {
 /** Builds the timeline of a list of operations. Their timestamps must be valid. */
 export function buildTimeline(operations: readonly Operation<unknown, unknown>[]): Timeline {
   const operationCount = operations.length;
-  // Put calls before returns, so that the stable sort orders them first on ties.
+  // Store all call timestamps before all return timestamps. The sort is stable, so a call then
+  // sorts before a return that has the same timestamp.
   const stamps = new Float64Array(2 * operationCount);
   let returnedCount = 0;
   for (let index = 0; index < operationCount; index++) {
@@ -49,12 +56,15 @@ export function buildTimeline(operations: readonly Operation<unknown, unknown>[]
 /** Builds a timeline from the timestamps of all calls followed by those of all returns. */
 export function timelineOfStamps(stamps: Float64Array, returnedCount: number): Timeline {
   const operationCount = stamps.length / 2;
-  // The returns of pending operations sort last, at Infinity, and are cut off.
+  // A pending operation has the return timestamp Infinity, so those returns sort last. Drop them.
   const entries = ascending(stamps).subarray(0, operationCount + returnedCount);
   return timelineOf(entries, operationCount);
 }
 
-/** Builds a timeline from entries that are already in time order. */
+/**
+ * Builds a timeline from a time-ordered list of calls and returns, encoded as in
+ * `Timeline.entries`.
+ */
 export function timelineOf(entries: Int32Array, operationCount: number): Timeline {
   const callAt = new Int32Array(operationCount);
   const returnAt = new Int32Array(operationCount).fill(NEVER);

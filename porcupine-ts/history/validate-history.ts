@@ -39,12 +39,17 @@ export function validateHistory(history: readonly AnyOperation[]): Timeline {
 }
 
 /**
- * Builds the error message for a client that called before its operation at `place` had returned.
+ * Builds the error message for a client that called `later` before its operation `earlier` had
+ * returned. `earlierLocation` says where to find `earlier`, such as its line number.
  */
-export function overlapProblem(earlier: AnyOperation, later: AnyOperation, place: string): string {
+export function overlapProblem(
+  earlier: AnyOperation,
+  later: AnyOperation,
+  earlierLocation: string,
+): string {
   return (
     `client ${JSON.stringify(later.clientId)} called at ${later.call}, before its operation ` +
-    `(${place}) returned at ${earlier.return}; a client calls one operation at a time`
+    `(${earlierLocation}) returned at ${earlier.return}; a client calls one operation at a time`
   );
 }
 
@@ -86,9 +91,9 @@ export function findClientOverlap(
     if (entry >= operationCount) continue;
     const client = clientOf[entry]!;
     const earlier = lastReturned[client]!;
-    // Check whether the client's previous operation was still in progress at this call. Comparing
-    // positions in the timeline is cheap, so do that first. The timestamps are needed only to allow
-    // a call at the same time as the previous return.
+    // Check whether the client's previous operation was still in progress at this call. First
+    // compare the events' indices in the timeline, which is cheap. If they overlap, compare the
+    // timestamps too, because a call at the same timestamp as the previous return is allowed.
     if (
       earlier >= 0 &&
       callAt[entry]! < returnAt[earlier]! &&
@@ -119,8 +124,8 @@ function numberClients(history: readonly AnyOperation[]): Int32Array {
 }
 
 /**
- * Returns true if `operation` has the same call time as `other` and may have finished instantly
- * before it.
+ * Returns true if `operation` may have run entirely before `other`, although both were called at
+ * the same timestamp. That requires `operation` to have taken no time.
  */
 function couldPrecede(operation: AnyOperation, other: AnyOperation): boolean {
   return operation.call === other.call && (operation.return ?? operation.call) === operation.call;

@@ -4,9 +4,9 @@ import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 import type { Anomaly, LevelResult } from './level-result.ts';
 
-/** Longer descriptions of an operation are truncated. */
+/** The description of an operation is truncated to this many characters. */
 const MAX_CHARACTERS = 200;
-/** For a longer cycle, only this many operations are listed. */
+/** The maximum number of operations that are listed for a dependency cycle. */
 const MAX_LISTED = 24;
 
 /** Returns a sentence that names the strongest level that holds, and any levels left undecided. */
@@ -16,8 +16,8 @@ export function describeLevel({ level, verdicts }: LevelResult): string {
   if (level === 'none') return `No weaker level holds either, not even ${levels.at(-1)}.`;
   if (level === 'unknown') return `No level could be confirmed (undecided: ${undecided}).`;
   if (undecided !== '') return `The history satisfies at least ${level} (undecided: ${undecided}).`;
-  // This is the strongest level that was examined, but a stronger one may hold too. So do not say
-  // that it is the strongest level that holds.
+  // No level above this one was checked, so a stronger level may hold too. The message therefore
+  // must not call this level the strongest one that holds.
   if (level === levels[0]) return `The history satisfies the level ${level}.`;
   return `The strongest level that holds is ${level}.`;
 }

@@ -15,7 +15,10 @@ export interface Dependency {
    * - `rw`: `to` overwrote what `from` read.
    */
   readonly kind: 'session' | 'realtime' | 'wr' | 'ww' | 'rw';
-  /** An explanation, in which "this" is the operation `from` and "the next" is `to`. */
+  /**
+   * A sentence that explains the dependency, such as `the next operation read this write`. In that
+   * sentence, "this" refers to the operation `from`, and "the next" to the operation `to`.
+   */
   readonly reason: string;
 }
 
@@ -29,21 +32,31 @@ export interface Anomaly<Level extends string = string> {
   readonly reason: string;
   /** Indices of the operations involved, starting with the one to look at first. May be empty. */
   readonly operations: readonly number[];
-  /** Dependencies that form a cycle, so that no order satisfies them. Empty for other evidence. */
+  /**
+   * A cycle of dependencies between operations, which proves that they have no valid order. Empty
+   * if the anomaly is not based on a cycle.
+   */
   readonly cycle: readonly Dependency[];
 }
 
 /**
- * Two operations that wrote the same value to the same key, so that a read cannot identify either.
+ * Two operations that wrote the same value to the same key. If a read returns that value, the
+ * checker cannot tell which of the two writes it saw.
  */
 export interface DuplicateWrite {
-  /** The operations' indices. The first is undefined if the value is the key's initial value. */
+  /**
+   * The indices of the two writes. The first is undefined if the second write stored the value that
+   * the key had initially.
+   */
   readonly operations: readonly [first: number | undefined, second: number];
   /** The value and the key, such as `3 to key "x"`. */
   readonly description: string;
 }
 
-/** The result of checking a history against a hierarchy of levels. */
+/**
+ * The result of checking a history against consistency levels (such as causal and sequential) or
+ * isolation levels (such as read committed and serializable).
+ */
 export interface LevelResult<Level extends string = string> {
   /** The verdict for the requested level. */
   readonly verdict: CheckVerdict;
@@ -58,13 +71,19 @@ export interface LevelResult<Level extends string = string> {
   readonly anomalies: readonly Anomaly<Level>[];
   /** One pair of writes for each value that was written more than once. */
   readonly duplicates: readonly DuplicateWrite[];
-  /** Why a level is `unknown`. `duplicates` means that a read does not identify its write. */
+  /**
+   * Why a consistency or isolation level could not be decided. `duplicates` means that a value was
+   * written twice, so the checker could not tell which write a read saw.
+   */
   readonly reason?: UnknownReason | 'duplicates' | undefined;
   /** Number of search steps. */
   readonly steps: number;
 }
 
-/** The limits of a check of levels. The default `maxSteps` is 2,000,000 plus 100 per operation. */
+/**
+ * The step and time limits for checking consistency or isolation levels. The default `maxSteps` is
+ * 2,000,000 plus 100 per operation.
+ */
 export type LevelLimits = Pick<CheckOptions, 'maxSteps' | 'timeoutMs' | 'signal' | 'onProgress'>;
 
 /** Creates the budget for checking a history with the given number of operations. */
@@ -72,7 +91,7 @@ export function budgetOf(limits: LevelLimits, operations: number): StepBudget {
   return new StepBudget(limits.maxSteps ?? 2_000_000 + 100 * operations, interruptionOf(limits));
 }
 
-/** The public name of each kind of edge. */
+/** Maps each kind of edge in the dependency graph to the name that results use, such as `wr`. */
 export const DEPENDENCY_KINDS: Readonly<Record<number, Dependency['kind']>> = {
   [Edge.session]: 'session',
   [Edge.realTime]: 'realtime',
@@ -88,7 +107,7 @@ export class LevelVerdicts<Level extends string> {
   private readonly verdicts = new Map<Level, CheckVerdict>();
   private reason: LevelResult['reason'];
 
-  /** @param levels - from the strongest to the weakest */
+  /** @param levels - the consistency or isolation levels, from the strongest to the weakest */
   constructor(levels: readonly Level[]) {
     this.levels = levels;
   }
@@ -116,7 +135,9 @@ export class LevelVerdicts<Level extends string> {
     if (!this.anomalies.some(({ kind }) => kind === anomaly.kind)) this.anomalies.push(anomaly);
   }
 
-  /** Records that a level was examined without a result. */
+  /**
+   * Records that the check of a consistency or isolation level ended without a verdict, and why.
+   */
   leaveUnknown(level: Level, reason: LevelResult['reason']): void {
     if (this.isDecided(level)) return;
     this.verdicts.set(level, 'unknown');

@@ -22,8 +22,11 @@ export interface Evidence {
   readonly kind: string;
   /** A short explanation, such as `two OK puts at version 50 of key "k"`. */
   readonly reason: string;
-  /** The operation to look at first. It is one of `operations`. */
+  /**
+   * The index of the operation that exposes the violation, such as a stale read. It is also listed
+   * in `operations`.
+   */
   readonly culprit: number;
-  /** The few operations that the reason refers to, including the culprit. */
+  /** The indices of the few operations that `reason` mentions, including `culprit`. */
   readonly operations: readonly number[];
 }

@@ -20,7 +20,10 @@ interface InputMap<I> {
   map(input: I): I | undefined;
 }
 
-/** Maps a pending operation's input to an equivalent one, or to undefined if it can be dropped. */
+/**
+ * Simplifies the input of a pending operation. Returns an input that has the same effect on the
+ * verdict, or undefined if the operation can be removed from the history.
+ */
 export type SimplerInput<I> = InputMap<I>['map'];
 
 /**
@@ -67,7 +70,8 @@ export interface Model<S, I, O> {
 
   /**
    * Lets the search ignore pending operations whose effect was never observed, such as a write of a
-   * value that no read returned. Each pending operation can double the size of the search.
+   * value that no read returned. This matters because each pending operation can double the size of
+   * the search.
    *
    * Called once for each partition that is searched. It returns a function that maps the input of a
    * pending operation to a simpler one. That function returns undefined if the operation can be
@@ -94,15 +98,17 @@ export interface Model<S, I, O> {
   findOrder?(part: Part<I, O>): ArrayLike<number> | undefined;
 
   /**
-   * Returns the value that an operation writes, or undefined if it writes none. Define this if
-   * `decide` needs unique values, so that an `unknown` result can point to a repeated one.
+   * Returns the value that an operation writes, or undefined if it writes none. Define this
+   * function if `decide` only works when all written values are unique. If a check then ends with
+   * the verdict `unknown`, the result can name two operations that wrote the same value.
    */
   writtenValue?(input: I): unknown;
 
   /**
-   * Returns true if applying the operations in this order is legal. The checker verifies each
-   * linearization with it. Define this if `step` copies a large state, because this function can
-   * mutate one state instead. Default: apply `step` to each operation.
+   * Returns true if applying the operations in the given order is legal. The checker uses this
+   * function to verify each linearization that it finds. Define it if `step` is slow because it
+   * copies a large state, since this function may update one state in place. Default: call `step`
+   * for each operation.
    */
   isLegalSequence?(operations: readonly Operation<I, O>[]): boolean;
 

@@ -4,8 +4,9 @@ import type { Operation } from '../history/operation.ts';
 export type OperationId = string | number;
 
 /**
- * An operation in an online check. Its timestamps are unique event numbers. Without `return` it is
- * pending so far, and `open` says whether it can still return.
+ * An operation in a history that is checked while it is being produced. Its timestamps are unique
+ * event numbers. If `return` is unset, the operation is either still in progress (`open` is true)
+ * or was abandoned (`open` is false).
  */
 export interface OnlineOperation<I, O> extends Operation<I, O> {
   readonly id: OperationId;

@@ -3,12 +3,16 @@ import type { OnlineOperation } from './online-operation.ts';
 /**
  * Checks one partition of a history, such as one key, while the history is being produced.
  *
- * It is notified, in time order, when operations are called and when they settle (return or are
- * abandoned). It must report a violation no later than when all operations that were in progress at
- * the deciding event have settled. At the end of a run, the remaining calls are abandoned.
+ * The checker is notified, in time order, when an operation is called, returns or is abandoned.
+ * Suppose that some event makes the history illegal. The checker must report the violation by the
+ * time that all operations in progress at that event have returned or been abandoned. At the end of
+ * a run, all operations that are still in progress are abandoned.
  */
 export interface OnlinePart<I, O> {
-  /** The result so far. Once it is no longer `open`, it is final and no more events are needed. */
+  /**
+   * The result so far. `open` means that no violation has been found and no limit has been reached.
+   * Any other value is final, and the checker then needs no more events.
+   */
   readonly outcome: OnlineOutcome<I, O>;
   /** Number of operations that this checker holds in memory. */
   readonly held: number;
@@ -30,15 +34,15 @@ export interface OnlineEvidence<I, O> {
   readonly kind: string;
   /** A one-line explanation of the violation. */
   readonly reason: string;
-  /** The operation to look at first. */
+  /** The operation that exposes the violation, such as a stale read. */
   readonly culprit: OnlineOperation<I, O>;
-  /** The operations that the reason refers to, including the culprit. */
+  /** The operations that `reason` mentions, including `culprit`. */
   readonly operations: readonly OnlineOperation<I, O>[];
 }
 
 /** The step and memory limits of an online check, shared by the checkers of all partitions. */
 export interface OnlineBudget {
-  /** Number of model steps so far, over all parts. */
+  /** The number of times that the model has been applied so far, summed over all partitions. */
   steps: number;
   readonly maxSteps: number;
   /**

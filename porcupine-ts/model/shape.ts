@@ -6,7 +6,7 @@ export interface FieldType {
   accepts(value: unknown): boolean;
 }
 
-/** The field types that the built-in models use. */
+/** Accepts any string. This and the following constants validate the built-in models' fields. */
 export const TEXT: FieldType = {
   expected: 'a string',
   accepts: (value) => typeof value === 'string',

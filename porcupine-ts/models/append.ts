@@ -40,9 +40,9 @@ export const appendModel: Model<string, AppendInput, AppendOutput> = {
   deadStates: deadAppendStates,
   simplifyPending: (operations) => {
     const read = operations.flatMap(({ output }) => output?.value ?? []).toSorted();
-    // `read` holds the strings that were read, in sorted order. Drop each one that is a prefix of
-    // the next, because any value that occurs in it also occurs in the longer string. This usually
-    // leaves only a few strings to search for values.
+    // `read` holds the strings that gets returned, in sorted order. They are only used to test
+    // whether a written value occurs in any of them. A string that is a prefix of the next one adds
+    // nothing to that test, so drop it. This usually leaves only a few strings.
     const texts = read.filter((text, place) => read[place + 1]?.startsWith(text) !== true);
     return (input) => {
       if (input.op === 'get') return undefined;

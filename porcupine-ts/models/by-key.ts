@@ -6,8 +6,8 @@ import { isRecord, TEXT } from '../model/shape.ts';
 export type Keyed<I> = I & { readonly key: string };
 
 /**
- * Turns the model of one object into a model of many, such as a register into a key/value store.
- * Each input carries the `key` of its object.
+ * Turns the model of one object into a model of many objects, for example a register into a
+ * key/value store. Each input carries the `key` of its object.
  *
  * A history of many objects is linearizable if and only if each object's history is (Herlihy & Wing
  * 1990, theorem 1). Each key is therefore checked separately with the original model's hooks,
@@ -26,7 +26,8 @@ export function byKey<S, I, O>(
     name,
     partitionKey: (input) => {
       const within = model.partitionKey?.(input);
-      // Combine the two keys as JSON, because plain concatenation could make different pairs equal.
+      // The wrapped model has its own partition key (`within`), so combine it with `input.key`. Use
+      // JSON, because plain concatenation would confuse "a" + "bc" with "ab" + "c".
       return within === undefined ? input.key : JSON.stringify([input.key, within]);
     },
     validate: (input, output) => {

@@ -23,7 +23,10 @@ const versions = (state: unknown): Step[] => {
   });
 };
 
-/** For each model, builds the operations that lead from its default state to a given state. */
+/**
+ * For each built-in model, a function that returns the operations which take an object from the
+ * model's default state to the given state.
+ */
 const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
   register: all('write'),
   'cas-register': all('write'),
@@ -70,8 +73,8 @@ export function startingFrom(
     if (problem !== undefined) throw new HistoryError(problem);
   }
   const first = history.reduce((least, { call }) => Math.min(least, call), Infinity);
-  // Space the added operations in proportion to the timestamps, because a double cannot represent a
-  // difference of 1 between very large numbers.
+  // Choose the time step between the added setup operations. It is normally 1, but must grow with
+  // the first timestamp, because subtracting 1 does not change a very large double.
   const distance = Math.max(1, Math.abs(first) / 2 ** 50);
   const before = steps.map(([input, output], index): Operation<unknown, unknown> => {
     const stamp = first - (steps.length - index) * distance;

@@ -10,7 +10,7 @@ export function keyOf(input: KeyField): string {
   return input.key ?? '';
 }
 
-/** Adds an optional `key` field to the input of each shape. */
+/** Adds an optional `key` field to the expected input fields of each kind of operation. */
 export function withKey(
   shapes: Readonly<Record<string, OperationShape>>,
 ): Readonly<Record<string, OperationShape>> {

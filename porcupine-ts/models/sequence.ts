@@ -11,8 +11,8 @@ export interface Sequence {
   /** The elements, possibly followed by those of longer lists that share this array. */
   readonly store: readonly Element[];
   /**
-   * The elements as comma-separated JSON, which is the state's key in the search. Building it is
-   * cheap, because the engine concatenates strings lazily.
+   * The elements as comma-separated JSON. The search compares this string to detect equal states.
+   * Building it is cheap, because JavaScript engines concatenate strings lazily.
    */
   readonly text: string;
 }
@@ -22,9 +22,9 @@ export const EMPTY: Sequence = { length: 0, store: [], text: '' };
 
 /** Returns the sequence with one element appended. */
 export function push({ length, store, text }: Sequence, element: Element): Sequence {
-  // Extend the shared array in place if no longer sequence uses it, since existing sequences ignore
-  // elements beyond their `length`. Always copy the empty sequence's array, because all histories
-  // share it.
+  // Several sequences can share one array, because each ignores the elements beyond its own
+  // `length`. Append in place if this sequence ends at the end of the array, and otherwise copy the
+  // array. Always copy the array of the empty sequence, because all histories share it.
   const grown =
     length > 0 && store.length === length ? (store as Element[]) : store.slice(0, length);
   grown.push(element);

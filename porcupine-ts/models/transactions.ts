@@ -16,7 +16,7 @@ export type MicroOperation =
   | readonly ['w', key: Element, value: RegisterValue]
   | readonly ['append', key: Element, value: Element];
 
-/** The steps that a client asked for. */
+/** The input of a transaction, which lists the reads and writes that the client requested. */
 export interface TransactionInput {
   readonly op: 'txn';
   readonly value: readonly MicroOperation[];
@@ -27,7 +27,7 @@ export interface TransactionOutput {
   readonly value: readonly MicroOperation[];
 }
 
-/** The content of each key that was written, by the key's JSON. */
+/** The state of a database. It maps each written key, encoded as JSON, to its value. */
 export type Database = Readonly<Record<string, StoredValue>>;
 
 /** A model of a whole database. A history is linearizable if it is strictly serializable. */
@@ -51,7 +51,10 @@ export function describeMicroOperation([f, key, value]: MicroOperation, isKnown 
   return `r(${describeDatum(key)}) -> ${isKnown ? describeDatum(value) : '?'}`;
 }
 
-/** Formats a key or value. A keyword is not quoted, and a long list is shortened to its end. */
+/**
+ * Formats a key or value for a message. An EDN keyword such as `:x` is not quoted, and only the
+ * last elements of a long list are shown.
+ */
 export function describeDatum(value: StoredValue): string {
   if (typeof value === 'string' && /^:[\w-]+$/.test(value)) return value;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

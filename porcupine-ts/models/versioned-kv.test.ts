@@ -18,7 +18,10 @@ const present: VersionedKvState = { value: 'a', version: 3 };
 const get: VersionedKvInput = { op: 'get', key: 'x' };
 const put = (version: number): VersionedKvInput => ({ op: 'put', key: 'x', value: 'b', version });
 
-/** Returns both models' outcomes for a result: `-` illegal, `=` no effect, `+` written. */
+/**
+ * Applies one operation to the `versioned-kv` and `versioned-kv-lab` models. Returns one character
+ * per model: `-` if the result is illegal, `=` if it has no effect, and `+` if it writes.
+ */
 function verdicts(state: VersionedKvState, input: VersionedKvInput, output?: VersionedKvOutput) {
   return [versionedKvModel, versionedKvLabModel]
     .map((model) => {

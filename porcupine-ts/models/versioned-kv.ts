@@ -69,7 +69,10 @@ function stepPut(
   return result === 'OK' ? written(state, put) : state;
 }
 
-/** Returns true if the read can never become legal, given that versions only increase. */
+/**
+ * Returns true if the key is already past the version that a read-only operation requires. Versions
+ * only increase, so that operation can never become legal.
+ */
 function isPast(
   state: VersionedKvState,
   { input, output }: Operation<VersionedKvInput, VersionedKvOutput>,

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { ConfigurationSet } from './configuration-set.ts';
 
 /**
- * A bit mask of abandoned operations. Operations 2 and 3 need not take effect, but 0 and 1 must.
+ * A bit mask that marks operations 2 and 3 as abandoned, so they never have to take effect.
+ * Operations 0 and 1 must take effect.
  */
 const OPTIONAL = Int32Array.of(0b1100);
 

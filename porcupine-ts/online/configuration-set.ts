@@ -1,10 +1,13 @@
 const CAPACITY_MIN = 32;
 /**
- * The hash table has this many buckets per entry that it can hold, so that at most half of the
- * buckets are in use.
+ * The hash table has this many buckets for each entry that it has room for, so that at most half of
+ * the buckets are ever in use.
  */
 const BUCKETS_PER_ENTRY = 2;
-/** `reset` frees the table's memory if the table is this many times larger than its contents. */
+/**
+ * When the set is emptied with `reset`, it frees its memory if its capacity is this many times
+ * larger than the number of entries that it held.
+ */
 const SHRINK_FACTOR = 8;
 
 /**
@@ -24,7 +27,8 @@ export class ConfigurationSet {
   size: number = 0;
   private stride = 1;
   /**
-   * For each entry, its state number and then its bit mask of operations that have taken effect.
+   * All entries in one flat array. Each entry is the ID of a model state, followed by a bit mask of
+   * the operations that have taken effect.
    */
   private entries: Int32Array = new Int32Array(0);
   /** Each bucket holds an entry index plus 1, or 0 if it is empty. */
@@ -51,12 +55,15 @@ export class ConfigurationSet {
     if (this.entries.length < needed) this.entries = new Int32Array(needed);
   }
 
-  /** Returns the number of the model state that an entry holds. */
+  /** Returns the ID of the model state in the entry with the given index. */
   stateAt(entry: number): number {
     return this.entries[entry * this.stride]!;
   }
 
-  /** Replaces the state number of every entry, using `mask` as scratch space. */
+  /**
+   * Replaces the ID of the model state in every entry with `numberOf(id)`. `mask` is a scratch
+   * buffer, and its contents are overwritten.
+   */
   renumber(numberOf: (state: number) => number, mask: Int32Array): void {
     const count = this.size;
     const old = this.entries.slice(0, count * this.stride);
@@ -129,9 +136,10 @@ export class ConfigurationSet {
   }
 
   /**
-   * Compares the entry at `offset` with the given state and mask. The entry dominates if the two
-   * are equal, or if the entry differs only in having applied fewer abandoned operations. It is
-   * dominated if it differs only in having applied more of them.
+   * Compares the stored entry at `offset` with a new state and mask, to find out whether one makes
+   * the other redundant. The stored entry makes the new one redundant (dominates it) if the two are
+   * equal, or differ only in that the stored entry has applied a subset of the new one's abandoned
+   * operations. In the reverse case, the stored entry is the redundant one.
    */
   private compare(
     offset: number,

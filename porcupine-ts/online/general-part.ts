@@ -9,9 +9,9 @@ import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
 
 /**
- * The checker stores every model state that it has seen in a table. It rebuilds the table to free
- * memory once the table has this many states per configuration (a state, and which operations have
- * taken effect) that is still possible.
+ * The checker stores every model state that it has seen in a table. To free memory, it rebuilds the
+ * table when there are this many times more stored states than possibilities that it still tracks.
+ * A possibility is a model state and the set of operations that have taken effect.
  */
 const STATES_SLACK = 4;
 const STATES_MIN = 64;
@@ -52,8 +52,9 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
    */
   private current = new ConfigurationSet();
   /**
-   * Reusable sets of configurations (a state, and which operations have taken effect). While a
-   * return is processed, `following` collects the results, and `visited` the intermediate steps.
+   * Two scratch sets that are used while the return of an operation is processed. Each entry is a
+   * model state and the set of operations that have taken effect. `following` collects the entries
+   * in which the returning operation has taken effect, and `visited` those in which it has not yet.
    */
   private following = new ConfigurationSet();
   private readonly visited = new ConfigurationSet();
@@ -141,15 +142,15 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   }
 
   /**
-   * Tries each in-progress operation as the next step from one configuration (a state, and which
-   * operations have taken effect). `entry` is the configuration's index in `visited`.
+   * Takes the entry at index `entry` of `visited`, which is a model state and the set of operations
+   * that have taken effect. Tries to apply each remaining in-progress operation to that state.
    */
   private extend(entry: number, target: number): void {
     const { slots, visited, maskBefore, maskAfter } = this;
     const state = visited.stateAt(entry);
     visited.readMask(entry, maskBefore);
     for (const slot of slots.used) {
-      // Skip read-only operations, because they are added to the order as soon as they are legal.
+      // Skip read-only operations, because `arrive` applies each of them as soon as it is legal.
       if (slots.readOnly[slot] === 1 || !slots.mayFollow(maskBefore, slot)) continue;
       this.budget.steps++;
       const after = this.states.step(state, slot);
@@ -164,10 +165,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   }
 
   /**
-   * Stores the configuration that consists of `state` and the operations in `maskAfter`, after
-   * adding all read-only operations that are legal in `state`. The configuration goes into
-   * `following` if the returning operation (`target`) has taken effect, and otherwise into
-   * `visited` to be extended.
+   * Records that the checker can reach `state` by applying the operations in the bit mask
+   * `maskAfter`. It first adds to the mask all read-only operations that are legal in `state`. If
+   * the mask includes the returning operation (bit `target`), the result is stored in `following`.
+   * Otherwise it is stored in `visited`, so that more operations are applied to it.
    */
   private arrive(state: number, target: number, replaceFrom: number): void {
     const { slots, maskAfter } = this;
@@ -185,7 +186,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** Returns the limit that has been exceeded, if any. */
+  /** Returns `steps` or `memory` if the check has exceeded that limit, and otherwise undefined. */
   private exceededLimit(): 'steps' | 'memory' | undefined {
     const { steps, maxSteps, maxConfigurations } = this.budget;
     if (steps > maxSteps) return 'steps';
@@ -197,20 +198,24 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     const possible = new Set<number>();
     for (let entry = 0; entry < current.size; entry++) possible.add(current.stateAt(entry));
     const words = Array.from(possible, (state) => describeState(model, this.states.get(state)));
-    const named = words.slice(0, STATES_NAMED).join(' or ');
-    const others = words.length > STATES_NAMED ? ` (or ${words.length - STATES_NAMED} more)` : '';
+    const possibleStates = words.slice(0, STATES_NAMED).join(' or ');
+    const omittedStateCount =
+      words.length > STATES_NAMED ? ` (or ${words.length - STATES_NAMED} more)` : '';
     this.outcome = {
       kind: `${kindOf(operation.input)} fits nowhere`,
       reason:
         `${describeOperation(model, operation)} cannot be linearized. The operations that ` +
-        `returned before it lead to state ${named}${others}, and no order of the ` +
-        'concurrent operations reaches a state that allows it',
+        `returned before it lead to state ${possibleStates}${omittedStateCount}, ` +
+        'and no order of the concurrent operations reaches a state that allows it',
       culprit: operation,
       operations: Array.from(slots.used, (slot) => slots.operations[slot]!),
     };
   }
 
-  /** Discards the abandoned operations that have taken effect in every order still possible. */
+  /**
+   * Stops tracking each abandoned operation that has taken effect in every linearization that is
+   * still possible.
+   */
   private forgetCertain(): void {
     const { slots, current, maskBefore } = this;
     if (slots.optional.every((bits) => bits === 0)) return;
@@ -222,7 +227,10 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     }
   }
 
-  /** Rebuilds the state table when most of its states are no longer reachable. */
+  /**
+   * Frees memory by rebuilding the table of model states, once most states in the table can no
+   * longer occur.
+   */
   private forgetStates(): void {
     const { states, current } = this;
     if (states.size < STATES_MIN || states.size < STATES_SLACK * current.size) return;

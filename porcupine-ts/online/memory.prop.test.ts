@@ -5,7 +5,10 @@ import * as workloads from '../testing/workloads.ts';
 import type { FaultyWorkload } from '../testing/workloads.ts';
 import { OnlineChecker } from './online-checker.ts';
 
-/** Returns the most operations that the checker held at once, and asserts that the run is legal. */
+/**
+ * Runs a workload through the online checker, and asserts that it is linearizable. Returns the peak
+ * number of operations that the checker held in memory.
+ */
 function mostHeld<S, I, O>(workload: FaultyWorkload<S, I, O>, options: LiveOptions): number {
   const checker = new OnlineChecker(workload.model);
   let most = 0;

@@ -81,7 +81,9 @@ function firstEvents<I, O>(
 }
 
 /**
- * Returns the event count at which all operations open after `count` events have settled, if any.
+ * Considers the operations that are in progress after the first `count` events. Returns the number
+ * of events after which all of them have returned or been abandoned, or undefined if that never
+ * happens.
  */
 function settledAfter(events: readonly HistoryEvent[], count: number): number | undefined {
   const open = new Set<number>();
@@ -94,7 +96,8 @@ function settledAfter(events: readonly HistoryEvent[], count: number): number | 
 }
 
 /**
- * Feeds all events to the checker. Returns the event count at which it became illegal, if it did.
+ * Feeds all events to the online checker. Returns the number of events after which the checker
+ * reported a violation, or undefined if it reported none.
  */
 function watch<S, I, O>(
   checker: OnlineChecker<S, I, O>,

@@ -229,7 +229,10 @@ describe('versioned KV', () => {
     });
   });
 
-  /** Two puts with unknown effect, of which only the second can have created version 2. */
+  /**
+   * Sets up a history with two puts whose effect is unknown. Only the second of them can have
+   * created version 2.
+   */
   const twoMaybes = () => {
     const checker = new OnlineChecker(versionedKvModel);
     checker.call('p', 'p', put(0, 'p'));

@@ -11,9 +11,9 @@ const CONFIGURATIONS_MAX_DEFAULT = 1_000_000;
 /** Options for an {@link OnlineChecker}. */
 export interface OnlineOptions {
   /**
-   * Maximum number of model steps for the general algorithm over the whole run. If it is exceeded,
-   * the verdict is `unknown`. It may be overrun by a few steps per in-progress operation. Default:
-   * unlimited.
+   * The maximum number of times that the checker may apply the model during the whole run.
+   * Model-specific algorithms do not count towards it. If the limit is exceeded, the verdict is
+   * `unknown`. It may be overrun by a few steps per in-progress operation. Default: unlimited.
    */
   readonly maxSteps?: number | undefined;
   /**
@@ -23,8 +23,8 @@ export interface OnlineOptions {
    */
   readonly maxConfigurations?: number | undefined;
   /**
-   * `auto` uses the model's exact algorithm if it has one. `search` always uses the general
-   * algorithm. Default: `auto`.
+   * Selects the checking algorithm. `auto` uses the model's own online algorithm if it has one.
+   * `search` always uses the general algorithm, which works for any model. Default: `auto`.
    */
   readonly algorithm?: 'auto' | 'search' | undefined;
 }
@@ -74,7 +74,10 @@ export class OnlineChecker<S, I, O> {
   private operations = 0;
   private heldNow = 0;
   private violationFound: OnlineViolation<I, O> | undefined;
-  /** The first limit that made the checker give up on a partition, such as one key. */
+  /**
+   * The first limit (steps or memory) that made the checker give up on a partition, such as one
+   * key. Undefined if no limit has been reached.
+   */
   private exceededLimit: UnknownReason | undefined;
   private result: OnlineResult<I, O> | undefined;
 
@@ -107,7 +110,7 @@ export class OnlineChecker<S, I, O> {
     return this.violationFound;
   }
 
-  /** How many operations are in memory. */
+  /** The number of operations that the checker currently holds in memory. */
   get held(): number {
     return this.heldNow;
   }
@@ -126,11 +129,11 @@ export class OnlineChecker<S, I, O> {
     if (this.open.has(id)) {
       throw this.misuse(`operation ${JSON.stringify(id)} was called again before it returned`);
     }
-    const other = this.callOf.get(clientId);
-    if (other !== undefined) {
+    const openOperationId = this.callOf.get(clientId);
+    if (openOperationId !== undefined) {
       throw this.misuse(
         `client ${JSON.stringify(clientId)} called before its operation ` +
-          `${JSON.stringify(other)} returned or was abandoned; ` +
+          `${JSON.stringify(openOperationId)} returned or was abandoned; ` +
           'a client calls one operation at a time',
       );
     }
@@ -247,11 +250,13 @@ export class OnlineChecker<S, I, O> {
     return part;
   }
 
-  private close(id: OperationId, what: string): OpenCall<I, O> {
-    if (this.result !== undefined) throw this.misuse(`${what} after finish`);
+  private close(id: OperationId, eventName: string): OpenCall<I, O> {
+    if (this.result !== undefined) throw this.misuse(`${eventName} after finish`);
     const call = this.open.get(id);
     if (call === undefined) {
-      throw this.misuse(`${what} of operation ${JSON.stringify(id)}, which is not in progress`);
+      throw this.misuse(
+        `${eventName} of operation ${JSON.stringify(id)}, which is not in progress`,
+      );
     }
     this.open.delete(id);
     this.callOf.delete(call.operation.clientId);

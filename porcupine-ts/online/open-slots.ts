@@ -23,8 +23,8 @@ export class OpenSlots<I, O> {
   private readonly slotOf = new Map<OnlineOperation<I, O>, number>();
   private readonly free: number[] = [];
   /**
-   * The bit positions (slots) of the newly added operations, which `settle` has not yet classified
-   * as read-only or abandoned.
+   * The bit positions of the operations that were added since the last call of `settle`. It is not
+   * yet recorded whether those operations are read-only or were abandoned.
    */
   private fresh: number[] = [];
   /**
@@ -39,7 +39,7 @@ export class OpenSlots<I, O> {
     this.isReadOnly = isReadOnly;
   }
 
-  /** Number of operations. */
+  /** The number of operations that currently have a bit position assigned. */
   get size(): number {
     return this.slotOf.size;
   }
@@ -82,8 +82,9 @@ export class OpenSlots<I, O> {
   }
 
   /**
-   * Records which of the newly added operations are read-only and which were abandoned. Call this
-   * only once all of them have returned or been abandoned.
+   * For each operation that was added since the last call of this method, records whether it is
+   * read-only and whether it was abandoned. Call this method only after all of those operations
+   * have returned or been abandoned.
    */
   settle(): void {
     const words = (this.operations.length + 31) >>> 5;

@@ -34,7 +34,10 @@ export class StepBudget {
     return this.interruption ?? (this.steps >= this.maxSteps ? 'steps' : undefined);
   }
 
-  /** Like {@link stopReason}, but always polls. Call it between long phases that take no steps. */
+  /**
+   * Like {@link stopReason}, but checks the clock and the abort signal immediately instead of once
+   * per few thousand steps. Call it between long computations that do not count steps.
+   */
   pollNow(): UnknownReason | undefined {
     this.nextPoll = 0;
     return this.stopReason();

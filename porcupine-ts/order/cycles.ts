@@ -2,8 +2,8 @@
 import { ALL_EDGES, type DependencyGraph, Edge, NONE } from './graph.ts';
 
 /**
- * An edge between two operations. It may stand for a path through helper nodes (relays), or through
- * several operations of one client.
+ * A dependency between two operations, as it is shown to the user. It may summarize several graph
+ * edges: a path through helper nodes, or through consecutive operations of one client.
  */
 export interface Link {
   readonly from: number;
@@ -13,15 +13,15 @@ export interface Link {
   readonly label: number;
 }
 
-/** The search for a shorter cycle stops after following this many edges. */
+/** `findCycle` stops looking for a shorter cycle after it has followed this many edges. */
 const MAX_EDGES_FOLLOWED = 1_000_000;
 
 /**
- * Returns a short cycle that starts with an edge of a kind in `first`, and continues with edges of
- * the kinds in `rest`.
+ * Returns a short cycle in the graph. `first` and `rest` are bit masks of edge kinds. The cycle's
+ * first edge has a kind in `first`, and its other edges have kinds in `rest`.
  *
- * If `rest` includes `first`, the result is undefined only if there is no such cycle. Otherwise the
- * search may give up on a large graph.
+ * If every kind in `first` is also in `rest`, the search is complete, and returns undefined only if
+ * there is no such cycle. Otherwise it may give up on a large graph.
  */
 export function findCycle(
   graph: DependencyGraph,
@@ -53,8 +53,9 @@ export function findPath(graph: DependencyGraph, from: number, to: number): Link
 }
 
 /**
- * Converts a path of edges to links between operations. Consecutive edges through helper nodes,
- * within one client's session, or in real-time order become one link.
+ * Converts a path of graph edges to the dependencies that are shown to the user. Consecutive edges
+ * are merged into one dependency if they pass through helper nodes, connect operations of one
+ * client, or only express real-time order.
  */
 function toLinks(graph: DependencyGraph, edges: readonly number[]): Link[] {
   const links: Link[] = [];
@@ -70,8 +71,9 @@ function toLinks(graph: DependencyGraph, edges: readonly number[]): Link[] {
 }
 
 /**
- * A breadth-first search for a shortest path. Edges that leave a helper node (relay) or connect
- * operations of the same client have length 0.
+ * A breadth-first search for the path that is shortest to explain. Edges that leave a helper node,
+ * or that connect two operations of the same client, count as length 0 because explanations merge
+ * them.
  */
 class PathFinder {
   /** Number of edges that all searches so far have followed. */
@@ -150,8 +152,9 @@ function stronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int
       }
       const target = graph.to[edge]!;
       const isFollowed = (graph.kind[edge]! & kinds) !== 0 && component[target] === NONE;
-      // Do not advance past this edge yet. It is examined again after its target has been visited,
-      // to read the target's low link.
+      // If the edge leads to an unvisited node, visit that node without advancing past the edge.
+      // When the visit ends, the loop examines the same edge again, and reads the node's low-link
+      // value.
       if (isFollowed && visitNumber[target] === 0) enter(target);
       else {
         if (isFollowed) lowLink[node] = Math.min(lowLink[node]!, lowLink[target]!);

@@ -39,7 +39,10 @@ export class DependencyGraph {
   readonly to: number[] = [];
   readonly kind: number[] = [];
   readonly label: number[] = [];
-  /** The first outgoing and incoming edge of each node. */
+  /**
+   * For each node, the head of its linked list of outgoing edges. `firstIn` is the same for
+   * incoming edges.
+   */
   readonly firstOut: number[] = [];
   readonly firstIn: number[] = [];
   /** For each edge, the next edge with the same source, and the next with the same target. */
@@ -59,7 +62,7 @@ export class DependencyGraph {
     return this.from.length;
   }
 
-  /** Adds a relay node and returns its number. */
+  /** Adds a helper node, which does not stand for an operation, and returns its index. */
   addNode(): number {
     this.firstIn.push(NONE);
     return this.firstOut.push(NONE) - 1;

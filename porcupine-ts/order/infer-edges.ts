@@ -3,13 +3,14 @@ import type { Versions } from './problem.ts';
 import type { Reachability } from './reachability.ts';
 
 /**
- * Adds edges that every serial order must respect. If r read the version that w wrote, no other
- * write x of that key can come between them. Therefore:
+ * Adds edges that every serial order must respect. Suppose that the read r returned the value of
+ * the write w. No other write x of that key can come between w and r. Therefore:
  *
  * - If x precedes r, it must also precede w. This adds a write-write edge, labelled with r.
  * - If x follows w, it must also follow r. This adds a read-write edge.
  *
- * In each chain, it is enough to consider the last x before r and the first x after w.
+ * Among writes that are already totally ordered (a chain in `Reachability`), it is enough to
+ * consider the last x before r and the first x after w.
  *
  * @param kinds - a mask that selects which of the two kinds of edge to add
  */
@@ -46,7 +47,10 @@ export function inferEdges(
   }
 }
 
-/** Returns the nodes that write each key, grouped by their chain in {@link Reachability}. */
+/**
+ * For each key, returns the operations that write it. They are split into groups that are each
+ * totally ordered in the graph (the chains of {@link Reachability}).
+ */
 export function writersByKey(
   { keyOf, writerOf }: Versions,
   reachability: Reachability,

@@ -6,30 +6,43 @@ import type { OrderProblem } from './problem.ts';
 const NO_VERSIONS: readonly number[] = [];
 
 /**
- * The start of a serial order, which the search extends and truncates. A version is **open** if its
- * writer is placed and one of its readers is not. No node may overwrite an open version.
+ * An unfinished serial order of the graph's nodes (operations or transactions). The search appends
+ * nodes to it, and removes them when it backtracks. A node is **placed** if it is in this order. A
+ * node may overwrite a version of a key only after all readers of that version have been placed.
  */
 export class OrderPrefix {
-  /** The placed nodes, in order. */
+  /** The graph nodes that have been added to the serial order so far, from first to last. */
   readonly nodes: number[] = [];
-  /** Number of nodes that must still be placed. */
+  /** The number of graph nodes that must still be added before the serial order is complete. */
   requiredLeft: number = 0;
-  /** Number of nodes that the last call of {@link lengthAtDeadlock} visited. */
+  /**
+   * The number of graph nodes that the most recent search for a deadlock ({@link lengthAtDeadlock})
+   * visited.
+   */
   nodesVisited: number = 0;
   private readonly problem: OrderProblem;
-  /** The index of each node in `nodes`, or {@link NONE} if it is not placed. */
+  /**
+   * For each graph node, its index in `nodes`, or {@link NONE} if it is not in the serial order
+   * yet.
+   */
   private readonly indexOf: Int32Array;
   private readonly unplacedPredecessors: Int32Array;
   private readonly unplacedReaders: Int32Array;
   private readonly readsOf: (number[] | undefined)[];
   private readonly writesOf: (number[] | undefined)[];
-  /** The latest version of each key. */
+  /** For each key, its most recently written version in the serial order so far. */
   private readonly current: Int32Array;
-  /** For each placed version, the version that it overwrote. */
+  /** For each version whose write is in the serial order, the version that it overwrote. */
   private readonly overwritten: Int32Array;
-  /** The current model state of each object, such as a key, on which the search runs the model. */
+  /**
+   * For each object (such as a key) whose operations the search applies to the model, the model's
+   * state at the end of the serial order so far.
+   */
   private readonly states: unknown[];
-  /** For each placed node that was run through the model, the state before it, for backtracking. */
+  /**
+   * For each node in the serial order that was applied to the model, the model's state before that
+   * node. The search restores this state when it backtracks.
+   */
   private readonly earlierStates: unknown[] = [];
 
   constructor(problem: OrderProblem) {
@@ -57,7 +70,10 @@ export class OrderPrefix {
     return this.problem.simulation?.isOptional(node) === true;
   }
 
-  /** Returns true if a node whose predecessors are all placed can come next. */
+  /**
+   * Returns true if `node` can be appended to the serial order. All its predecessors in the graph
+   * must already be in the order.
+   */
   canPlace(node: number): boolean {
     if (this.blockingVersion(node) !== NONE) return false;
     const { simulation } = this.problem;
@@ -70,9 +86,9 @@ export class OrderPrefix {
   }
 
   /**
-   * Returns true if the node's position in the order limits which nodes can follow it. That is so
-   * if it writes a version that an unplaced node must still read, or if it can change a model's
-   * state.
+   * Returns true if adding `node` to the serial order can prevent other nodes from coming next.
+   * That is the case if it writes a version that a node outside the order must still read, or if it
+   * can change a model's state.
    */
   isConstraining(node: number): boolean {
     const { simulation } = this.problem;
@@ -80,7 +96,10 @@ export class OrderPrefix {
     return (this.writesOf[node] ?? NO_VERSIONS).some((each) => this.unplacedReaders[each]! > 0);
   }
 
-  /** Appends a node, and adds to `ready` the nodes whose last unplaced predecessor it was. */
+  /**
+   * Appends `node` to the serial order. Each successor of `node` whose predecessors are now all in
+   * the order is pushed onto `ready`.
+   */
   place(node: number, ready: number[]): void {
     const { graph, versions, simulation } = this.problem;
     this.indexOf[node] = this.nodes.push(node) - 1;
@@ -120,29 +139,30 @@ export class OrderPrefix {
   }
 
   /**
-   * Returns a key for the states of the simulated objects. Two prefixes with equal states get equal
-   * keys.
+   * Returns a string that encodes the current model states of all objects, so that the search can
+   * detect when two different orders have led to the same states.
    */
   stateKey(): string {
     return this.states.map((state) => this.problem.simulation!.stateKey(state)).join('\n');
   }
 
   /**
-   * Given that this prefix cannot be completed, returns the length of a shorter one that cannot be
-   * completed either. It drops the trailing nodes that do not restrict which nodes can follow,
-   * because those cannot be the cause of the failure.
+   * Finds how far the search can backtrack when the current order cannot be completed. Nodes that
+   * do not restrict what can follow them cannot have caused the failure, so this method returns the
+   * length of the order without such nodes at its end.
    */
   lengthWithoutHarmlessEnd(): number {
     return this.nodes.findLastIndex((node) => this.isConstraining(node)) + 1;
   }
 
   /**
-   * Looks for a deadlock: a cycle in which each write waits for an unplaced reader of the version
-   * that it would overwrite, and that reader waits for the next write.
+   * Looks for a deadlock that prevents the current order from being completed. A write cannot be
+   * added until all readers of the version that it overwrites have been added. In a deadlock, such
+   * a reader in turn waits for another blocked write, and so on in a cycle.
    *
-   * @param start - an unplaced node whose predecessors are all placed
-   * @returns the length of the shortest prefix that contains all those versions and therefore
-   * cannot be completed, or undefined if no deadlock was found
+   * @param start - a node that is not in the order yet, but whose predecessors all are
+   * @returns the length of the shortest prefix of the order that already causes the deadlock, or
+   * undefined if no deadlock was found
    */
   lengthAtDeadlock(start: number): number | undefined {
     const { graph, versions } = this.problem;
@@ -170,8 +190,8 @@ export class OrderPrefix {
   }
 
   /**
-   * Returns a version that the node would overwrite although an unplaced node must still read it.
-   * Returns {@link NONE} if there is no such version.
+   * Returns a version that `node` would overwrite although one of the version's readers is not in
+   * the serial order yet. Returns {@link NONE} if there is no such version.
    */
   private blockingVersion(node: number): number {
     for (const version of this.writesOf[node] ?? NO_VERSIONS) {

@@ -3,32 +3,38 @@ import { NONE } from './graph.ts';
 import { OrderPrefix } from './order-prefix.ts';
 import type { OrderProblem } from './problem.ts';
 
-/** Examining this many nodes that are ready to be placed counts as one step of the budget. */
+/** Looking at this many nodes that could come next in the order costs one step of the budget. */
 const SCANS_PER_STEP = 8;
 
 /** A point at which the search chooses which node comes next. */
 interface Choice {
-  /** The number of nodes that were in the order when the choice was made. */
+  /** The length of the unfinished serial order when the search reached this choice. */
   readonly length: number;
-  /** The unplaced nodes whose predecessors are all placed, by priority. */
+  /**
+   * The nodes that are not in the order yet but whose predecessors all are, sorted in the order in
+   * which the search tries them.
+   */
   readonly waiting: readonly number[];
   /** The index in `waiting` of the next node to try. */
   next: number;
 }
 
 /**
- * A depth-first search for a serial order.
+ * A depth-first search for a serial order of the operations or transactions in a graph.
  *
- * A node that constrains nothing, such as a read or a write that no node reads, is placed as soon
- * as possible. The search branches only on the other writes. It remembers the partial orders
- * (prefixes) that failed, and after a failure it jumps back to the write that caused it.
+ * A node that cannot block any other, such as a read or a write whose value is never read, is added
+ * to the order as soon as possible. The search branches only on the remaining writes. It remembers
+ * the unfinished orders that failed, and after a failure it jumps back to the write that caused it.
  */
 export class OrderSearch {
   private readonly problem: OrderProblem;
   private readonly budget: StepBudget;
   private readonly prefix: OrderPrefix;
   private readonly choices: Choice[] = [];
-  /** The keys of the prefixes that cannot be completed, by prefix length. */
+  /**
+   * The unfinished orders that are known to be dead ends. The map key is an order's length, and
+   * each order is encoded as a string by `keyOf`.
+   */
   private readonly failed = new Map<number, Set<string>>();
 
   constructor(problem: OrderProblem, budget: StepBudget) {
@@ -65,8 +71,9 @@ export class OrderSearch {
   }
 
   /**
-   * Adds to the order all nodes that can be placed without trying alternatives. Then pushes a
-   * choice among the remaining ready nodes, unless the search has already failed from this point.
+   * Appends to the serial order every node that can be added without trying alternatives. Then
+   * pushes a backtracking point for choosing among the nodes that could come next, unless this
+   * unfinished order is already known to be a dead end.
    */
   private extend(nodes: number[]): void {
     const { prefix, problem, budget } = this;
@@ -91,8 +98,8 @@ export class OrderSearch {
   }
 
   /**
-   * Discards a choice whose alternatives have all failed. Also discards the earlier choices that
-   * were made after the cause of the failure.
+   * Pops a backtracking point whose alternatives have all failed. If the failure was caused further
+   * back in the order, also pops all backtracking points after that cause.
    */
   private backtrack({ length, waiting }: Choice): void {
     const { prefix, choices, failed } = this;
@@ -107,14 +114,14 @@ export class OrderSearch {
   }
 
   /**
-   * Returns a string that identifies the current point of the search: which nodes are in the order,
-   * and the model's states. The nodes that could be placed next (`waiting`) determine which nodes
-   * are in the order, so the string lists only those.
+   * Returns a string that identifies the current search state, which consists of the set of nodes
+   * in the order and the model's states. For brevity, the string lists the nodes that could come
+   * next (`waiting`) instead of the nodes in the order, because the former determine the latter.
    */
   private keyOf(waiting: readonly number[]): string {
     const key = `${waiting.join(',')}\n${this.prefix.stateKey()}`;
-    // Keys of failed search states stay in memory. Count one step per 64 characters of the key, so
-    // that the step limit also limits the memory.
+    // The search stores this string in memory if the state turns out to be a dead end. Charge one
+    // step per 64 characters, so that the step limit also limits memory use.
     this.budget.steps += key.length >>> 6;
     return key;
   }

@@ -20,25 +20,35 @@ export class Versions {
     return this.addWrite(NONE, this.count);
   }
 
-  /** Adds a version of a key, and returns it. A node may write each key only once. */
+  /**
+   * Records that `node` writes a new version of `key`, and returns the number of that version. A
+   * node may write each key only once.
+   */
   addWrite(node: number, key: number): number {
     this.writerOf.push(node);
     this.readersOf.push([]);
     return this.keyOf.push(key) - 1;
   }
 
-  /** Records a read. The graph must have a path from the version's writer to the reader. */
+  /**
+   * Records that `node` reads `version`. The dependency graph must already have a path from the
+   * version's writer to `node`.
+   */
   addRead(node: number, version: number): void {
     this.readersOf[version]!.push(node);
   }
 }
 
 /**
- * Runs operations through a model during the search. This covers the operations that versions
- * cannot describe, such as a read of a value that was written twice, or a rejected put.
+ * Lets the search for a serial order apply operations to a model. Most operations are checked only
+ * by matching each read with the write that it saw. The model is needed for the rest, such as a
+ * read of a value that was written twice, or a rejected put.
  */
 export interface Simulation {
-  /** Returns the object that a node operates on, or undefined if the node is not simulated. */
+  /**
+   * Returns the index of the object, such as a key, that the operation `node` acts on. Returns
+   * undefined if the operation does not need to be applied to the model.
+   */
   objectOf(node: number): number | undefined;
   /** The initial state of each object. */
   readonly initialStates: readonly unknown[];
@@ -46,7 +56,10 @@ export interface Simulation {
   step(state: unknown, node: number): unknown;
   stateKey(state: unknown): string;
   isReadOnly(node: number): boolean;
-  /** Returns true if an order may omit the node. Such a node must have no outgoing edge. */
+  /**
+   * Returns true if the serial order may leave out `node`, as it may a pending write. Such a node
+   * must have no outgoing edge.
+   */
   isOptional(node: number): boolean;
 }
 
@@ -60,7 +73,10 @@ export interface Simulation {
 export interface OrderProblem {
   readonly graph: DependencyGraph;
   readonly versions: Versions;
-  /** Where several nodes could come next, the search first tries the one with the lowest value. */
+  /**
+   * Returns a node's priority. If several nodes could come next in the order, the search first
+   * tries the one with the lowest value.
+   */
   priorityOf(node: number): number;
   readonly simulation?: Simulation | undefined;
 }

@@ -15,30 +15,33 @@ const MAX_WORDS = 2 ** 26;
 export class Reachability {
   private readonly graph: DependencyGraph;
   private readonly chainOf: Int32Array;
-  /** The one-based position of each node in its chain. */
+  /**
+   * The graph is divided into chains, which are totally ordered sequences of nodes. This array
+   * holds each node's one-based position in its chain.
+   */
   private readonly positionOf: Int32Array;
-  /** The last node of each chain. */
+  /** The last node of each chain, where a chain is a totally ordered sequence of nodes. */
   private readonly tails: number[] = [];
   /**
-   * The graph is divided into chains, each of which follows one client's operations. This array is
-   * 1 for each node whose client has a later operation, so that no other client may extend its
-   * chain.
+   * For each node, 1 if its client has a later operation, and otherwise 0. Nodes are arranged in
+   * totally ordered sequences (chains), and the place after such a node is reserved for that
+   * client's next operation.
    */
   private readonly isReserved: Uint8Array;
   /**
-   * For each node, 1 if it needs a position in the vector clocks (a place in a chain), and
-   * otherwise 0. A node needs one if it has an outgoing edge or writes a key.
+   * For each node, 1 if the vector clocks must track it, and otherwise 0. A node is tracked if it
+   * has an outgoing edge or writes a key.
    */
   private readonly needsChain: Uint8Array;
-  /** The clocks of all nodes, with `width` words for each. */
+  /** The vector clocks of all nodes in one flat array, with `width` elements per node. */
   private clocks: Int32Array = new Int32Array(0);
   private width = 0;
 
   private constructor(graph: DependencyGraph, { writerOf }: Versions) {
     this.graph = graph;
     this.chainOf = new Int32Array(graph.nodeCount);
-    // Initialize every position to a value that no vector clock can reach. If a node is never given
-    // a real position, `precedes` then reports that it precedes no other node.
+    // Some nodes are not tracked by the vector clocks, and keep this initial position. It is higher
+    // than any clock value, so `precedes` reports that such a node precedes no other node.
     this.positionOf = new Int32Array(graph.nodeCount).fill(graph.nodeCount + 1);
     this.isReserved = new Uint8Array(graph.nodeCount);
     this.needsChain = Uint8Array.from(graph.firstOut, (edge) => (edge === NONE ? 0 : 1));
@@ -50,8 +53,8 @@ export class Reachability {
   }
 
   /**
-   * Computes the clocks. Returns undefined if they need too much memory. Edges that are added to
-   * the graph later are not reflected.
+   * Computes a vector clock for every node of the graph. Returns undefined if the clocks need too
+   * much memory. Edges that are added to the graph later are not reflected.
    *
    * @param order - a topological order of the graph
    */
@@ -69,7 +72,10 @@ export class Reachability {
     return a !== b && this.clocks[b * this.width + this.chainOf[a]!]! >= this.positionOf[a]!;
   }
 
-  /** Groups nodes by chain, and sorts each group in chain order. */
+  /**
+   * Splits `nodes` into groups that are each totally ordered (one group per chain), and sorts each
+   * group from its earliest node to its latest.
+   */
   groupByChain(nodes: readonly number[]): number[][] {
     const groups = new Map<number, number[]>();
     for (const node of nodes.toSorted((a, b) => this.positionOf[a]! - this.positionOf[b]!)) {
@@ -80,7 +86,10 @@ export class Reachability {
     return [...groups.values()];
   }
 
-  /** Returns how many nodes of a group from {@link groupByChain} precede `node`. */
+  /**
+   * Returns how many nodes in `group` precede `node` in the graph. `group` must be one of the
+   * sorted groups that {@link groupByChain} returns.
+   */
   countBefore(group: readonly number[], node: number): number {
     let [low, high] = [0, group.length];
     while (low < high) {
@@ -91,7 +100,10 @@ export class Reachability {
     return low;
   }
 
-  /** Returns the first node of a group from {@link groupByChain} that follows `node`. */
+  /**
+   * Returns the first node in `group` that follows `node` in the graph. `group` must be one of the
+   * sorted groups that {@link groupByChain} returns.
+   */
   firstAfter(group: readonly number[], node: number): number | undefined {
     let [low, high] = [0, group.length];
     while (low < high) {
@@ -110,7 +122,10 @@ export class Reachability {
     );
   }
 
-  /** Computes a node's clock and appends the node to a chain. Returns false if memory runs out. */
+  /**
+   * Computes the vector clock of `node`, and appends the node to one of the totally ordered
+   * sequences (chains) that the clocks count. Returns false if the clocks exceed the memory limit.
+   */
   private add(node: number): boolean {
     const { graph, clocks, width, tails } = this;
     let chain = NONE;

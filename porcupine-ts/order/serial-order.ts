@@ -10,13 +10,16 @@ import { Reachability } from './reachability.ts';
 /** The outcome of {@link findSerialOrder}. */
 export type OrderOutcome =
   | { readonly verdict: 'ok'; readonly order: readonly number[] }
-  /** `cycle` is undefined if only an exhaustive search shows that there is no order. */
+  /**
+   * No serial order exists. `cycle` is a dependency cycle that proves this, or undefined if the
+   * proof was an exhaustive search.
+   */
   | { readonly verdict: 'illegal'; readonly cycle: readonly Link[] | undefined }
   | { readonly verdict: 'unknown'; readonly reason: UnknownReason };
 
 /**
- * Before it infers more edges, the solver tries a short search of at most this many steps per node.
- * That search decides most easy problems.
+ * The solver first tries a short search, limited to this many steps per graph node, which solves
+ * most easy problems. It infers additional edges only if that search finds no order.
  */
 const QUICK_STEPS_PER_NODE = 4;
 /**
@@ -26,9 +29,10 @@ const QUICK_STEPS_PER_NODE = 4;
 const MAX_ROUNDS = 24;
 
 /**
- * Solves an {@link OrderProblem}. If a short search fails, this infers further edges until they
- * form a cycle or no new one follows, and then searches again. The inferred edges stay in the
- * graph.
+ * Finds a serial order for an {@link OrderProblem}, or proves that there is none. It first tries a
+ * short search. If that finds no order, it adds the edges that follow from the existing ones,
+ * until they form a cycle or no new edge follows, and then searches again. The added edges stay in
+ * the graph.
  *
  * @param maxSteps - a limit for the second search, in addition to the budget's limit
  */
@@ -48,7 +52,10 @@ export function findSerialOrder(
   return { verdict: 'ok', order: found.filter((node) => !graph.isRelay(node)) };
 }
 
-/** Adds inferred edges until no new one follows. Returns false if the graph has a cycle. */
+/**
+ * Repeatedly adds the edges that follow from the existing ones, until no new edge follows. Returns
+ * false if the graph has a cycle.
+ */
 function inferUntilStable({ graph, versions }: OrderProblem, budget: StepBudget): boolean {
   for (let round = 0; ; round++) {
     const order = graph.topologicalOrder();

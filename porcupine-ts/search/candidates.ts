@@ -1,6 +1,6 @@
 import { NEVER, type Timeline } from '../history/timeline.ts';
 
-/** Returned when there are no more candidates. */
+/** Returned when there is no further operation that could be linearized next. */
 export const NONE = -1;
 
 /**
@@ -43,8 +43,8 @@ export class Candidates {
   }
 
   /**
-   * Returns the completed candidate after `operation`, which may just have been removed, or
-   * {@link NONE}.
+   * Iterates over the completed operations that could be linearized next. Returns the one after
+   * `operation`, or {@link NONE}. This works even if `operation` has just been removed.
    */
   nextReturned(operation: number): number {
     return this.callOrNone(this.next[operation]!);
@@ -59,14 +59,17 @@ export class Candidates {
     return operation === NONE ? this.pendingFrom(this.pendingHead, front) : operation;
   }
 
-  /** Returns the candidate after `operation`, or {@link NONE}. */
+  /**
+   * Iterates over the operations that could be linearized next. Returns the one after `operation`,
+   * or {@link NONE}.
+   */
   after(operation: number, front: number): number {
     if (this.pending[operation] === 1) return this.pendingFrom(operation, front);
     const following = this.nextReturned(operation);
     return following === NONE ? this.pendingFrom(this.pendingHead, front) : following;
   }
 
-  /** Removes an operation from the lists. */
+  /** Removes an operation from the linked lists of remaining operations, once it is linearized. */
   remove(operation: number): void {
     // Unlink the operation's return before its call. The call keeps its `next` link so that
     // iteration can continue from it, and that link must not point to the removed return.
@@ -101,8 +104,9 @@ export class Candidates {
   }
 
   /**
-   * Returns the pending operation after `entry`, if it was called before the operation
-   * `byReturn[front]` returned.
+   * Returns the pending operation that follows `entry` in the linked list, if real-time order
+   * allows it to be linearized next. That is so if it was called before the return of
+   * `byReturn[front]`, the earliest-returning operation that is not linearized yet.
    */
   private pendingFrom(entry: number, front: number): number {
     const operation = this.next[entry]!;

@@ -2,8 +2,9 @@ import type { MemoryBudget } from './memory-budget.ts';
 
 const CAPACITY_FIRST = 64;
 /**
- * Number of words in an entry before its bit mask. They hold the link to the next entry, the number
- * of leading operations that are all linearized (`front`), and the state.
+ * The number of 32-bit words at the start of each hash table entry, before its bit mask. They hold
+ * the link to the next entry in the bucket, the number of operations that have been linearized in
+ * return order (`front`), and the ID of the model state.
  */
 const HEAD_WORDS = 3;
 const FRONT = 1;
@@ -13,9 +14,9 @@ const BUCKETS_PER_ENTRY = 1;
 const NONE = 0;
 
 /**
- * The result of {@link ConfigurationTable.add}. `present` means that the search has already visited
- * this configuration, or one that can reach everything that this one can. `full` means that the
- * memory budget is exhausted.
+ * The result of {@link ConfigurationTable.add}. `present` means that the new search state need not
+ * be explored, because the table has an equal state or one that allows every continuation of the
+ * new one. `full` means that the memory budget is exhausted.
  */
 export type AddOutcome = 'added' | 'present' | 'full';
 
@@ -46,9 +47,9 @@ export class ConfigurationTable {
   private buckets: Int32Array = new Int32Array(0);
 
   /**
-   * @param maskWords - number of words in every mask
-   * @param returnedWords - how many of those are for completed operations; the rest are for pending
-   * ones
+   * @param maskWords - the number of 32-bit words in each bit mask of linearized operations
+   * @param returnedWords - how many of those words are for completed operations. The rest are for
+   * pending operations.
    * @param memory - the budget that the table's memory is charged to
    */
   constructor(maskWords: number, returnedWords: number, memory: MemoryBudget) {
@@ -57,7 +58,7 @@ export class ConfigurationTable {
     this.memory = memory;
   }
 
-  /** Number of configurations. */
+  /** The number of visited search states that the table holds. */
   get size(): number {
     return this.count;
   }
@@ -93,8 +94,8 @@ export class ConfigurationTable {
   }
 
   /**
-   * Returns true if the entry equals the configuration, or differs only by using fewer pending
-   * operations.
+   * Returns true if the stored `entry` makes the given search state redundant. That is so if the
+   * two are equal, or differ only in that the entry has applied a subset of the pending operations.
    */
   private dominates(entry: number, front: number, state: number, mask: Int32Array): boolean {
     const { entries, returnedWords } = this;
@@ -118,8 +119,8 @@ export class ConfigurationTable {
   }
 
   /**
-   * Adds an entry at the end of a bucket's list. Older entries usually use fewer pending operations
-   * and so match more lookups, which is why they stay in front.
+   * Appends an entry to a hash bucket's linked list. New entries go last because older entries have
+   * usually applied fewer pending operations, which makes them more likely to match a lookup.
    */
   private append(bucket: number, last: number, entry: number): void {
     if (last === NONE) this.buckets[bucket] = entry;
@@ -157,7 +158,7 @@ export class ConfigurationTable {
   }
 }
 
-/** Hashes a table entry, using only the first `words` words of its mask. */
+/** Hashes a search state. Only the first `words` words of its bit mask are included. */
 function hash(front: number, state: number, mask: Int32Array, words: number): number {
   let h = Math.imul(front, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
   for (let word = 0; word < words; word++) {

@@ -1,9 +1,9 @@
 import { ModelError } from '../model/model-error.ts';
 
 /**
- * Returns a string that is equal for plain data with equal content. It is JSON with sorted keys
- * that also distinguishes `undefined`, `-0`, `NaN` and bigints. Used for states without a
- * `stateKey`.
+ * Encodes plain data as a string, so that two values get the same string if they have the same
+ * content. The encoding is JSON with sorted keys, extended to distinguish `undefined`, `-0`, `NaN`
+ * and bigints. The search uses it to compare states if the model has no `stateKey`.
  *
  * @throws TypeError for a Map, function or class instance, whose content it cannot compare
  */
@@ -36,7 +36,7 @@ export function contentKeyIfAny(value: unknown): string | undefined {
 }
 
 /**
- * Returns the content key of a state.
+ * Encodes a model state as a string, so that equal states get equal strings.
  * @throws ModelError if the state is not plain data
  */
 export function stateContentKey(modelName: string, state: unknown): string {

@@ -3,7 +3,7 @@ import type { UnknownReason } from '../check-result.ts';
 import { dovetail, type Search } from './dovetail.ts';
 import type { SearchOutcome } from './partition-search.ts';
 
-/** A fake search that reaches its outcome after `length` steps, and records its turns. */
+/** A fake search that finishes after `length` steps, and records each time that it is advanced. */
 class FakeSearch implements Search {
   steps = 0;
   readonly turns: number[] = [];

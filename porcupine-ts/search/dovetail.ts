@@ -3,42 +3,51 @@
 import type { UnknownReason } from '../check-result.ts';
 import type { SearchOutcome } from './partition-search.ts';
 
-/** Number of steps in a search's first turn. Each later turn is twice as long. */
+/**
+ * The searches of all partitions take turns. This is the number of steps in a search's first turn,
+ * and each later turn is twice as long as the one before.
+ */
 const FIRST_TURN_STEPS = 2048;
 
-/** Maximum number of steps between two yields, which takes a few milliseconds. */
+/**
+ * The generator yields to its caller after at most this many search steps, which take a few
+ * milliseconds.
+ */
 const STEPS_BETWEEN_YIELDS = 16_384;
 
-/** A search that can be interrupted. */
+/** A linearizability search that can be run a few steps at a time. */
 export interface Search {
-  /** Steps made so far. */
+  /** The number of steps that this search has taken so far. */
   readonly steps: number;
   advance(steps: number): SearchOutcome;
   release(): void;
 }
 
-/** How the searches of all parts ended. */
+/** The result of running the linearizability searches for all partitions of a history. */
 export interface DovetailResult<T extends Search> {
-  /** The searches that were started and not decided, by part. */
+  /** The searches that were started but did not finish, by the index of their partition. */
   readonly open: ReadonlyMap<number, T>;
-  /** Why some searches are undecided. Undefined if none are, or if `decided` asked to stop. */
+  /**
+   * The limit or abort that ended the searches early. Undefined if every search finished, or if the
+   * `decided` callback asked to stop.
+   */
   readonly stopped: UnknownReason | undefined;
-  /** Steps over all searches. */
+  /** The total number of steps that all searches took. */
   readonly steps: number;
 }
 
 /**
- * Interleaves the searches of all parts in turns of doubling length, until all are decided, the
- * budget runs out or `decided` asks to stop.
+ * Runs the searches for all partitions of a history in turns of doubling length. Stops when all
+ * searches have finished, the step budget runs out, or `decided` returns true.
  *
- * An easy illegal part is therefore found even if another part would take forever, at a small
- * constant cost in steps. A search is created on its first turn and released once it is decided, so
- * few are in memory at once.
+ * Taking turns means that an obvious violation in one partition is found even if the search of
+ * another partition would take forever. The cost is a small constant factor in steps. Each search
+ * is created on its first turn and released once it finishes, so few are in memory at once.
  *
- * It yields its step count every few milliseconds, and stops if it is resumed with a reason.
- * Yielding does not affect the searches.
+ * The generator yields its step count every few milliseconds, which does not affect the searches.
+ * To stop it early, pass a reason such as `time` to `next`.
  *
- * @param starts - creates the search for each part
+ * @param starts - creates the search for each partition
  * @param decided - called with each finished search before it is released; returns true to stop
  */
 export function* dovetail<T extends Search>(

@@ -1,24 +1,26 @@
 import type { Prefix } from './prefix.ts';
 
 /**
- * Remembers the partial linearization (prefix) that got furthest during a search.
+ * Remembers the partial linearization that got furthest during a search.
  *
- * Each abandoned prefix has a **break**: the first operation, counted in return order, that no
- * extension of the prefix can include. The best prefix has the latest break, and then the most
- * completed operations.
+ * Whenever the search backtracks from a partial linearization, some operation cannot be included in
+ * any extension of it. The earliest-returning such operation is called its **break**. The best
+ * partial linearization is the one whose break returns latest. Among those, it is the one with the
+ * most completed operations.
  *
- * It is only updated when the search backtracks, and copies only what changed, so a search that
- * never backtracks pays nothing.
+ * This object is updated only when the search backtracks, and copies only the operations that
+ * changed. It therefore costs nothing in a search that never backtracks.
  */
 export class LongestPrefix {
   /**
-   * The index in `Timeline.byReturn` of the first operation that no extension of the prefix can
-   * include. It is -1 before the first {@link offer}.
+   * The operation at which the best partial linearization gets stuck, as an index into the
+   * operations sorted by return time. No extension of that linearization can include this
+   * operation. It is -1 before the first call of {@link offer}.
    */
   break: number = -1;
   /**
-   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
-   * whose operations are all in the best order found so far.
+   * With the operations sorted by return time, the index of the first one that the best partial
+   * linearization does not contain.
    */
   front: number = 0;
   /** The ID (see `States`) of the model's state at the end of the best order found so far. */
@@ -26,17 +28,20 @@ export class LongestPrefix {
   private readonly operations: number[] = [];
   private returnedLength = 0;
   /**
-   * The number of leading operations that the search's current order shares with the best order
-   * found so far. They need not be copied again.
+   * The length of the common prefix of the search's current partial linearization and the best one
+   * found so far. The operations in that prefix need not be copied again.
    */
   private shared = 0;
 
-  /** The operations in the order of the linearization. */
+  /** The operations of the best partial linearization found so far, in order. */
   get order(): readonly number[] {
     return this.operations;
   }
 
-  /** Called when the search backtracks. Remembers the prefix if it is the best so far. */
+  /**
+   * Call this method before the search backtracks. It saves the search's current partial
+   * linearization (`prefix`) if that is the best one so far.
+   */
   offer(prefix: Prefix, state: number, breakAt: number): void {
     const returnedLength = prefix.length - prefix.pendingLength;
     const further =
@@ -53,7 +58,10 @@ export class LongestPrefix {
     this.shared = prefix.length;
   }
 
-  /** Called when the search has shortened its prefix to `length` operations. */
+  /**
+   * Call this method after the search has backtracked to a partial linearization of `length`
+   * operations.
+   */
   truncated(length: number): void {
     if (length < this.shared) this.shared = length;
   }

@@ -14,14 +14,17 @@ export class MemoryBudget {
     this.wordsLeft = words;
   }
 
-  /** Reserves words. Returns false, and reserves nothing, if not enough are left. */
+  /**
+   * Reserves the given number of 32-bit words. Returns false, and reserves nothing, if the budget
+   * does not have that many left.
+   */
   take(words: number): boolean {
     if (words > this.wordsLeft) return false;
     this.wordsLeft -= words;
     return true;
   }
 
-  /** Returns words to the budget. */
+  /** Returns the given number of previously reserved 32-bit words to the budget. */
   give(words: number): void {
     this.wordsLeft += words;
   }

@@ -3,8 +3,8 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { contentKeyIfAny } from './content-key.ts';
 
 /**
- * Each operation links to the previous one, in return order, that has the same input and output.
- * This value means that there is no such operation.
+ * The value of `predecessor` for an operation if no operation that returns earlier has the same
+ * input and output.
  */
 export const NO_PREDECESSOR = -1;
 
@@ -27,7 +27,10 @@ export interface OperationClasses {
   readonly predecessor: Int32Array;
 }
 
-/** Groups operations into classes, in time proportional to the size of their inputs and outputs. */
+/**
+ * Groups the operations that have equal input and output. This takes time proportional to the total
+ * size of the inputs and outputs.
+ */
 export function classify(
   operations: readonly Operation<unknown, unknown>[],
   { byReturn, entries, operationCount, returnAt }: Timeline,
@@ -35,7 +38,10 @@ export function classify(
   const of = new Int32Array(operationCount);
   const predecessor = new Int32Array(operationCount).fill(NO_PREDECESSOR);
   const numbers = new Map<unknown, number>();
-  /** For each group of operations with equal input and output, the last one visited so far. */
+  /**
+   * For each group of operations with equal input and output, the member that the loop below
+   * visited most recently.
+   */
   const last: number[] = [];
   const meet = (operation: number): void => {
     const key = keyOf(operations[operation]!);

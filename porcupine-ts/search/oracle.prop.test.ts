@@ -91,10 +91,10 @@ function expectWitness<S, I, O>(
 }
 
 /**
- * Asserts that the violation blames the right operation. The operations that had returned when it
- * returned must have no linearization. Without the blamed operation they must have one, unless the
- * model defines `deadStates`. In both cases, operations that were still in progress may be
- * included, with their results.
+ * Asserts that the violation blames the right operation. The operations that had returned by the
+ * blamed operation's return must have no linearization. Without the blamed operation they must have
+ * one, unless the model defines `deadStates`. In both cases, a linearization may also use
+ * operations that were still in progress, with their results.
  */
 function expectFirstBreak<S, I, O>(
   model: Model<S, I, O>,
@@ -111,7 +111,8 @@ function expectFirstBreak<S, I, O>(
   }
   const instant = operation.return!;
   const part = history.filter(({ input }) => model.partitionKey?.(input) === partition);
-  // The order of several returns with the same timestamp is unspecified.
+  // Check whether another operation returned at the same timestamp as the blamed one. If so, the
+  // checker may process those returns in either order.
   const isAlone = part.filter(({ return: end }) => end === instant).length === 1;
   const until = (last: number): Operation<I, O>[] =>
     part
@@ -150,7 +151,10 @@ function expectPartialLinearizations<S, I, O>(
   expect(partialLinearizations.length).toBeLessThanOrEqual(operations.length);
 }
 
-/** Searches each partition, skipping duplicate operations from the first step on. */
+/**
+ * Runs the search on each partition. The optimization that skips operations with equal input and
+ * output is enabled from the first step, instead of only in long searches.
+ */
 function searchClasses<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],

@@ -8,17 +8,24 @@ interface Place {
 }
 
 /**
- * Remembers, for each operation, the longest legal partial order (prefix) found that contains it.
+ * Remembers, for each operation, the longest legal partial linearization found that contains it.
  *
- * It is only updated when the search backtracks. Each position of the current prefix stores the
- * greatest length recorded while it was in place. These lengths never increase along the prefix, so
- * an update walks back from the end and stops at the first position that already has such a length.
+ * This object is updated only when the search backtracks. For each operation in the search's
+ * current order, it stores the length of the longest order recorded since that operation was added.
+ * Earlier operations have been in the order for longer, so their stored lengths are at least as
+ * great. An update can therefore walk back from the end, and stop at the first operation whose
+ * stored length is already great enough.
  */
 export class PartialLinearizations {
   private readonly longest: (Place | undefined)[];
-  /** The linked-list elements that have been created for the search's current partial order. */
+  /**
+   * The search's current partial linearization, as linked-list nodes. They are created on demand.
+   */
   private readonly places: Place[] = [];
-  /** For each element of `places`, the length of the longest recorded order that contained it. */
+  /**
+   * For each operation in the search's current order, the length of the longest partial
+   * linearization that was recorded while the operation was at that position.
+   */
   private readonly recorded: number[] = [];
 
   constructor(operationCount: number) {
@@ -41,7 +48,8 @@ export class PartialLinearizations {
   }
 
   /**
-   * Discards the elements beyond `length`. Call it after the search has backtracked to that length.
+   * Call this method after the search has backtracked to a partial linearization of `length`
+   * operations. It discards the data about the operations that were removed.
    */
   truncated(length: number): void {
     if (this.places.length <= length) return;
@@ -49,7 +57,7 @@ export class PartialLinearizations {
     this.recorded.length = length;
   }
 
-  /** Returns the distinct prefixes, longest first. */
+  /** Returns the recorded partial linearizations without duplicates, longest first. */
   toArrays(): number[][] {
     const ends = new Set(this.longest.filter((end) => end !== undefined));
     return [...ends].sort((a, b) => b.length - a.length).map(toOrder);

@@ -32,8 +32,8 @@ test('a search in small turns behaves like an uninterrupted one', () => {
 test('each configuration is entered once, so the search visits subsets', () => {
   const search = new PartitionSearch(registerModel, part, new MemoryBudget());
   search.advance(Infinity);
-  // The search can reach 2^12 subsets of the writes, each with one of 12 writes as the last. From
-  // each of these, it tries at most 12 next operations.
+  // A search state is one of the 2^12 subsets of the writes, together with which of the 12 writes
+  // came last. From each state, the search tries at most 12 next operations.
   expect(search.steps).toBeLessThan(2 ** 12 * 12 * 12);
 });
 
@@ -42,7 +42,10 @@ test('a search that runs out of memory gives up instead of guessing', () => {
   expect(search.advance(Infinity)).toBe('exhausted');
 });
 
-/** Each log entry adds two characters to a state, so a log of 1,000 entries has long states. */
+/**
+ * Each log entry adds two characters to the model's state, so a log of 1,000 entries produces
+ * states of up to 2,000 characters.
+ */
 test('long states are charged to the memory budget, and released', () => {
   const appends = Array.from({ length: 1000 }, (_, index) => ({
     clientId: index,

@@ -20,10 +20,10 @@ import { INITIAL_STATE, NO_STATE, States } from './states.ts';
 export type SearchOutcome = 'open' | 'ok' | 'illegal' | 'exhausted';
 
 /**
- * The search can skip an operation that has the same input and output as another. Finding such
- * duplicates costs as much as 3 to 20 steps (1.3 µs) per operation, and most searches finish within
- * a few steps per operation. So the search looks for duplicates only after it has taken this many
- * steps per operation.
+ * A long search gets faster if it tries only one of several operations that have the same input and
+ * output. Finding those duplicates costs as much as 3 to 20 steps (1.3 µs) per operation, which is
+ * not worthwhile for most searches. The search therefore looks for duplicates only after it has
+ * taken this many steps per operation.
  */
 const STEPS_UNCLASSIFIED = 16;
 
@@ -32,21 +32,25 @@ export interface SearchOptions {
   /** Whether to record {@link PartitionSearch.partialLinearizations}. Default: false. */
   readonly verbose?: boolean;
   /**
-   * Steps per operation after which the search starts to skip duplicate operations. Default: 16.
+   * After this many steps per operation, the search starts to try only one of several operations
+   * that have the same input and output. Default: 16.
    */
   readonly stepsUnclassified?: number;
 }
 
 /**
- * A resumable depth-first search for a linearization of one part.
+ * A resumable depth-first search for a linearization of one partition of a history, such as a key.
  *
- * It linearizes a legal candidate, never enters a configuration twice, and backtracks when no
- * candidate is left. Legal read-only operations are linearized immediately, which is safe because
- * they do not change the state and only unblock other operations.
+ * The search repeatedly appends an operation that both real-time order and the model allow next,
+ * and backtracks when there is none. It never visits the same model state with the same set of
+ * linearized operations twice. Legal read-only operations are appended immediately, which is safe
+ * because they do not change the state and only unblock other operations.
  *
- * It skips dominated configurations ({@link ConfigurationTable}), operations with an equivalent
- * candidate that returns earlier ({@link OperationClasses}), pending operations without effect, and
- * states that the model reports as dead.
+ * The search also skips:
+ * - search states that an already visited one makes redundant ({@link ConfigurationTable})
+ * - an operation if an identical one returns earlier and can go next ({@link OperationClasses})
+ * - pending operations that would have no effect
+ * - states that the model reports as dead ends
  *
  * A **step** is one application of the model to a state and an operation.
  */
@@ -63,7 +67,10 @@ export class PartitionSearch<S, I, O> {
   private readonly visited: ConfigurationTable;
   private readonly readOnly: ReadOnlyOperations;
   private readonly isDead: DeadStates<S, I, O> | undefined;
-  /** The longest prefixes for each operation. Only recorded in verbose mode. */
+  /**
+   * For each operation, the longest partial linearization found that contains it. Undefined unless
+   * the `verbose` option is set.
+   */
   private readonly partials: PartialLinearizations | undefined;
   private classes: OperationClasses | undefined;
   private readonly classifyAt: number;
@@ -71,11 +78,14 @@ export class PartitionSearch<S, I, O> {
    * For each operation, 1 if it is pending and so may be left out of the order, and otherwise 0.
    */
   private readonly optional: Uint8Array;
-  /** The backtracking stack: the prefix length and the state before each choice. */
+  /**
+   * The backtracking stack, as two parallel arrays. For each choice that the search has made, they
+   * hold the number of linearized operations and the model state before that choice.
+   */
   private readonly choiceLength: number[] = [];
   private readonly choiceState: number[] = [];
   private state: number = INITIAL_STATE;
-  /** The next candidate to try in the current configuration. */
+  /** The next operation that the search will try to append to the current partial linearization. */
   private cursor: number = NONE;
   private outcome: SearchOutcome = 'open';
 
@@ -111,8 +121,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * For each operation, the longest legal prefix found that contains it. The prefixes are distinct
-   * and sorted longest first.
+   * For each operation, the longest legal partial linearization found that contains it. The result
+   * has no duplicates, and is sorted longest first.
    */
   get partialLinearizations(): number[][] {
     if (this.outcome === 'ok') return [this.linearization];
@@ -140,8 +150,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Returns, in return order, the completed operations that could follow the longest prefix but are
-   * illegal there.
+   * Returns the completed operations that real-time order allows after the longest partial
+   * linearization, but whose results the model rejects there. They are sorted by return time.
    */
   illegalCandidates(): number[] {
     const { longest, states } = this;
@@ -157,7 +167,8 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Replays the steps that the outcome depends on, to check that the model is pure.
+   * Checks that the model is deterministic and does not mutate states, by repeating the model calls
+   * that the search's verdict depends on.
    * @throws ModelError if the model now gives a different result or has mutated a state
    */
   assertPure(): void {
@@ -204,8 +215,9 @@ export class PartitionSearch<S, I, O> {
   }
 
   /**
-   * Continues after an operation was linearized. Places the legal read-only operations, and
-   * backtracks if the search has been here before or the model says that the state is a dead end.
+   * Continues the search after an operation has been linearized. Appends all read-only operations
+   * that are now legal. Then backtracks if the resulting search state has been visited before, or
+   * if the model reports it as a dead end.
    */
   private enter(): void {
     if (this.steps >= this.classifyAt && this.classes === undefined) {
@@ -243,8 +255,8 @@ export class PartitionSearch<S, I, O> {
         if (after === state) prefix.push(operation);
         else if (after !== NO_STATE) readOnly.refuse(this.part.operations[operation]!.input);
       }
-      // Look up the next operation only after the push, because linearizing one operation can allow
-      // others to come next.
+      // Look up the next operation only now that the current one has been linearized, because
+      // real-time order may now allow additional operations to come next.
       operation = prefix.candidates.nextReturned(operation);
     }
   }

@@ -3,17 +3,18 @@ import { NEVER, type Timeline } from '../history/timeline.ts';
 import { assignSlots } from './slots.ts';
 
 /**
- * The operations linearized so far, in order, and those that could come next.
+ * A partial linearization: the operations linearized so far, and those that could come next.
  *
- * The set of linearized operations is stored compactly as a number, `front`, and a bit mask. The
- * first `front` operations to return are all linearized. Any other linearized operation was called
- * before the next return, so it is in progress there, and the mask needs only one bit (slot) per
- * concurrent operation. Compare Wing & Gong 1993, and Lowe 2017, which keeps one bit per operation.
+ * The set of linearized operations is stored compactly as a number, `front`, and a bit mask. With
+ * the operations sorted by return time, the first `front` are all linearized, and the next one is
+ * not. Every other linearized operation must be concurrent with that next one, so the mask needs
+ * only one bit per concurrent operation. Compare Wing & Gong 1993, and Lowe 2017, which keeps one
+ * bit for every operation.
  */
 export class Prefix {
   /**
-   * The length of the longest prefix of `Timeline.byReturn` (the operations sorted by return time)
-   * whose operations are all linearized.
+   * With the operations sorted by return time (`Timeline.byReturn`), the index of the first one
+   * that is not linearized yet.
    */
   front: number = 0;
   /** Number of operations linearized. */
@@ -38,7 +39,10 @@ export class Prefix {
   private readonly order: Int32Array;
   /** For each operation, 1 if it is linearized, and otherwise 0. */
   private readonly placed: Uint8Array;
-  /** For each position in `order`, the value of `front` before that operation was added. */
+  /**
+   * For each operation in `order`, the value that the field `front` had before that operation was
+   * linearized. Backtracking restores `front` from it.
+   */
   private readonly frontBefore: Int32Array;
 
   constructor(timeline: Timeline) {
@@ -80,7 +84,9 @@ export class Prefix {
     return Array.from(this.order.subarray(0, this.length));
   }
 
-  /** Appends an operation to the order. Real-time order must allow it to come next. */
+  /**
+   * Appends an operation to the partial linearization. Real-time order must allow it to come next.
+   */
   push(operation: number): void {
     const { byReturn, returnAt, returnedCount } = this.timeline;
     const slotOf = this.slotOf;
@@ -94,7 +100,8 @@ export class Prefix {
     while (this.front < returnedCount) {
       const slot = slotOf[byReturn[this.front]!]!;
       if (!this.hasSlot(slot)) break;
-      // Clear this operation's bit, because a later operation will reuse that bit.
+      // `front` now records that this operation is linearized, so its bit in the mask is no longer
+      // needed. Clear the bit, because a later operation will reuse it.
       this.clearSlot(slot);
       this.front++;
     }

@@ -12,8 +12,8 @@ export class ReadOnlyOperations {
   private readonly byReturn: Int32Array;
   private readonly flags: Uint8Array;
   /**
-   * `nextRank[i]` is the first index from i on at which `Timeline.byReturn` (the operations sorted
-   * by return time) has a read-only operation.
+   * With the operations sorted by return time, `nextRank[i]` is the index of the first read-only
+   * operation at or after index i.
    */
   private readonly nextRank: Int32Array;
 

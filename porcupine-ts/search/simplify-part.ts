@@ -15,7 +15,7 @@ export function simplifyPart<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): 
   const simpler: Operation<I, O>[] = [];
   const kept: number[] = [];
   const leftOut: number[] = [];
-  /** The new index of each operation, or -1 if it is dropped. */
+  /** For each operation, its index in the simplified partition, or -1 if it is dropped. */
   const renumbered = new Int32Array(operationCount).fill(-1);
   for (const [number, operation] of operations.entries()) {
     const input = operation.return === undefined ? simplify(operation.input) : operation.input;

@@ -1,9 +1,10 @@
 import { NEVER, type Timeline } from '../history/timeline.ts';
 
 /**
- * Assigns each operation a **slot**, which is a bit in the search's masks. A completed operation
- * holds its slot from call to return, so the number of slots equals the maximum concurrency.
- * Pending operations never release theirs. Their slots come last and start in a new word.
+ * The search records which operations are linearized in bit masks. This type assigns each operation
+ * its bit, called a **slot**. A completed operation needs its slot only from its call to its
+ * return, so slots are reused, and their number equals the maximum concurrency. A pending operation
+ * keeps its slot forever. The slots of pending operations come last, starting in a new 32-bit word.
  */
 export interface Slots {
   /** For each operation, the position of its bit (slot) in the masks of linearized operations. */

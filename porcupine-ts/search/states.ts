@@ -7,12 +7,12 @@ import { MAX_WORDS, type MemoryBudget } from './memory-budget.ts';
 /** Returned by `step` if the operation is illegal in the state. */
 export const NO_STATE = -1;
 
-/** The number of the initial state. */
+/** The ID of the model's initial state. Each distinct state gets an integer ID. */
 export const INITIAL_STATE = 0;
 
 /**
- * The estimated memory that each stored state takes, in 32-bit words. Each character of the state's
- * key adds one word.
+ * The estimated fixed memory cost of storing one model state, in 32-bit words. In addition, each
+ * character of the string that identifies the state costs one word.
  */
 const WORDS_EACH = 32;
 
@@ -22,8 +22,9 @@ export class States<S, I, O> {
   private readonly operations: readonly Operation<I, O>[];
   private readonly states: S[] = [];
   /**
-   * The ID of each state, by its primitive key. Keys that are built from an object's content are in
-   * a separate map, so that they cannot collide with a string state.
+   * Maps a primitive state, or the result of the model's `stateKey`, to the state's ID. Object
+   * states that are compared by their JSON use a separate map, so that their JSON cannot collide
+   * with a state that is a string.
    */
   private readonly byKey = new Map<unknown, number>();
   private readonly byContent = new Map<string, number>();
@@ -45,8 +46,9 @@ export class States<S, I, O> {
   }
 
   /**
-   * Returns the number of the state after an operation, or {@link NO_STATE}. Results are not
-   * cached, because a cache measured no faster than calling the model.
+   * Applies an operation to the state with the given ID. Returns the ID of the resulting state, or
+   * {@link NO_STATE} if the operation is illegal. Results are not cached, because in measurements a
+   * cache was no faster than calling the model.
    */
   step(state: number, operation: number): number {
     const { input, output } = this.operations[operation]!;
@@ -56,13 +58,14 @@ export class States<S, I, O> {
     return after === before ? state : this.numberOf(after);
   }
 
-  /** Returns the state with the given number. */
+  /** Returns the model state that has the given ID. */
   get(state: number): S {
     return this.states[state]!;
   }
 
   /**
-   * Checks that every state still has the key under which it was stored.
+   * Detects a model that mutates its states, by recomputing the key of every stored state and
+   * comparing it with the key under which the state was stored.
    * @throws ModelError if a state was mutated, or `init` now returns a different state
    */
   assertUnchanged(): void {
@@ -83,7 +86,7 @@ export class States<S, I, O> {
     });
   }
 
-  /** True once a state did not fit in the memory budget. */
+  /** True if the memory budget ran out while a state was being stored. */
   get isFull(): boolean {
     return this.full;
   }
@@ -93,7 +96,10 @@ export class States<S, I, O> {
     return this.wordsTaken > MAX_WORDS / 2;
   }
 
-  /** Total length of all keys looked up so far, as a measure of the work done. */
+  /**
+   * The total number of characters in the state keys that have been looked up so far. Callers use
+   * it to estimate how much time was spent on comparing states.
+   */
   get charactersRead(): number {
     return this.characters;
   }
@@ -109,7 +115,9 @@ export class States<S, I, O> {
     return this.states.length;
   }
 
-  /** Returns the number of a state, assigning one if it is new. */
+  /**
+   * Returns the ID of a model state, and assigns a new ID if the state has not been seen before.
+   */
   numberOf(state: S): number {
     if (this.model.stateKey !== undefined) {
       return this.intern(this.byKey, this.model.stateKey(state), state);

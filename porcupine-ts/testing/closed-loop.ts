@@ -64,15 +64,15 @@ export function closedLoop<S, I, O>(
     const answer = workload.answer(random, stateOf(input), input);
     const after = model.step(stateOf(input), input, answer);
     if (after === ILLEGAL) {
-      // The operation is blocked, like an acquire of a held lock. Let its client crash sometimes,
-      // because otherwise all clients could deadlock.
+      // The operation cannot take effect now, like an acquire of a lock that is held. Let its
+      // client crash 20% of the time, because otherwise all clients could end up blocked forever.
       open.set(client, { input, call, crashes: random.chance(20) });
       continue;
     }
     states.set(keyOf(input), after);
     open.set(client, { ...current, output: answer });
   }
-  // The run is over. Calls that did not return may have had their effect.
+  // The run is over. Record the calls that are still in progress as pending operations.
   for (const [clientId, { input, call }] of open) history.push({ clientId, input, call });
   return history;
 }

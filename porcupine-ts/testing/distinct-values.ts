@@ -2,7 +2,8 @@ import type { RandomSource } from './random-source.ts';
 import type { FaultyWorkload } from './workloads.ts';
 
 /**
- * Percentage of writes that repeat a value, to exercise the exact algorithms' uniqueness checks.
+ * The percentage of generated writes that repeat an earlier value. This tests that the algorithms
+ * which require unique values notice a repeated one.
  */
 const REPEATED_PERCENT = 3;
 

@@ -28,7 +28,10 @@ function someOrder<T>(
   });
 }
 
-/** Returns the history with every possible subset of its pending operations. */
+/**
+ * Returns one copy of the history for each subset of its pending operations. Each copy has all
+ * completed operations and only that subset of the pending ones.
+ */
 function completions<T extends AnyOperation>(history: readonly T[]): T[][] {
   return history.reduce<T[][]>(
     (all, each) => [
@@ -105,7 +108,10 @@ export function isCausal(
 /** The content of each key as a list. A register is a list of at most one element. */
 type Snapshot = ReadonlyMap<unknown, readonly unknown[]>;
 
-/** Returns true if some commit order lets every transaction read states that the level allows. */
+/**
+ * Returns true if the transactions have a commit order in which every read returns a state that the
+ * given isolation level allows.
+ */
 export function isIsolated(
   history: readonly TransactionOperation[],
   level: IsolationLevel,
@@ -145,7 +151,10 @@ export function isIsolated(
   return completions(history).some((some) => someOrder(some, isBefore, isLegal));
 }
 
-/** Runs a transaction on a state, and reports for each step whether its result matches. */
+/**
+ * Runs a transaction against a database state. For each of its reads and writes, reports whether
+ * the recorded result is the one that this state produces.
+ */
 function execute(
   { input, output }: TransactionOperation,
   state: Snapshot,

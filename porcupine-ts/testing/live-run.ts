@@ -3,7 +3,7 @@ import type { OnlineChecker } from '../online/online-checker.ts';
 import type { Workload } from './closed-loop.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** The size and concurrency of a live run. */
+/** The size and concurrency of a generated run that is fed to the online checker. */
 export interface LiveOptions {
   readonly operations: number;
   readonly clients: number;
@@ -11,7 +11,7 @@ export interface LiveOptions {
   readonly abandonPercent?: number;
 }
 
-/** A call that has not settled. */
+/** A call that has neither returned nor been abandoned. */
 interface OpenCall<I, O> {
   readonly id: number;
   readonly input: I;

@@ -9,8 +9,8 @@ export interface HistoryEvent {
 }
 
 /**
- * Converts a history without ties to ordered events. Each pending operation is either abandoned at
- * a random later time or left open.
+ * Converts a history whose timestamps are all distinct to a time-ordered list of events. Each
+ * pending operation is either abandoned at a random later time, or stays in progress forever.
  */
 export function eventsOf(
   history: readonly Operation<unknown, unknown>[],

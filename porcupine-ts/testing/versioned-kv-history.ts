@@ -84,8 +84,9 @@ function contended(
 }
 
 /**
- * Generates a legal history and mutates up to three operations. It may include ties, pending
- * operations, unknown results, and ErrMaybe puts that are completed or pending.
+ * Generates a linearizable history and then corrupts up to three operations, which may make it
+ * illegal. The history may include equal timestamps, pending operations, unknown results, and
+ * ErrMaybe puts that are recorded as completed or as pending.
  */
 export function harmedHistory(
   variety: KvVariety,

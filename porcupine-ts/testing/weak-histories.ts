@@ -45,11 +45,15 @@ export interface DatabaseFlaws {
   /** A transaction reads a snapshot that misses up to this many of the latest commits. */
   readonly lag: number;
   /**
-   * If true, a transaction whose snapshot misses a write to a key that it also writes uses the
-   * latest snapshot instead. This prevents lost updates, as snapshot isolation does.
+   * If true, the generated database prevents lost updates, as snapshot isolation does. A
+   * transaction then uses the latest snapshot whenever an older one would miss a write to a key
+   * that the transaction writes.
    */
   readonly detectsConflicts: boolean;
-  /** The percentage of reads that use a random recent snapshot instead of their transaction's. */
+  /**
+   * The percentage of reads that wrongly use a random recent snapshot of the database instead of
+   * their own transaction's snapshot.
+   */
   readonly skew: number;
 }
 

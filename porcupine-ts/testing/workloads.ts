@@ -41,10 +41,14 @@ export interface Variety {
 
 /** A workload that can also produce wrong results. */
 export interface FaultyWorkload<S, I, O> extends Workload<S, I, O> {
-  /** Returns a result of the right shape that ignores the state. */
+  /**
+   * Returns a random result of the right type for `input`. It is usually wrong, because it does not
+   * depend on the object's state.
+   */
   guess(random: RandomSource, input: I): O;
   /**
-   * Returns a corrupted input. It is for models such as locks, which have no results to corrupt.
+   * Returns a corrupted copy of an input. Models such as locks need this, because their operations
+   * have no results that a test could corrupt.
    */
   confuse?(random: RandomSource, input: I): I;
 }
@@ -52,7 +56,10 @@ export interface FaultyWorkload<S, I, O> extends Workload<S, I, O> {
 const key = (random: RandomSource, { keys }: Variety): string => `k${random.below(keys)}`;
 const text = (random: RandomSource, { values }: Variety): string => `v${random.below(values)}`;
 
-/** Half gets and half puts. Most puts use the correct version. */
+/**
+ * Creates a versioned key/value workload of half gets and half puts. Most puts specify the key's
+ * current version.
+ */
 export function versionedKv(
   variety: Variety,
   flavour: 'strict' | 'lab' = 'strict',
@@ -84,7 +91,10 @@ export function versionedKv(
   };
 }
 
-/** Clients that acquire and release locks. A mutation changes the owner or the operation. */
+/**
+ * Creates a workload in which clients acquire and release locks. To corrupt a history, it changes
+ * an operation's owner, or swaps acquire and release.
+ */
 export function lock(variety: Variety): FaultyWorkload<LockState, LockInput, LockOutput> {
   return {
     model: lockModel,
@@ -101,7 +111,7 @@ export function lock(variety: Variety): FaultyWorkload<LockState, LockInput, Loc
   };
 }
 
-/** Reads and writes in equal parts. */
+/** Creates a register workload with equally many reads and writes. */
 export function register(
   variety: Variety,
 ): FaultyWorkload<RegisterValue, RegisterInput, RegisterOutput> {
@@ -117,7 +127,10 @@ export function register(
   };
 }
 
-/** Reads, writes and compare-and-sets in equal parts. Some reads have an unknown result. */
+/**
+ * Creates a register workload with equally many reads, writes and compare-and-sets. Some reads have
+ * an unknown result.
+ */
 export function casRegister(
   variety: Variety,
 ): FaultyWorkload<RegisterValue, CasRegisterInput, CasRegisterOutput> {
@@ -140,7 +153,10 @@ export function casRegister(
   };
 }
 
-/** Gets, puts and appends in equal parts. Some appends return the previous value. */
+/**
+ * Creates a string workload with equally many gets, puts and appends. Some appends return the
+ * previous value.
+ */
 export function append(variety: Variety): FaultyWorkload<string, AppendInput, AppendOutput> {
   return {
     model: appendModel,
@@ -158,7 +174,7 @@ export function append(variety: Variety): FaultyWorkload<string, AppendInput, Ap
   };
 }
 
-/** Reads and writes in equal parts. */
+/** Creates a workload for a write-once register, with equally many reads and writes. */
 export function writeOnceRegister(
   variety: Variety,
 ): FaultyWorkload<Element | null, WriteOnceInput, WriteOnceOutput> {
@@ -179,7 +195,8 @@ export function writeOnceRegister(
 }
 
 /**
- * Adds, removes, membership tests and reads in equal parts. Half of the updates report `changed`.
+ * Creates a set workload with equally many adds, removes, membership tests and reads. Half of the
+ * adds and removes report whether they changed the set.
  */
 export function set(variety: Variety): FaultyWorkload<readonly Element[], SetInput, SetOutput> {
   return {
@@ -203,7 +220,7 @@ export function set(variety: Variety): FaultyWorkload<readonly Element[], SetInp
   };
 }
 
-/** Enqueues and dequeues in equal parts. */
+/** Creates a queue workload with equally many enqueues and dequeues. */
 export function queue(
   variety: Variety,
 ): FaultyWorkload<readonly Element[], QueueInput, QueueOutput> {
@@ -224,7 +241,10 @@ export function queue(
   };
 }
 
-/** Reads, and additions of small numbers. Half of the additions return the new value. */
+/**
+ * Creates a counter workload that reads the counter and adds small numbers to it. Half of the
+ * additions return the new value.
+ */
 export function counter(variety: Variety): FaultyWorkload<number, CounterInput, CounterOutput> {
   return {
     model: counterModel,
@@ -241,7 +261,7 @@ export function counter(variety: Variety): FaultyWorkload<number, CounterInput, 
   };
 }
 
-/** Appends and reads in equal parts. */
+/** Creates a list workload with equally many appends and reads. */
 export function appendList(
   variety: Variety,
 ): FaultyWorkload<Sequence, AppendListInput, AppendListOutput> {
@@ -257,7 +277,9 @@ export function appendList(
   };
 }
 
-/** Appends, gets and reads in equal parts. */
+/**
+ * Creates a log workload with equally many appends, gets of one entry, and reads of the whole log.
+ */
 export function log(variety: Variety): FaultyWorkload<Sequence, LogInput, LogOutput> {
   return {
     model: logModel,

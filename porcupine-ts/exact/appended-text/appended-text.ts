@@ -1,4 +1,4 @@
-// The exact checker for a string that supports get, put and append.
+// Checks the linearizability of a string that supports get, put and append, without a search.
 
 import type { Part } from '../../history/partition.ts';
 import { NEVER, type Timeline } from '../../history/timeline.ts';
@@ -12,7 +12,10 @@ import { BlockObject, type Problem } from '../blocks/block-object.ts';
 /** The effect of an operation on a string that starts out empty. */
 export type TextEffect =
   | { readonly kind: 'get' | 'put'; readonly value: string }
-  /** `before` is the string that was appended to, or undefined if unknown. `value` is not empty. */
+  /**
+   * An append of the non-empty string `value`. `before` is the stored string that the append
+   * extended, or undefined if the append did not report it.
+   */
   | { readonly kind: 'append'; readonly value: string; readonly before: string | undefined }
   /** An operation with no observable effect. */
   | { readonly kind: 'nothing' };
@@ -23,15 +26,21 @@ export type TextEffect =
  */
 interface Epoch {
   readonly block: number;
-  /** The put that starts this period, or {@link NONE} for the period before the first put. */
+  /**
+   * The index of the put that replaced the string at the start of this epoch. {@link NONE} for the
+   * epoch before the first put.
+   */
   readonly put: number;
   readonly start: string;
-  /** The longest string observed before the next put. `reader` is an operation that observed it. */
+  /**
+   * The longest string that any operation observed between `put` and the next put. `reader` is the
+   * index of an operation that observed that string.
+   */
   longest: string;
   reader: number;
   /** The operations that observed the string after `put` and before the next put. */
   readonly readers: number[];
-  /** The appends that built the longest value, in order. */
+  /** The indices of the appends whose values make up the string `longest`, from left to right. */
   readonly appends: number[];
   /**
    * Maps a length n to the number of appends that built the first n characters of `longest`, or to
@@ -40,9 +49,9 @@ interface Epoch {
    */
   appendsAt: Int32Array;
   /**
-   * The append that extended `longest`, according to the previous value that it returned. No
-   * operation observed a longer string, so this must be the last append before the next put.
-   * {@link NONE} if there is no such append.
+   * The index of an append which reported that it extended the string `longest`, or {@link NONE} if
+   * no append did. No operation observed a longer string, so that append must be the last one
+   * before the next put.
    */
   last: number;
 }
@@ -55,8 +64,8 @@ export class AppendedText extends BlockObject<TextEffect> {
   private readonly puts: Sources;
   private readonly appended: Sources;
   /**
-   * The time at which the first put returned. Every string that is read after that time must start
-   * with the value of a put.
+   * The earliest time at which any put returned. From that time on the initial empty string has
+   * been overwritten, so every string that is read must start with the value of some put.
    */
   private readonly firstPut: number;
   /** For each put, what is known about the period (epoch) from that put to the next. */
@@ -64,7 +73,8 @@ export class AppendedText extends BlockObject<TextEffect> {
   /** For each operation that observed a string, the period between two puts in which it did so. */
   private readonly epochOf: (Epoch | undefined)[];
   /**
-   * For each block (a put and the operations that must directly follow it), the index of the put.
+   * For each block, the index of the put that starts it. A block is a put together with the appends
+   * and reads that must directly follow it in a linearization.
    */
   private readonly putOf: number[] = [NONE];
 
@@ -88,9 +98,9 @@ export class AppendedText extends BlockObject<TextEffect> {
   describeState(block: number): string {
     const put = this.putOf[block] ?? NONE;
     if (put === NONE) return 'no put can have taken effect';
-    return (
-      `the string must have started with ${this.wording.client(put)}'s ` + this.wording.what(put)
-    );
+    const writer = this.wording.client(put);
+    const putValue = this.wording.what(put);
+    return `the string must have started with ${writer}'s ${putValue}`;
   }
 
   describeInvariant(): string {
@@ -105,7 +115,9 @@ export class AppendedText extends BlockObject<TextEffect> {
     return this.effects[operation]!.kind === 'append';
   }
 
-  /** Determines which put each observed string starts with. */
+  /**
+   * For each string that an operation observed, finds the put that wrote the start of the string.
+   */
   findStarts(): Problem | undefined {
     for (const [operation, effect] of this.effects.entries()) {
       const found = this.expectedValueOf(operation, effect);
@@ -113,11 +125,13 @@ export class AppendedText extends BlockObject<TextEffect> {
       const put = this.putUnder(found, operation);
       if (put === SEVERAL) return 'not applicable';
       if (put === undefined) {
-        const why =
+        const clientSawString = this.wording.did(operation);
+        const reason =
           this.puts.finder.longestAt(found, 0) === NONE
-            ? 'but no put or append wrote the start of that string'
-            : 'but the put that it starts with had not happened yet, or was overwritten';
-        return this.explainImpossible('text that nobody wrote', operation, why);
+            ? `${clientSawString}, but no put or append wrote the start of that string`
+            : `${clientSawString}, but the put that it starts with had not happened yet, ` +
+              'or was overwritten';
+        return this.explainImpossible('text that nobody wrote', operation, reason);
       }
       const epoch = this.epochs.get(put) ?? this.openEpoch(put);
       this.epochOf[operation] = epoch;
@@ -184,9 +198,9 @@ export class AppendedText extends BlockObject<TextEffect> {
       length === text.length || this.appended.finder.longestAt(text, length) !== NONE;
     let under = canContinueAt(0) ? NONE : undefined;
     const longest = finder.longestAt(text, 0);
-    // The timing of the puts is needed only if the start of the string is ambiguous: several puts
-    // match it, or both a put and an append do. Otherwise the matching put is accepted here,
-    // and `placeBlocks` checks its timing later.
+    // If exactly one write matches the start of the string, accept it without looking at when it
+    // ran, because `placeBlocks` checks the timing later. If several puts match, or both a put and
+    // an append do, their timing is needed now to choose among them.
     const inDoubt = longest !== NONE && (under === NONE || finder.nextShorter(longest) !== NONE);
     const { callAt, returnAt } = this.part.timeline;
     const call = callAt[reader]!;
@@ -233,8 +247,9 @@ export class AppendedText extends BlockObject<TextEffect> {
   }
 
   /**
-   * Returns the append that must have extended the string at offset `at`, or NONE, or SEVERAL if it
-   * is ambiguous. An append that already explains another piece of text is not considered.
+   * Returns the index of the append whose value starts at offset `at` of `text`. Returns NONE if no
+   * append fits, and SEVERAL if more than one does. Appends that have already been matched to
+   * another piece of text are not considered.
    */
   private appendAt(text: string, at: number, window: Window): number {
     const { finder } = this.appended;
@@ -269,8 +284,9 @@ export class AppendedText extends BlockObject<TextEffect> {
     }
     const count = epoch.appendsAt[found.length]!;
     if (count === NONE) {
-      const why = 'which ends in the middle of a written value';
-      return this.explainImpossible('text cut in the middle', operation, why);
+      const clientSawString = this.wording.did(operation);
+      const reason = `${clientSawString}, which ends in the middle of a written value`;
+      return this.explainImpossible('text cut in the middle', operation, reason);
     }
     if (effect.kind === 'get') {
       this.blocks.place(operation, block, 2 * count + 1);
@@ -280,19 +296,19 @@ export class AppendedText extends BlockObject<TextEffect> {
     if (next === operation) return undefined;
     if (next !== NONE) return this.explainDoubleAppend(epoch, next, operation);
     if (this.blocks.has(operation)) {
-      const why = 'but a read shows the appended value at another position';
-      return this.explainImpossible('append found elsewhere', operation, why);
+      const clientAppended = this.wording.did(operation);
+      const reason = `${clientAppended}, but a read shows the appended value at another position`;
+      return this.explainImpossible('append found elsewhere', operation, reason);
     }
     epoch.last = operation;
     this.blocks.place(operation, block, 2 * count + 2);
     return undefined;
   }
 
-  private explainImpossible(kind: string, operation: number, why: string): Evidence {
-    const { wording } = this;
+  private explainImpossible(kind: string, operation: number, reason: string): Evidence {
     return {
       kind,
-      reason: `${wording.where}${wording.did(operation)}, ${why}`,
+      reason: this.wording.keyPrefix + reason,
       culprit: operation,
       operations: [operation],
     };
@@ -302,22 +318,27 @@ export class AppendedText extends BlockObject<TextEffect> {
   private explainMissingAppend(epoch: Epoch, length: number, window: Window): Evidence {
     const number = this.appended.finder.longestAt(epoch.longest, length);
     if (number === NONE) {
-      const why = `but no append explains the text after the first ${length} characters`;
-      return this.explainImpossible(
-        'text that nobody wrote',
-        this.shortestBeyond(epoch, length),
-        why,
-      );
+      const reader = this.shortestBeyond(epoch, length);
+      const clientSawString = this.wording.did(reader);
+      const reason =
+        `${clientSawString}, but no append explains the text ` +
+        `after the first ${length} characters`;
+      return this.explainImpossible('text that nobody wrote', reader, reason);
     }
     const sources = this.appended.sourcesOf(number);
-    // Look for an append that wrote this substring and has no position in the string yet. If there
-    // is one, it was ruled out for this position only because it ran too early or too late.
+    // Look for an append that wrote this substring and has not been matched to any offset yet. If
+    // such an append exists, its value fits at this offset, so the violation is that the append ran
+    // too early or too late.
     const source = sources.find((each) => !this.blocks.has(each));
     if (source !== undefined) return this.explainWrongOrder(epoch, source, window);
-    const times = sources.length === 1 ? 'once' : `${sources.length} times`;
-    const text = formatValue(this.appended.finder.texts[number]);
-    const why = `which contains ${text} more than ${times}, but it was appended only ${times}`;
-    return this.explainImpossible('append read twice', this.shortestBeyond(epoch, length), why);
+    const appendCount = sources.length === 1 ? 'once' : `${sources.length} times`;
+    const appendedValue = formatValue(this.appended.finder.texts[number]);
+    const reader = this.shortestBeyond(epoch, length);
+    const clientSawString = this.wording.did(reader);
+    const reason =
+      `${clientSawString}, which contains ${appendedValue} more than ${appendCount}, ` +
+      `but it was appended only ${appendCount}`;
+    return this.explainImpossible('append read twice', reader, reason);
   }
 
   /** Explains an append whose real-time order contradicts its position in the observed string. */
@@ -326,12 +347,14 @@ export class AppendedText extends BlockObject<TextEffect> {
     const { callAt, returnAt } = this.part.timeline;
     const late = callAt[source]! > returnAt[window.before]!;
     const [first, second] = late ? [window.before, source] : [source, window.after];
+    const firstOperationHadFinished = `${wording.hadDone(first)} (${wording.returnedAt(first)})`;
+    const secondOperationStarted = `${wording.did(second)} (${wording.calledAt(second)})`;
+    const readingClient = wording.client(reader);
     return {
       kind: 'append read out of its time',
       reason:
-        `${wording.where}${wording.hadDone(first)} (${wording.return(first)}) before ` +
-        `${wording.did(second)} (${wording.call(second)}), but ${wording.client(reader)} read ` +
-        `${formatValue(longest)}, which implies the opposite order`,
+        `${wording.keyPrefix}${firstOperationHadFinished} before ${secondOperationStarted}, ` +
+        `but ${readingClient} read ${formatValue(longest)}, which implies the opposite order`,
       culprit: second,
       operations: [...new Set([first, second, reader])],
     };
@@ -361,13 +384,16 @@ export class AppendedText extends BlockObject<TextEffect> {
     const { wording } = this;
     let same = 0;
     while (same < found.length && found.charCodeAt(same) === longest.charCodeAt(same)) same++;
-    const commonStart =
+    const whyStringsShouldAgree =
       put === NONE ? 'there was no put' : `both start with the same put (${wording.did(put)})`;
+    const clientReadOneString = wording.did(reader);
+    const clientReadAnotherString = wording.did(operation);
     return {
       kind: 'texts that disagree',
       reason:
-        `${wording.where}${wording.did(reader)}, and ${wording.did(operation)}: neither is a ` +
-        `prefix of the other (they differ at character ${same + 1}), although ${commonStart}`,
+        `${wording.keyPrefix}${clientReadOneString}, and ${clientReadAnotherString}: ` +
+        `neither is a prefix of the other (they differ at character ${same + 1}), ` +
+        `although ${whyStringsShouldAgree}`,
       culprit: operation,
       operations: [...(put === NONE ? [] : [put]), reader, operation],
     };
@@ -376,19 +402,22 @@ export class AppendedText extends BlockObject<TextEffect> {
   private explainDoubleAppend({ reader }: Epoch, next: number, operation: number): Evidence {
     const { wording } = this;
     const { value, before } = this.effects[next] as Extract<TextEffect, { kind: 'append' }>;
-    const other =
+    const clientReadString = wording.did(reader);
+    const otherClientAppended = wording.did(next);
+    const otherAppendedValue = formatValue(value);
+    const conflictingAppend =
       before === undefined
-        ? `${wording.did(reader)}, in which ${formatValue(value)} comes next instead`
-        : `${wording.did(next)}, so two appends extended the same string`;
+        ? `${clientReadString}, in which ${otherAppendedValue} comes next instead`
+        : `${otherClientAppended}, so two appends extended the same string`;
     return {
       kind: 'two appends to one text',
-      reason: `${wording.where}${wording.did(operation)}, but ${other}`,
+      reason: `${wording.keyPrefix}${wording.did(operation)}, but ${conflictingAppend}`,
       culprit: operation,
       operations: [...new Set([next, reader, operation])],
     };
   }
 
-  /** Returns the string that an operation observed, if its result reveals one. */
+  /** Returns the stored string that an operation's result shows, or undefined if it shows none. */
   private expectedValueOf(operation: number, effect: TextEffect): string | undefined {
     if (!this.returned(operation)) return undefined;
     if (effect.kind === 'get') return effect.value;

@@ -1,26 +1,30 @@
 import { NONE } from '../blocks/blocks.ts';
 import { TextFinder } from './text-finder.ts';
 
-/** Returned instead of an operation index when there is more than one candidate. */
+/** Returned instead of an operation index when more than one write may have produced a string. */
 export const SEVERAL = -2;
 
 /** An operation that put or appended a string. */
 export interface Source {
   readonly operation: number;
   readonly text: string;
-  /** Position of the operation's call in the `Timeline`. */
+  /**
+   * The time at which the write was called, as an index into the time-ordered list of all calls and
+   * returns.
+   */
   readonly from: number;
   /**
-   * The end of the time range in which a lookup matches this write, as a position in the
-   * `Timeline`. For an append, it is the time of its return. For a put, it is the time by which
-   * another put has certainly overwritten it.
+   * The last time at which this write can explain an observed string, as an index into the
+   * time-ordered list of all calls and returns. For an append, this is the time of its return. For
+   * a put, it is the time by which another put has certainly overwritten the value.
    */
   readonly until: number;
 }
 
 /**
- * The operations that put or appended the same string, in call order. `latest[i]` is the largest
- * `until` among `sources[0]` to `sources[i]`, which lets a lookup stop early.
+ * The operations that put or appended the same string, in call order. Each write can explain a read
+ * only up to a certain time (`Source.until`). `latest[i]` is the maximum of those times over
+ * `sources[0]` to `sources[i]`, which lets a lookup stop early.
  */
 interface SameText {
   readonly sources: readonly Source[];
@@ -47,7 +51,10 @@ export class Sources {
     });
   }
 
-  /** Returns the operations that wrote the string `finder.texts[text]`, in call order. */
+  /**
+   * Returns the operations that wrote a string, in call order. The parameter `text` is the index of
+   * that string in `finder.texts`.
+   */
   sourcesOf(text: number): number[] {
     return this.byText[text]!.sources.map(({ operation }) => operation);
   }
@@ -62,8 +69,9 @@ export class Sources {
   }
 
   /**
-   * Returns the only operation that wrote the string, overlaps the time from `start` to `end`, and
-   * is not `taken`. Returns {@link NONE} or {@link SEVERAL} if there is not exactly one.
+   * Finds the operation that wrote the string `finder.texts[text]` within the time range from
+   * `start` to `end`, ignoring operations for which `taken` returns true. Returns {@link NONE} if
+   * there is no such operation, and {@link SEVERAL} if there is more than one.
    */
   within(text: number, start: number, end: number, taken: (operation: number) => boolean): number {
     const { sources, latest } = this.byText[text]!;

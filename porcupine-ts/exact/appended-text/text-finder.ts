@@ -41,8 +41,8 @@ export class TextFinder {
   }
 
   /**
-   * Given the index of a string in `texts`, returns the index of the longest other string that is a
-   * prefix of it, or {@link NONE}. Wherever the first string matches, that prefix matches too.
+   * Returns the next shorter match. Given the index of a string in `texts`, such as "abc", returns
+   * the index of its longest proper prefix in `texts`, such as "ab", or {@link NONE}.
    */
   nextShorter(number: number): number {
     return this.shorter[number]!;

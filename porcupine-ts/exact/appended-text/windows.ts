@@ -1,36 +1,44 @@
 import type { Timeline } from '../../history/timeline.ts';
 import { NONE } from '../blocks/blocks.ts';
 
-/** An operation that observed the string. */
+/**
+ * An operation whose result shows the stored string: a get, or an append that returned the previous
+ * string.
+ */
 export interface Reader {
   readonly operation: number;
-  /** Length of the string that it observed. */
+  /** The length of the string that the operation observed. */
   readonly length: number;
   /** True if the operation is an append that returned the previous string, and false for a get. */
   readonly appends: boolean;
 }
 
-/** The time bounds on the append that extended the string at some offset. */
+/**
+ * Limits on when an append took effect. The append is identified by the offset at which its value
+ * starts in the stored string.
+ */
 export interface Window {
   /**
-   * An operation that took effect before the append, so the append cannot have returned before this
-   * operation was called. NONE if there is no such operation.
+   * The index of an operation that must have taken effect before the append that this window
+   * describes, or NONE. The append cannot have returned before that operation was called.
    */
   readonly after: number;
   /**
-   * An operation that took effect after the append, so the append must have been called before this
-   * operation returned.
+   * The index of an operation that must have taken effect after the append that this window
+   * describes. The append must have been called before that operation returned.
    */
   readonly before: number;
   /**
-   * An append whose returned previous value ends exactly at the window's offset in the string. Its
-   * own value must therefore start at that offset. NONE if there is no such append.
+   * The index of an append whose own result proves that it is the one that this window describes,
+   * or NONE. For example, an append that returned the previous string "ab" must have written at
+   * offset 2.
    */
   readonly claimedBy: number;
 }
 
 /**
- * Derives when each append must have happened from the operations that observed the string. One
+ * Derives time limits for each append from the reads of the string. For example, if one get
+ * returned "a" and another returned "ab", then "b" was appended between those two gets. One
  * instance covers the appends between one put and the next.
  */
 export class Windows {
@@ -43,7 +51,8 @@ export class Windows {
   private readonly returnsFirst: Int32Array;
   private next: number = 0;
   /**
-   * Of the operations that must take effect before the next append, the one that was called last.
+   * The appends are examined in the order in which their values appear in the string. Among the
+   * operations that must precede the next append to be examined, this is the one called last.
    */
   private calledLast: number;
 
@@ -79,7 +88,9 @@ export class Windows {
     return { after: this.calledLast, before: this.returnsFirst[this.next]!, claimedBy };
   }
 
-  /** Records that an operation takes effect before the next append. */
+  /**
+   * Records that `operation` must take effect before all appends that `at` is asked about later.
+   */
   add(operation: number): void {
     const { callAt } = this.timeline;
     if (this.calledLast === NONE || callAt[operation]! > callAt[this.calledLast]!) {

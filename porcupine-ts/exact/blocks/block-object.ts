@@ -8,8 +8,9 @@ import { explainLostAppend } from './lost-append.ts';
 import { placeBlocks } from './place-blocks.ts';
 
 /**
- * The reason why an exact checker stopped before it could order the operations. It is either
- * evidence that they are not linearizable, or `not applicable` if the checker cannot decide them.
+ * The result when the operations cannot be grouped for ordering. It is either evidence that they
+ * are not linearizable, or `not applicable` if this algorithm cannot decide them and the general
+ * search must run.
  */
 export type Problem = Evidence | 'not applicable';
 

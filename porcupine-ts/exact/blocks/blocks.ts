@@ -10,22 +10,23 @@ export const NONE = -1;
 export const INITIAL_BLOCK = 0;
 
 /**
- * Marks an operation that observed or produced one specific state, such as a read of a whole log.
- * It must take effect exactly at its assigned position among the other operations.
+ * Marks an operation that is legal in only one state of the object, such as a read of a whole log.
+ * Such an operation cannot be moved earlier or later than the position that it is assigned in the
+ * order.
  */
 export const EXACTLY = 0;
 /**
- * Marks an operation that gives only a lower bound on the object's progress. For example, a get
- * that finds log entry 3 is legal at any time after that entry was appended. Such an operation may
- * take effect later than its assigned position. Use this mark only if all operations are in a
- * single block (see `Blocks`).
+ * Marks an operation that stays legal once the object has reached a certain state. For example, a
+ * get that finds log entry 3 is legal at any time after that entry was appended. Such an operation
+ * may take effect later than the position that it is assigned in the order. Use this mark only if
+ * all operations are in a single block (see `Blocks`).
  */
 export const REACHED = 1;
 /**
- * Marks an operation that gives only an upper bound on the object's progress. For example, a get
- * that finds no log entry 3 is legal at any time before that entry was appended. Such an operation
- * may take effect earlier than its assigned position. Use this mark only if all operations are in a
- * single block (see `Blocks`).
+ * Marks an operation that is legal until the object leaves a certain state. For example, a get that
+ * finds no log entry 3 is legal at any time before that entry was appended. Such an operation may
+ * take effect earlier than the position that it is assigned in the order. Use this mark only if all
+ * operations are in a single block (see `Blocks`).
  */
 export const NOT_LEFT = 2;
 
@@ -63,7 +64,8 @@ export class Blocks {
   }
 
   /**
-   * Adds an operation to a block (a group of adjacent operations), in which lower ranks take effect
+   * Adds an operation to a block, which is a group of operations that must be adjacent in a
+   * linearization. `rank` is the operation's position within the block, and lower ranks take effect
    * first. Each operation may be added only once.
    */
   place(operation: number, block: number, rank: number, tells: number = EXACTLY): void {
@@ -77,15 +79,16 @@ export class Blocks {
     this.free.push(operation);
   }
 
-  /** Returns true if `place` has been called for the operation. */
+  /** Returns true if the operation has already been added to a group of operations with `place`. */
   has(operation: number): boolean {
     return this.of[operation] !== NONE;
   }
 }
 
 /**
- * Returns all grouped operations, sorted by their group (block) and then by their position in that
- * group (rank).
+ * Returns the indices of all operations that have been added to a block (a group of operations that
+ * must be adjacent in a linearization). They are sorted by block, and then by their position within
+ * the block.
  */
 export function inOrder({ count, of, ranks }: Blocks): Int32Array {
   const ranksOf = new Int32Array(count);

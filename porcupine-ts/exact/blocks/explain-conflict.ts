@@ -15,16 +15,21 @@ import type { Zones } from './zones.ts';
 export interface BlockPhrases {
   readonly wording: OperationPhrases;
   /**
-   * Describes the state that a group of adjacent operations (`block`) requires, for example `the
-   * register must have held "a"`.
+   * Describes the state that the object must have had while the operations of `block` took effect,
+   * for example `the register must have held "a"`. A block is a group of operations that must be
+   * adjacent in a linearization, such as a write and its reads.
    */
   describeState(block: number): string;
   /**
-   * Explains why the object cannot return to the state that a group of operations (`block`)
-   * requires, once it has left that state, for example `"a" was written only once`.
+   * Explains why the object cannot return to an earlier state, for example `"a" was written only
+   * once`. `block` identifies the group of operations that produced or observed that state.
    */
   describeInvariant(block: number): string;
-  /** Returns a read whose result shows the order of all writes in a group, or NONE if none does. */
+  /**
+   * Returns the index of a read whose result shows the order of the writes in `block`, such as a
+   * read of a whole list. Returns NONE if there is no such read. A block is a group of operations
+   * that must be adjacent in a linearization.
+   */
   witness?(block: number): number;
   isAppend?(operation: number): boolean;
 }
@@ -49,15 +54,15 @@ function explainOrder(
   const { wording } = phrases;
   const bothChange = wording.changes(earlier) && wording.changes(later);
   const witness = bothChange ? (phrases.witness?.(block) ?? NONE) : NONE;
-  const why =
+  const contradiction =
     witness === NONE
       ? `, although ${phrases.describeInvariant(block)}`
-      : `, but ${wording.did(witness)}, which shows the opposite order`;
+      : describeOppositeOrder(wording.did(witness));
   return {
     kind: orderKind(wording.changes(earlier), wording.changes(later)),
     reason:
-      `${wording.where}${wording.hadDone(later)} (${wording.return(later)}) before ` +
-      `${wording.did(earlier)} (${wording.call(earlier)})${why}`,
+      `${wording.keyPrefix}${wording.hadDone(later)} (${wording.returnedAt(later)}) before ` +
+      `${wording.did(earlier)} (${wording.calledAt(earlier)})${contradiction}`,
     culprit: earlier,
     operations: withoutNone([later, earlier, witness]),
   };
@@ -72,6 +77,10 @@ function orderKind(earlierChanges: boolean, laterChanges: boolean): string {
   return laterChanges ? 'old state read after a change' : 'old state read after a newer one';
 }
 
+function describeOppositeOrder(clientReadBothWrites: string): string {
+  return `, but ${clientReadBothWrites}, which shows the opposite order`;
+}
+
 function explainOverlap(
   held: number,
   other: number,
@@ -79,12 +88,14 @@ function explainOverlap(
   phrases: BlockPhrases,
 ): Evidence {
   const { wording } = phrases;
+  const objectHeldOneState = describeInterval(held, zones, phrases);
+  const objectHeldAnotherState = describeInterval(other, zones, phrases);
+  const stateCannotRecur = phrases.describeInvariant(held);
   return {
     kind: 'two states at one time',
     reason:
-      `${wording.where}${describeInterval(held, zones, phrases)}. But ` +
-      `${describeInterval(other, zones, phrases)}. ` +
-      `These intervals overlap, and ${phrases.describeInvariant(held)}`,
+      `${wording.keyPrefix}${objectHeldOneState}. But ${objectHeldAnotherState}. ` +
+      `These intervals overlap, and ${stateCannotRecur}`,
     culprit: zones.calledLast[held]!,
     operations: withoutNone([...endsOf(held, zones), ...endsOf(other, zones)]),
   };
@@ -100,26 +111,30 @@ function explainInside(
   const { wording } = phrases;
   const opened = zones.calledLast[other]!;
   const closed = zones.returnsFirst[other]!;
-  // If one operation was both called and completed during the interval in which the object had to
-  // keep its state, name only that operation. This is easier to follow than naming two operations
-  // that each overlap the interval.
+  // The violation is that the object had to keep one state throughout an interval, but other
+  // operations changed the state during that interval. If one of those operations ran entirely
+  // inside the interval, mention only that one, which is easier to follow than mentioning two.
   const alone =
     returnAt[opened]! < zones.lastCall(held)
       ? opened
       : callAt[closed]! > zones.firstReturn(held)
         ? closed
         : NONE;
-  const conflictingEvent =
+  const objectHeldOneState = describeInterval(held, zones, phrases);
+  const objectHeldAnotherState = phrases.describeState(other);
+  const [startTime, endTime] = [wording.callStamp(opened), wording.returnStamp(closed)];
+  const operationsThatProveIt = `${wording.did(opened)}, and ${wording.did(closed)}`;
+  const stateChanged =
     alone === NONE
-      ? `${phrases.describeState(other)} at some point between ${wording.callStamp(opened)} and ` +
-        `${wording.returnStamp(closed)} (${wording.did(opened)}, and ${wording.did(closed)})`
-      : `${wording.did(alone)} (${wording.call(alone)}, ${wording.return(alone)})`;
+      ? `${objectHeldAnotherState} at some point between ${startTime} and ${endTime} ` +
+        `(${operationsThatProveIt})`
+      : `${wording.did(alone)} (${wording.calledAt(alone)}, ${wording.returnedAt(alone)})`;
+  const stateCannotRecur = phrases.describeInvariant(held);
   return {
     kind: 'state read after it was replaced',
     reason:
-      `${wording.where}${describeInterval(held, zones, phrases)}. ` +
-      `But within that interval, ${conflictingEvent}, ` +
-      `and ${phrases.describeInvariant(held)}`,
+      `${wording.keyPrefix}${objectHeldOneState}. ` +
+      `But within that interval, ${stateChanged}, and ${stateCannotRecur}`,
     culprit: zones.calledLast[held]!,
     operations: withoutNone([
       ...endsOf(held, zones),
@@ -129,9 +144,9 @@ function explainInside(
 }
 
 /**
- * Describes the interval during which the state that a group of operations (`block`) requires must
- * have lasted, for example `the register must have held "a" from 10 to 50 (client 1 wrote "a", and
- * later client 2 read "a")`.
+ * Describes a state of the object and the interval for which it must have lasted, for example `the
+ * register must have held "a" from 10 to 50 (client 1 wrote "a", and later client 2 read "a")`.
+ * `block` identifies the group of operations that produced or observed the state.
  */
 function describeInterval(block: number, zones: Zones, phrases: BlockPhrases): string {
   const { wording } = phrases;

@@ -17,24 +17,26 @@ export function explainLostAppend(
   if (conflict.kind !== 'inside') return undefined;
   const { held, other } = conflict;
   const append = zones.returnsFirst[other]!;
-  // Report a lost append only if no operation observed the appended value. Such an append forms a
-  // group (block) of its own, so it must be both the first operation of the block to return and the
-  // last to be called.
+  // An append counts as lost only if no operation observed its value. In that case the append is
+  // alone in its group of operations (`other`). Test for this by checking that the group's first
+  // operation to return is also its last operation to be called.
   if (append !== zones.calledLast[other] || phrases.isAppend?.(append) !== true) return undefined;
   if (timeline.callAt[append]! < zones.firstReturn(held)) return undefined;
   const { wording } = phrases;
   const last = zones.calledLast[held]!;
   const witness = wording.changes(last) ? phrases.witness?.(held) : last;
   if (witness === undefined || witness < 0) return undefined;
-  const lost = `${wording.hadDone(append)} (${wording.return(append)}) before `;
-  const seen =
+  const clientHadAppended = `${wording.hadDone(append)} (${wording.returnedAt(append)})`;
+  const laterOperation = `${wording.did(last)} (${wording.calledAt(last)})`;
+  const clientReadValue = wording.did(witness);
+  const explanation =
     witness === last
-      ? `${wording.did(last)} (${wording.call(last)}), which lacks that append`
-      : `${wording.did(last)} (${wording.call(last)}), but ${wording.did(witness)}, ` +
+      ? `${clientHadAppended} before ${laterOperation}, which lacks that append`
+      : `${clientHadAppended} before ${laterOperation}, but ${clientReadValue}, ` +
         'which lacks the first append';
   return {
     kind: 'lost append',
-    reason: wording.where + lost + seen,
+    reason: wording.keyPrefix + explanation,
     culprit: witness,
     operations: [...new Set([append, last, witness])],
   };

@@ -19,11 +19,15 @@ export type Conflict =
       readonly earlier: number;
       readonly later: number;
     }
-  /** Two groups of operations require the object to be in different states at the same time. */
+  /**
+   * `held` and `other` identify two groups of operations, such as two writes with their reads. They
+   * require the object to be in two different states during overlapping intervals.
+   */
   | { readonly kind: 'overlap'; readonly held: number; readonly other: number }
   /**
-   * The group of operations `held` requires the object to keep its state throughout an interval,
-   * but the group `other` must change the state within that interval.
+   * `held` and `other` identify two groups of operations, such as two writes with their reads.
+   * `held` requires the object to keep one state throughout an interval, but `other` must change
+   * the state within that interval.
    */
   | { readonly kind: 'inside'; readonly held: number; readonly other: number };
 
@@ -71,9 +75,10 @@ export function placeBlocks(timeline: Timeline, blocks: Blocks): Placement {
 }
 
 /**
- * Stores in `gaps` the earliest time at which each operation can take effect, given the operations
- * that the results require to precede it. Returns a conflict if an operation returned before one of
- * those predecessors was called.
+ * Computes the earliest time at which each operation can take effect, and stores it in `gaps`. An
+ * operation cannot take effect before its own call, or before the call of any operation that must
+ * precede it (as a write precedes its reads). Returns a conflict if an operation had already
+ * returned by that earliest time.
  */
 function actInRankOrder(
   { callAt, returnAt }: Timeline,
@@ -85,9 +90,9 @@ function actInRankOrder(
   let block = NONE;
   let rank = NONE;
   /**
-   * Operations are visited in the order that their results require. Of the operations that must
-   * precede the current one, `below` is the one that was called last. `latest` is the same, except
-   * that it also considers operations that may come on either side of the current one (equal rank).
+   * `below` is the latest-called operation among those that must take effect before the current
+   * operation. `latest` is the latest-called operation visited so far in the current group. It
+   * becomes `below` when the loop reaches an operation that must come after it.
    */
   let below = NONE;
   let latest = NONE;
@@ -103,8 +108,9 @@ function actInRankOrder(
     const call = callAt[operation]!;
     const binding = below === NONE || tells[operation] === NOT_LEFT ? NONE : callAt[below]!;
     gaps[operation] = Math.max(call, binding);
-    // It is a conflict if the operation returned before a required predecessor was called. Of
-    // several conflicts, report the one whose predecessor was called first.
+    // An operation that must precede this one was called at the time `binding`. If this operation
+    // had already returned by then, no linearization exists. If there are several such conflicts,
+    // report the one with the earliest `binding`.
     if (returnAt[operation]! < binding) {
       if (conflict === undefined || binding < callAt[conflict.earlier]!) {
         conflict = { kind: 'order', block, earlier: below, later: operation };
@@ -118,8 +124,9 @@ function actInRankOrder(
 }
 
 /**
- * The order of the blocks (groups of adjacent operations). If all operations of a block can take
- * effect at one instant, `gaps` holds the instant that was chosen for that block.
+ * The order in which the blocks take effect. A block is a group of operations that must be adjacent
+ * in a linearization. `blocks` lists the block indices in that order. For a block whose operations
+ * can all take effect at one instant, `gaps[block]` is the chosen instant.
  */
 interface Turns {
   readonly blocks: Int32Array;
@@ -142,9 +149,8 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
         return { kind: 'inside', held, other: block };
       }
       gaps[block] = zones.lastCall(held === NONE ? block : held);
-      // Groups of operations are sorted by the time at which they end. If this group takes effect
-      // at the instant t, its sort key is 2t + 1. A longer group that ends at t has the key 2t, and
-      // so comes first.
+      // Compute the sort key of a group whose operations all take effect at one instant t. The key
+      // is 2t + 1, so that the group sorts after a longer group that ends at t, whose key is 2t.
       turn = 2 * gaps[block]! + 1;
     }
     keys[used++] = turn * count + block;
@@ -154,8 +160,9 @@ function takeTurns({ entries }: Timeline, zones: Zones): Turns | Conflict {
 }
 
 /**
- * Returns, for each point in time, the block (group of adjacent operations) that must be in
- * progress then, or NONE. Returns a conflict if two blocks must be in progress at the same time.
+ * Returns, for each point in time, the block that determines the object's state at that time, or
+ * NONE. A block is a group of operations such as a write and its reads, and it determines the state
+ * from its first return to its last call. Returns a conflict if two such intervals overlap.
  */
 function coverOf(gapCount: number, zones: Zones): Int32Array | Conflict {
   const starts = new Int32Array(gapCount + 1).fill(NONE);
@@ -188,9 +195,9 @@ interface Plan {
 }
 
 /**
- * Builds the linearization by sorting the operations by the time at which they take effect. Ties
- * are broken so that operations which may have seen an earlier state (NOT_LEFT) come first, and
- * those which may have seen a later state (REACHED) come last.
+ * Builds the linearization by sorting the operations by the time at which they take effect. Among
+ * operations with the same time, those that are also legal in earlier states (marked NOT_LEFT) come
+ * first, and those that are also legal in later states (marked REACHED) come last.
  */
 function orderOf({ callAt }: Timeline, blocks: Blocks, plan: Plan): Int32Array {
   const { chains, zones, gaps, turns } = plan;

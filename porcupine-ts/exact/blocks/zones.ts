@@ -9,11 +9,15 @@ import { type Blocks, INITIAL_BLOCK, NONE } from './blocks.ts';
 export class Zones {
   readonly count: number;
   /**
-   * For each group of operations, the one that returned first. {@link NONE} for the group of the
-   * initial state, which starts before any operation.
+   * For each block (a group of operations such as a write and its reads), the operation that
+   * returned first. {@link NONE} for the block that reads the initial state, because that state
+   * exists before any operation.
    */
   readonly returnsFirst: Int32Array;
-  /** For each group of operations, the one that was called last. {@link NONE} if there is none. */
+  /**
+   * For each block (a group of operations such as a write and its reads), the operation that was
+   * called last. {@link NONE} if the block is empty.
+   */
   readonly calledLast: Int32Array;
   private readonly timeline: Timeline;
 
@@ -36,29 +40,34 @@ export class Zones {
     }
   }
 
-  /** Returns true if the group with index `block` has no operations. */
+  /** Returns true if no operation has been assigned to the group of operations numbered `block`. */
   isEmpty(block: number): boolean {
     return this.calledLast[block] === NONE;
   }
 
   /**
-   * Returns the time of the first return in a group of operations, or -1 for the group of the
-   * initial state.
+   * Returns the time of the earliest return in a block, which is a group of operations such as a
+   * write and its reads. Returns -1 for the block that reads the initial state, because that state
+   * exists before any operation.
    */
   firstReturn(block: number): number {
     const first = this.returnsFirst[block]!;
     return first === NONE ? -1 : this.timeline.returnAt[first]!;
   }
 
-  /** Returns the time of the last call in a group of operations, or -1 if the group is empty. */
+  /**
+   * Returns the time of the latest call in a block, which is a group of operations such as a write
+   * and its reads. Returns -1 if the block is empty.
+   */
   lastCall(block: number): number {
     const last = this.calledLast[block]!;
     return last === NONE ? -1 : this.timeline.callAt[last]!;
   }
 
   /**
-   * Returns true if one operation of a group returned before another was called. The group then
-   * cannot take effect at one instant, and lasts at least from its first return to its last call.
+   * Returns true if one operation of a block returned before another was called. A block is a group
+   * of operations such as a write and its reads. If the result is true, the block cannot take
+   * effect at one instant, and lasts at least from its first return to its last call.
    */
   isForward(block: number): boolean {
     return this.firstReturn(block) < this.lastCall(block);

@@ -18,13 +18,13 @@ export interface QueueEffect {
   readonly value: unknown;
 }
 
-/** Marks a missing operation. */
+/** Used in place of an operation index when there is no such operation. */
 const NONE = -1;
 
 /**
- * The passage of one element through the queue, with the earliest and latest time at which its
- * enqueue and its dequeue can take effect. A dequeue that found the queue empty is an item without
- * an enqueue, which enters and leaves at the same time.
+ * One element of the queue, with the earliest and latest times at which its enqueue and its dequeue
+ * can take effect. A dequeue that found the queue empty is represented as an imaginary element that
+ * has no enqueue, and that enters and leaves the queue at the same instant.
  */
 interface Item {
   readonly enqueue: number;
@@ -36,9 +36,11 @@ interface Item {
 }
 
 /**
- * Decides a queue history. Returns undefined if a completed dequeue has an unknown result. If an
- * element is enqueued twice, the first enqueue is matched with the first dequeue of that element. A
- * violation that may be due to this guess also gives undefined.
+ * Decides whether a queue history is linearizable. Returns undefined if the general search is
+ * needed, which happens in two cases:
+ * - A completed dequeue has an unknown result.
+ * - An element was enqueued twice. This function then guesses that the first dequeue of the element
+ * matches the first enqueue, and cannot trust a violation that may be due to that guess.
  */
 export function decideQueue<I, O>(
   part: Part<I, O>,
@@ -110,8 +112,8 @@ class QueueHistory {
     // Drop each enqueue that never returned and whose element was never dequeued. It is safe to
     // assume that such an enqueue never took effect.
     this.items = items.filter((item) => item.dequeue !== NONE || returnAt[item.enqueue] !== NEVER);
-    // A dequeue that never returned may have removed an element that no other dequeue returned.
-    // Assign those dequeues to such elements, starting with the element that was enqueued first.
+    // Some elements were enqueued, but no dequeue returned them. A pending dequeue may have removed
+    // such an element. Match the pending dequeues with those elements, oldest element first.
     const left = this.items
       .filter((item) => item.dequeue === NONE)
       .sort((a, b) => a.enterUntil - b.enterUntil);
@@ -127,8 +129,9 @@ class QueueHistory {
   placeEmptyDequeues(): Evidence | undefined {
     const { entries, callAt, returnAt, byReturn } = this.part.timeline;
     /**
-     * For each point in time, the element that keeps the queue non-empty for longest: of the
-     * elements that must have been enqueued by then, the one whose dequeue was called last.
+     * For each point in time t, the element that is certain to stay in the queue longest after t.
+     * Among the elements that must have been enqueued by t, it is the one whose dequeue was called
+     * last.
      */
     const occupant: (Item | undefined)[] = Array.from(entries, () => undefined);
     const later = (a: Item | undefined, b: Item | undefined): Item | undefined =>
@@ -203,47 +206,50 @@ class QueueHistory {
 
   private unmatched(dequeue: number, item: Item | undefined): Evidence {
     const { phrases } = this;
+    const clientDequeuedElement = phrases.did(dequeue);
     if (item === undefined) {
-      return this.evidence(
-        NEVER_ENQUEUED,
-        `${phrases.did(dequeue)}, which no client enqueued`,
-        dequeue,
-        [],
-      );
+      const reason = `${clientDequeuedElement}, which no client enqueued`;
+      return this.evidence(NEVER_ENQUEUED, reason, dequeue, []);
     }
+    const clientDequeuedSameElement = phrases.did(item.dequeue);
     const reason =
-      `${phrases.did(item.dequeue)}, and ${phrases.did(dequeue)}, ` +
-      `but it was enqueued only once`;
+      `${clientDequeuedSameElement}, and ${clientDequeuedElement}, ` +
+      'but it was enqueued only once';
     return this.evidence('element dequeued twice', reason, dequeue, [item]);
   }
 
   private dequeuedEarly(dequeue: number, item: Item): Evidence {
     const { phrases } = this;
     const reason =
-      `${phrases.did(dequeue)} (${phrases.return(dequeue)}) before ` +
-      `${phrases.did(item.enqueue)} (${phrases.call(item.enqueue)})`;
+      `${phrases.did(dequeue)} (${phrases.returnedAt(dequeue)}) before ` +
+      `${phrases.did(item.enqueue)} (${phrases.calledAt(item.enqueue)})`;
     return this.evidence('element dequeued before it was enqueued', reason, dequeue, [item]);
   }
 
   private neverEmpty(dequeue: number, blockers: readonly Item[]): Evidence {
     const { phrases } = this;
     const elements = blockers.map(({ enqueue }) => phrases.what(enqueue)).join(' or ');
+    const clientFoundQueueEmpty = phrases.did(dequeue);
+    const callAndReturnTimes = `${phrases.calledAt(dequeue)}, ${phrases.returnedAt(dequeue)}`;
     const reason =
-      `${phrases.did(dequeue)} (${phrases.call(dequeue)}, ${phrases.return(dequeue)}), but the ` +
-      `queue contained ${elements} during all that time`;
+      `${clientFoundQueueEmpty} (${callAndReturnTimes}), ` +
+      `but the queue contained ${elements} during all that time`;
     return this.evidence('empty result from a non-empty queue', reason, dequeue, blockers);
   }
 
   private overtaken(older: Item, newer: Item): Evidence {
     const { phrases } = this;
-    const element = phrases.what(older.enqueue);
+    const olderElement = phrases.what(older.enqueue);
+    const newerElement = phrases.what(newer.enqueue);
     const isLost = older.dequeue === NONE || this.effects[older.dequeue]!.value === undefined;
-    const dequeuedLaterOrNever = isLost
-      ? `no dequeue returned ${element}`
-      : `${element} was dequeued only later (${phrases.call(older.dequeue)})`;
+    const olderElementLeftLaterOrNever = isLost
+      ? `no dequeue returned ${olderElement}`
+      : `${olderElement} was dequeued only later (${phrases.calledAt(older.dequeue)})`;
+    const returnTime = phrases.returnedAt(newer.dequeue);
+    const clientDequeuedNewerElement = `${phrases.did(newer.dequeue)} (${returnTime})`;
     const reason =
-      `${phrases.did(newer.dequeue)} (${phrases.return(newer.dequeue)}), although ${element} ` +
-      `was enqueued before ${phrases.what(newer.enqueue)} and ${dequeuedLaterOrNever}`;
+      `${clientDequeuedNewerElement}, although ${olderElement} was enqueued before ` +
+      `${newerElement} and ${olderElementLeftLaterOrNever}`;
     return this.evidence(isLost ? 'element lost' : 'elements out of order', reason, newer.dequeue, [
       older,
       newer,
@@ -261,7 +267,7 @@ class QueueHistory {
       culprit,
     ]);
     operations.delete(NONE);
-    return { kind, reason: this.phrases.where + reason, culprit, operations: [...operations] };
+    return { kind, reason: this.phrases.keyPrefix + reason, culprit, operations: [...operations] };
   }
 }
 

@@ -26,10 +26,11 @@ export interface Lifetime {
   readonly present: number[];
   readonly absent: number[];
   /**
-   * Whether `add` and `remove` are certain.
-   * - `exact`: no other operation can have made these changes.
-   * - `guess`: another operation may have made one of the changes instead.
-   * - `none`: the element was added or removed several times, so one interval cannot describe it.
+   * How reliably the `add` and `remove` fields identify the operations that added and removed the
+   * element.
+   * - `exact`: no other operation can have added or removed it.
+   * - `guess`: another operation may have added or removed it instead.
+   * - `none`: the element was added or removed several times, so one pair cannot describe it.
    */
   certainty: 'exact' | 'guess' | 'none';
 }
@@ -40,11 +41,16 @@ interface Changes {
   /** The adds and removes that may have changed the set, in call order. */
   readonly adds: number[];
   readonly removes: number[];
-  /** The time of the last call among the operations that found the element, or -1 if none did. */
+  /**
+   * The latest call time of an operation that saw this element in the set, or -1 if none saw it.
+   */
   lastFoundAt: number;
 }
 
-/** Returns the lifetime of every element that an operation or a result mentions. */
+/**
+ * For every element that the history mentions, works out which operations added it to the set,
+ * removed it, and tested for it.
+ */
 export function lifetimesOf(
   effects: readonly SetEffect[],
   timeline: Timeline,

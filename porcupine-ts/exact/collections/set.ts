@@ -45,7 +45,10 @@ export function decideSet<I, O>(
   return decision?.verdict === 'illegal' ? decision : undefined;
 }
 
-/** The constraints that some of a set's elements put on the order of the operations. */
+/**
+ * Collects the ordering constraints that the given elements of a set imply, such as "the add of x
+ * precedes every read that contains x", and searches for an order that satisfies them.
+ */
 class SetConstraints {
   private readonly part: Part<unknown, unknown>;
   private readonly effects: readonly SetEffect[];
@@ -53,9 +56,9 @@ class SetConstraints {
   private readonly graph: DependencyGraph;
   private readonly versions = new Versions();
   /**
-   * The order solver only understands reads and writes of keys, so an element is modelled as a key
-   * that its add writes and its remove reads. This maps each element to its key in `versions`. Keys
-   * are created on demand.
+   * Maps each element of the set to a key in `versions`, and is filled on demand. Keys are needed
+   * because `findSerialOrder` only understands reads and writes of keys. Adding an element is
+   * modelled as a write of its key, and removing the element as a read of that write.
    */
   private readonly keyOf = new Map<Lifetime, number>();
   /** The first violation found that involves only one element, such as a read before its add. */
@@ -119,7 +122,14 @@ class SetConstraints {
       alive = alive.filter(({ remove }) => remove === NONE || returnAt[remove]! > callAt[read]!);
       const found = new Set<unknown>();
       for (const value of effect.values) {
-        if (found.has(value)) this.reject('element read twice', value, read, ' twice in one read');
+        if (found.has(value)) {
+          this.reject(
+            'element read twice',
+            value,
+            read,
+            (clientFoundElement) => `${clientFoundElement} twice in one read`,
+          );
+        }
         found.add(value);
         const lifetime = lifetimeOf.get(value);
         if (lifetime !== undefined) this.requirePresent(lifetime, read);
@@ -131,8 +141,14 @@ class SetConstraints {
 
   private requirePresent(lifetime: Lifetime, operation: number): void {
     const { value, add, remove } = lifetime;
-    if (add === NONE)
-      return this.reject('element never added', value, operation, ', which no client added');
+    if (add === NONE) {
+      return this.reject(
+        'element never added',
+        value,
+        operation,
+        (clientFoundElement) => `${clientFoundElement}, which no client added`,
+      );
+    }
     this.requireOrder(lifetime, add, operation, 'element found before it was added');
     if (remove === NONE || remove === operation) return;
     this.requireOrder(lifetime, operation, remove, 'element found after it was removed');
@@ -147,10 +163,10 @@ class SetConstraints {
     } else if (returnAt[add]! < callAt[operation]!) {
       this.requireOrder(lifetime, remove, operation, 'element missing');
     } else {
-      // This operation did not find the element, so it must not come between the add and the
-      // remove. The order solver never places a write between another write and its read. So model
-      // the add as a write of a key, the remove as a read of that write, and this operation as a
-      // second write.
+      // This operation did not find the element, so it must not be ordered between the element's
+      // add and remove. `findSerialOrder` never puts a write between another write and a read of
+      // that write. To use this, model the add as a write of a key, the remove as a read of that
+      // write, and this operation as a second write of the key.
       const { versions, keyOf } = this;
       if (!keyOf.has(lifetime)) {
         keyOf.set(lifetime, versions.addKey());
@@ -176,31 +192,41 @@ class SetConstraints {
       return this.graph.addEdge(first, second, Edge.writeRead);
     const phrases = this.phrasesAbout(value);
     const reason =
-      `${phrases.where}${phrases.did(first)} (${phrases.call(first)}) after ` +
-      `${phrases.hadDone(second)} (${phrases.return(second)})`;
+      `${phrases.keyPrefix}${phrases.did(first)} (${phrases.calledAt(first)}) after ` +
+      `${phrases.hadDone(second)} (${phrases.returnedAt(second)})`;
     const culprit = first === add ? second : first;
     this.evidence = { kind, reason, culprit, operations: [...new Set([add, first, second])] };
   }
 
-  private reject(kind: string, value: unknown, culprit: number, problem: string): void {
+  private reject(
+    kind: string,
+    value: unknown,
+    culprit: number,
+    describe: (clientFoundElement: string) => string,
+  ): void {
     const phrases = this.phrasesAbout(value);
-    const reason = phrases.where + phrases.did(culprit) + problem;
+    const reason = phrases.keyPrefix + describe(phrases.did(culprit));
     this.evidence ??= { kind, reason, culprit, operations: [culprit] };
   }
 
   private explainCycle(operations: readonly number[]): Evidence {
     const { returnAt } = this.part.timeline;
     const phrases = new OperationPhrases(this.part, (each) => textOf(this.effects[each]!));
-    const chain = operations.map((each) => `${phrases.did(each)} (${phrases.call(each)})`);
+    const operationsInCycle = operations.map(
+      (each) => `${phrases.did(each)} (${phrases.calledAt(each)})`,
+    );
     const reason =
-      `${phrases.where}the results and real time require each of these operations to come before ` +
-      `the next, and the last before the first: ${chain.join('; ')}`;
+      `${phrases.keyPrefix}the results and real time require each of these operations to come ` +
+      `before the next, and the last before the first: ${operationsInCycle.join('; ')}`;
     const completed = operations.filter((each) => returnAt[each] !== NEVER);
     const culprit = completed.reduce((a, b) => (returnAt[b]! > returnAt[a]! ? b : a));
     return { kind: 'elements found in contradictory orders', reason, culprit, operations };
   }
 
-  /** Returns phrases that describe a read of the whole set as a test for one element. */
+  /**
+   * Returns a formatter for error messages about the element `value`. It describes a read of the
+   * whole set only by whether the read contained that element.
+   */
   private phrasesAbout(value: unknown): OperationPhrases {
     return new OperationPhrases(this.part, (operation) => {
       const effect = this.effects[operation]!;

@@ -4,10 +4,10 @@ import type { Decision } from '../../model/decision.ts';
 import { IndexedLog, type LogEffect } from './indexed-log.ts';
 
 /**
- * Decides a history of a log whose appends return their index, by building the only possible order
- * and checking it against real time with `placeBlocks`. That order has the appends by index, with
- * the reads between them. Entries that must exist but that no completed append claims (holes) are
- * filled with pending appends.
+ * Decides whether the history of a log is linearizable, given that appends return their index. The
+ * indices allow only one order: the appends sorted by index, with the reads between them. This
+ * function builds that order, and checks it against real time with `placeBlocks`. If an entry must
+ * exist but no completed append returned its index, the entry is attributed to a pending append.
  *
  * Returns undefined if a completed append has an unknown index.
  *

@@ -3,9 +3,12 @@ import { NONE } from '../blocks/blocks.ts';
 /** A log index that must hold an entry, but that no completed append wrote. */
 export interface Hole {
   readonly index: number;
-  /** The value that was read at this index. Undefined if it was never read. */
+  /** The value that a read returned for this log index. Undefined if no read covered the index. */
   readonly found: { readonly value: unknown } | undefined;
-  /** Timeline position before which the entry's append must have been called. */
+  /**
+   * The append that wrote this log entry must have been called before this time. The time is an
+   * index into the time-ordered list of all calls and returns.
+   */
   readonly deadline: number;
 }
 
@@ -17,8 +20,8 @@ export interface Filler {
 }
 
 /**
- * Assigns a pending append (a filler) to each log index that no completed append wrote (a hole).
- * Returns the append for each hole, or a hole that cannot be filled.
+ * Finds, for each log index that no completed append wrote (a hole), a pending append that can have
+ * written it. Returns the append for each hole, or else a hole that no pending append fits.
  *
  * A filler fits a hole if it was called before the hole's deadline and has the value that was read
  * there, if any. The holes that were read are filled first, lowest index first, each with the
@@ -43,8 +46,8 @@ export function fillHoles(
   const filled = holes.map(() => NONE);
   /**
    * Maps each value to the pending appends of that value that were called early enough to have
-   * written the log index that is being filled. `count` is the number of such appends, and `left`
-   * lists those that have not been assigned to an index yet.
+   * written the current log index. `count` is the number of those appends, and `left` lists the
+   * ones that have not been matched with a log index yet.
    */
   const inTime = new Map<unknown, { count: number; readonly left: Filler[] }>();
   for (const [nth, { found, deadline }] of holes.entries()) {

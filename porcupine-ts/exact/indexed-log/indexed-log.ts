@@ -19,7 +19,7 @@ export type LogEffect =
 export class IndexedLog extends BlockObject<LogEffect> {
   /** The index of the log's first entry in the user's numbering. It is used only in messages. */
   private readonly firstIndex: number;
-  /** Number of entries that must exist. */
+  /** The minimum number of entries that the log must have reached, according to the results. */
   private length: number = 0;
   /** For each one-based log index, an operation whose result shows the value of that entry. */
   private revealedBy: Int32Array = new Int32Array(0);
@@ -48,7 +48,10 @@ export class IndexedLog extends BlockObject<LogEffect> {
     });
   }
 
-  /** Determines the value at each index. Returns evidence if two operations disagree. */
+  /**
+   * Determines the value at each log index. Returns evidence of a violation if two operations
+   * report different values for one index.
+   */
   findEntries(): Evidence | undefined {
     const { effects, wording } = this;
     let witness = NONE;
@@ -64,10 +67,11 @@ export class IndexedLog extends BlockObject<LogEffect> {
       }
     }
     if (this.length > appends) {
+      const clientSawEntryAtHighIndex = wording.did(witness);
       return {
         kind: 'more entries than appends',
         reason:
-          `${wording.where}${wording.did(witness)}, ` +
+          `${wording.keyPrefix}${clientSawEntryAtHighIndex}, ` +
           `but the history has only ${appends} ${appends === 1 ? 'append' : 'appends'}`,
         culprit: witness,
         operations: [witness],
@@ -125,8 +129,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
     const { values, revealedBy } = this;
     for (let index = 1; index <= read.length; index++) {
       const value = read[index - 1];
-      // Skip an entry that is already known, for speed. This loop runs for every entry of every
-      // read, which can be far more often than there are operations.
+      // For speed, skip a log entry whose value is already recorded. This loop runs once per entry
+      // of every read, so it can run far more often than there are operations.
       if (values[index] === value && revealedBy[index] !== NONE) continue;
       const problem = this.recordValue(operation, index, value);
       if (problem !== undefined) return problem;
@@ -139,10 +143,12 @@ export class IndexedLog extends BlockObject<LogEffect> {
     const other = claimed[index]!;
     claimed[index] = operation;
     if (other === NONE) return undefined;
+    const clientAppendedAtIndex = wording.did(other);
+    const clientAppendedAtSameIndex = wording.did(operation);
     return {
       kind: 'two appends at one index',
       reason:
-        `${wording.where}${wording.did(other)}, and ${wording.did(operation)}, ` +
+        `${wording.keyPrefix}${clientAppendedAtIndex}, and ${clientAppendedAtSameIndex}, ` +
         'but an index holds only one entry',
       culprit: operation,
       operations: [other, operation],
@@ -158,12 +164,14 @@ export class IndexedLog extends BlockObject<LogEffect> {
       return undefined;
     }
     if (values[index] === value) return undefined;
+    const clientSawOneValue = wording.did(other);
+    const clientSawAnotherValue = wording.did(operation);
+    const atIndex = this.at(index);
     return {
       kind: 'two values at one index',
       reason:
-        `${wording.where}${wording.did(other)}, and ${wording.did(operation)}: ` +
-        `the entry ${this.at(index)} cannot be both ${formatValue(values[index])} ` +
-        `and ${formatValue(value)}`,
+        `${wording.keyPrefix}${clientSawOneValue}, and ${clientSawAnotherValue}: the entry ` +
+        `${atIndex} cannot be both ${formatValue(values[index])} and ${formatValue(value)}`,
       culprit: operation,
       operations: [other, operation],
     };
@@ -194,8 +202,8 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 
   /**
-   * For each index i, returns the first operation to return among those whose result proves that
-   * the log had at least i entries.
+   * For each log index i, returns the earliest-returning operation whose result proves that the log
+   * had at least i entries.
    */
   private firstBeyond(): Int32Array {
     const { returnAt } = this.part.timeline;
@@ -217,24 +225,24 @@ export class IndexedLog extends BlockObject<LogEffect> {
   private explainUnfilledIndex({ index, found }: Hole, first: number): Evidence {
     const { wording } = this;
     const revealedBy = this.revealedBy[index]!;
-    const what = found === undefined ? 'an entry' : formatValue(found.value);
+    const entry = found === undefined ? 'an entry' : formatValue(found.value);
+    const clientSawLogReachIndex = `${wording.did(first)} (${wording.returnedAt(first)})`;
+    const atIndex = this.at(index);
     return {
       kind: 'entry that nobody appended',
       reason:
-        `${wording.where}${wording.did(first)} (${wording.return(first)}), ` +
-        `so the log had ${what} ` +
-        `${this.at(index)}, but no append that was called by then can have written it`,
+        `${wording.keyPrefix}${clientSawLogReachIndex}, so the log had ${entry} ${atIndex}, ` +
+        'but no append that was called by then can have written it',
       culprit: first,
       operations: revealedBy === NONE || revealedBy === first ? [first] : [revealedBy, first],
     };
   }
 
   private explainIndexTooLow(operation: number): Evidence {
+    const clientUsedLowIndex = this.wording.did(operation);
     return {
       kind: 'entry before the first',
-      reason:
-        `${this.wording.where}${this.wording.did(operation)}, but ` +
-        `the log starts at a higher index`,
+      reason: `${this.wording.keyPrefix}${clientUsedLowIndex}, but the log starts at a higher index`,
       culprit: operation,
       operations: [operation],
     };

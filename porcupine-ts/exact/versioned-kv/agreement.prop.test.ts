@@ -24,14 +24,18 @@ interface Comparison {
   readonly maxSteps: number;
 }
 
-/** Compares the algorithms, and returns how often the exact one gave each verdict. */
+/**
+ * Asserts that the fast algorithm for versioned keys agrees with the general search on random
+ * histories. Returns how often the fast algorithm gave each verdict.
+ */
 function compare({ flavour, runs, options, maxSteps }: Comparison) {
   const model = models[flavour];
   const exact = { ok: 0, illegal: 0, unknown: 0 };
   const varieties = fc.record({
     flavour: fc.constant(flavour),
     keys: fc.constantFrom(1, 1, 2),
-    // In `versioned-kv-lab`, gets only report values, so few values make versions ambiguous.
+    // The `versioned-kv-lab` model infers the version that a get read from its value. Give that
+    // model more distinct values, because a repeated value makes the version ambiguous.
     values: fc.constantFrom(...(flavour === 'strict' ? [2, 3, 50] : [3, 1000, 1e6])),
   });
   fc.assert(
@@ -54,7 +58,10 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
   return exact;
 }
 
-/** Asserts that the evidence is small, has no duplicates, and belongs to the illegal key. */
+/**
+ * Asserts that a violation mentions only a few operations, that none is mentioned twice, and that
+ * all of them are on the key that is not linearizable.
+ */
 function expectRightPlace(
   violation: Violation<VersionedKvInput, VersionedKvOutput>,
   history: readonly { readonly input: VersionedKvInput }[],

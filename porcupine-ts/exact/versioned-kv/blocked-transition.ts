@@ -11,8 +11,9 @@ const MAX_EVIDENCE = 6;
 
 /**
  * Explains a violation that is caused by a combination of rejected puts, and not by one pair of
- * operations. The explanation names the last version that can have been created, its possible
- * creation times, and the operations that leave no time for the next version.
+ * operations. The explanation gives the highest version that the key can have reached, when that
+ * version can have been created, and the operations that rule out every time for creating the next
+ * version.
  */
 export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sweep): Evidence {
   const { version } = sweep;
@@ -39,8 +40,8 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
       );
     });
   }
-  // The next version cannot be created before `version` is, so also list the operations that limit
-  // when `version` itself was created.
+  // Version `version + 1` cannot be created before `version` exists. The explanation therefore also
+  // lists the rejected puts that limit when `version` itself was created.
   for (const put of version > 0 ? bindingRefusals(table, sweep, version - 1) : []) name(put, whole);
   name(bounds.earliestBy[version + 1]!, whole);
   name(bounds.latestBy[version + 1]!, whole);
@@ -105,7 +106,7 @@ function writersAt(table: VersionTable, version: number): number[] {
   return writers;
 }
 
-/** Returns the latest-called get that observed a version. */
+/** Among the gets that observed the given version of the key, returns the one called last. */
 function lastSeen({ part, claims }: VersionTable, version: number): number {
   const { callAt } = part.timeline;
   let last = NONE;

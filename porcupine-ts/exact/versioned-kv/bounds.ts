@@ -6,9 +6,9 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 /**
  * For each version of a key, the earliest and the latest time at which it can have been created.
  *
- * Versions are created in order, so a bound on one version also bounds its neighbours. Most
- * rejected puts are ignored here, because they only imply that their version was either too old or
- * too new.
+ * Versions are created in order, so a bound on one version also bounds its neighbours. These bounds
+ * ignore most rejected puts. A rejection does not show whether the put's version was too old or too
+ * new, so it gives neither a lower nor an upper bound.
  */
 export interface Bounds {
   /**
@@ -27,9 +27,9 @@ export interface Bounds {
    */
   readonly latest: Int32Array;
   /**
-   * For each version, the operation whose return determines `latest`. That operation observed or
-   * wrote this version or a higher one. If several puts may have written a version, the last of
-   * them to return counts.
+   * For each version v, the operation whose return time is the upper bound `latest[v]`. That
+   * operation observed or wrote version v or higher, so v existed when it returned. If several puts
+   * may have written a version, the bound comes from the one that returned last.
    */
   readonly latestBy: Int32Array;
 }

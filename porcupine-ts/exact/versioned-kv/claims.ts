@@ -14,7 +14,10 @@ export interface VersionedKvPart {
   readonly timeline: Timeline;
 }
 
-/** The model to apply: `strict` for `versioned-kv`, or `lab` for `versioned-kv-lab`. */
+/**
+ * Selects the model that a history is checked against. `strict` is `versioned-kv`, which follows
+ * the lab's specification. `lab` is `versioned-kv-lab`, which follows the official 6.5840 tests.
+ */
 export type Flavour = 'strict' | 'lab';
 
 /**
@@ -22,7 +25,7 @@ export type Flavour = 'strict' | 'lab';
  * 0 if it implies nothing, as for a get with an unknown result.
  */
 export type Claim = number;
-/** A get that observed a version. */
+/** The operation is a get that observed a version of the key. */
 export const SAW: Claim = 1;
 /** A put that returned OK, so it created the version after the one that it specified. */
 export const WROTE: Claim = 2;
@@ -38,11 +41,13 @@ export const MAY_WRITE: Claim = 6;
 export const IMPOSSIBLE: Claim = 7;
 
 /**
- * Stands for a version that the key cannot have reached, because the number is invalid or the
- * history has too few puts.
+ * Used in place of a version number that the key cannot have reached, either because the number is
+ * invalid or because the history has too few puts.
  */
 export const UNREACHABLE: number = -1;
-/** Marks a value that may belong to more than one version. */
+/**
+ * Used in place of a version number when a value was written at more than one version of the key.
+ */
 const AMBIGUOUS = -2;
 
 /**
@@ -98,7 +103,8 @@ function reachable(version: number, operationCount: number): number {
 }
 
 /**
- * Classifies a completed put by its error code. Returns undefined if no put can return that code.
+ * Returns what a completed put's error code implies about the key's version, such as `WROTE` for
+ * OK. Returns undefined for an error code that puts never return.
  */
 export function claimOfPut(
   err: VersionedPutOutput['err'] | undefined,

@@ -34,7 +34,10 @@ const open = (client: number, call: number, version: number): VersionedKvOperati
 const versions = (count: number): VersionedKvOperation[] =>
   Array.from({ length: count }, (_, index) => put([0, 10 * index, 10 * index + 5], index));
 
-/** Returns the strict model's explanation, or the verdict if it is ok or needed a search. */
+/**
+ * Checks a history with the `versioned-kv` model, and returns the explanation of its violation.
+ * Returns the verdict instead if the history is legal or needed the general search.
+ */
 function strict(...history: readonly VersionedKvOperation[]): string {
   const { verdict, steps, violation } = checkOperations(versionedKvModel, history);
   expect(steps).toBe(0);
@@ -167,8 +170,8 @@ describe('puts', () => {
     );
     expect(lab(...early)).toBe('ok');
     expect(strict(put([1, 0, 2], 7, 'ErrVersion'))).toContain('but no client wrote version 1');
-    // ErrVersion shows that the key existed and was not at the put's version, 1. Versions start at
-    // 1, so the key must have reached version 2.
+    // The second put specifies version 1 and gets ErrVersion, so the key existed but was not at
+    // version 1. An existing key has version 1 or higher, so the key must have reached version 2.
     const first = [put([0, 0, 9], 0), put([1, 1, 8], 1, 'ErrVersion')];
     expect(strict(...first)).toContain(
       'client 1\'s put at version 1 of key "x" was rejected with ErrVersion (called at 1, ' +
@@ -223,8 +226,8 @@ describe('puts of unknown effect', () => {
       // rejected, version 2 must therefore exist when it returns at time 18.
       put([1, 10, 18], 1, 'ErrMaybe', 'a'),
       put([2, 8, 40], 1),
-      // This put at version 2 was rejected before version 3 was created (at time 22 or later). The
-      // key must therefore still have been at version 1 at time 20.
+      // This put specifies version 2 and is rejected, so the key was at version 1 or 3. Version 3
+      // cannot exist before time 22, so the key must still have been at version 1 at time 20.
       put([3, 20, 21], 2, 'ErrVersion'),
       put([4, 22, 50], 2),
     ];

@@ -17,7 +17,9 @@ import {
 import type { Sweep } from './sweep.ts';
 import { type Contradiction, NONE, type VersionTable } from './version-table.ts';
 
-/** Explains a contradiction that holds regardless of timing. */
+/**
+ * Explains a violation that does not depend on timing, such as two successful puts at one version.
+ */
 export function explainContradiction(
   part: VersionedKvPart,
   claims: Claims,
@@ -33,9 +35,9 @@ export function explainContradiction(
 }
 
 /**
- * Explains why there are no valid creation times for a key's versions. Looks first for a pair of
- * operations in the wrong order, then for a put that was rejected although its version matched, and
- * otherwise lists all constraints on the first version that could not be created.
+ * Explains why no consistent creation times exist for a key's versions. It tries three explanations
+ * in turn: two operations ran in the wrong order, a put was rejected although its version matched,
+ * or a list of all constraints on the first version that could not be created.
  *
  * @param sweep - a result of `sweepVersions` whose `complete` is false
  */

@@ -31,8 +31,9 @@ const summary: fc.Arbitrary<VersionSummary> = fc.record({
 });
 
 /**
- * Returns true if a version that is created at time `now` and replaced at time `next` satisfies all
- * constraints of its summary, except for those on the writers.
+ * Returns true if the gets and rejected puts in a `VersionSummary` allow their version to be
+ * created at time `now` and replaced at time `next`. It does not check whether some put can have
+ * written the next version at that time.
  */
 const kept = (now: number, next: number, { seenBy, keptUntil, leftBy, refusals }: VersionSummary) =>
   now <= next &&

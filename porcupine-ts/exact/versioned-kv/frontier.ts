@@ -6,9 +6,9 @@ import type { Spans } from './spans.ts';
 export const START: number = -1;
 
 /**
- * The constraints on the lifetime of version v of a key. The lifetime lasts from T_v, the time at
- * which v was created, to T_{v+1}. Times are gaps: the intervals between consecutive calls and
- * returns (see `Timeline`).
+ * The constraints that a history puts on when one version of a key was created and replaced. Each
+ * time in this type is the number of a gap between two consecutive calls or returns (see
+ * `Timeline`).
  */
 export interface VersionSummary {
   /**
@@ -23,24 +23,28 @@ export interface VersionSummary {
   readonly keptUntil: number;
   /**
    * The time by which this version must have been replaced, or `NEVER` if there is no such limit.
-   * The puts in {@link refusals} are not considered here. The limit is just before the first return
-   * of one of these operations:
+   * Only versions 0 and 1 can have this limit, which comes from puts that returned ErrVersion in a
+   * model where that error implies that the key exists:
    *
-   * - For version 0, any put that returned ErrVersion, if that implies that the key exists.
-   * - For version 1, such a put that specified version 1, because the key was then past version 1.
+   * - Version 0 (no key) must have been replaced before any such put returned.
+   * - Version 1 must have been replaced before any such put that specified version 1 returned.
+   *
+   * The other constraints from rejected puts are in {@link refusals}.
    */
   readonly leftBy: number;
   /**
-   * The puts that may have created the next version, in call order. If a put returned OK, it is the
-   * only one. Otherwise these are the puts with an unknown effect, except those whose value differs
-   * from the value that a get read at the next version.
+   * The time ranges of the puts that may have created the next version, in call order. If a put at
+   * this version returned OK, the list contains only that put. Otherwise it contains the puts whose
+   * effect is unknown. A put is left out if a get read the next version and saw a different value
+   * than the put's.
    */
   readonly writers: Spans;
   /**
-   * The completed puts that specified this version and may have been rejected, in call order. A put
-   * can be rejected only if it was called before this version was created, or returned after this
-   * version was replaced. A put may also be in {@link writers}: if it succeeded, then it replaced
-   * this version before it returned, and so meets the same condition.
+   * The time ranges of the completed puts that specified this version and may have been rejected,
+   * in call order. A rejection is legal only while the key has another version. Each of these puts
+   * must therefore have been called before this version was created, or have returned after it was
+   * replaced. That also holds for a put with an unknown result that in fact succeeded, so such a
+   * put can be listed both here and in {@link writers}.
    */
   readonly refusals: Spans;
 }
@@ -58,7 +62,7 @@ export interface VersionSummary {
  * Gaps are integers from 0 up to, but not including, `NEVER`.
  */
 export class Frontier {
-  /** The version of the key that the check has reached. */
+  /** The version of the key that is being examined. Versions are examined in ascending order. */
   version: number = 0;
   /**
    * The times at which the current version can have been created. Each time is a gap between two
@@ -66,13 +70,14 @@ export class Frontier {
    */
   gaps: Intervals = new Intervals();
   /**
-   * A reusable buffer. For each rejected put, it holds the earliest return among that put and all
-   * rejected puts that were called later.
+   * A scratch array for the rejected puts at one version, which are sorted by call time. Element i
+   * is the earliest return time among put i and all puts after it.
    */
   private readonly firstLastFrom: number[] = [];
   /**
-   * Reusable buffers for the possible creation times of the next version: the times that the
-   * rejected puts allow, the times that the possible writers allow, and their intersection.
+   * Scratch sets for computing when the key's next version can have been created. They hold the
+   * times that are consistent with the rejected puts, the times at which a put that may have
+   * written the version was in progress, and the intersection of the two.
    */
   private readonly allowed: Intervals = new Intervals();
   private readonly writable: Intervals = new Intervals();
@@ -83,9 +88,10 @@ export class Frontier {
   }
 
   /**
-   * Tests whether the current version can be the key's final version. Returns the earliest creation
-   * time that allows this, or undefined if there is none. If there is such a time, and no operation
-   * requires a later version, the history is linearizable.
+   * Tests whether the key can stay at its current version until the end of the history. Returns the
+   * earliest creation time of that version for which this is possible, or undefined if there is
+   * none. If such a time exists, and no operation requires a later version, the history is
+   * linearizable.
    */
   restingGap({ seenBy, leftBy, refusals }: VersionSummary): number | undefined {
     if (leftBy !== NEVER) return undefined;

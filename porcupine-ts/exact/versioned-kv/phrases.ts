@@ -81,9 +81,9 @@ export function describeClaim(subject: ClaimedOperation): string {
 }
 
 /**
- * Describes the result of an earlier operation without naming its key, for example `client 3 had
- * read version 7`. A put with an unknown effect is described as the last put that may have written
- * its version.
+ * Describes an operation in the past perfect and without its key, for example `client 3 had read
+ * version 7`. For a put whose effect is unknown, the phrase is like `the last put that may have
+ * written version 7, by client 3, had finished`.
  */
 export function describeEarlierClaim(subject: ClaimedOperation): string {
   const { operation, claim } = subject;

@@ -20,23 +20,28 @@ export type Reason = Pick<Evidence, 'kind' | 'reason'>;
 const NEVER_WRITTEN = 'read of something that nobody wrote';
 const OTHER_VALUE = 'read of another value than was written';
 
-/** Explains an operation that is wrong regardless of all others. */
+/**
+ * Explains a result that is wrong whatever the other operations did, such as a get that returned
+ * ErrNoKey together with a value.
+ */
 export function impossibleReason(wrong: ClaimedOperation): Reason {
   const { operation, claim, flavour } = wrong;
-  if (claim === SAW)
-    return { kind: NEVER_WRITTEN, reason: `${describeClaim(wrong)}, which no client wrote` };
+  if (claim === SAW) {
+    const clientReadVersion = describeClaim(wrong);
+    return { kind: NEVER_WRITTEN, reason: `${clientReadVersion}, which no client wrote` };
+  }
   const { input, output } = operation;
   if (claim === WROTE && input.op === 'put') {
     return missingReason(wrong, input.version, []);
   }
   if (input.op === 'put') {
-    const why =
+    const whyErrNoKeyIsWrong =
       flavour === 'strict'
         ? 'a put at version 0 creates the key'
         : 'the official tests expect ErrVersion if the key does not exist';
     return {
       kind: 'ErrNoKey from a put that never answers it',
-      reason: `${putOf(wrong)} was rejected with ErrNoKey, but ${why}`,
+      reason: `${putOf(wrong)} was rejected with ErrNoKey, but ${whyErrNoKeyIsWrong}`,
     };
   }
   const { err, value, version } = output as Partial<VersionedGetOutput>;
@@ -96,12 +101,14 @@ export function staleReason(
   let kind = 'stale read';
   if (late.claim === FOUND_NO_KEY) kind = 'ErrNoKey after the key existed';
   else if (late.version === 0) kind = 'key not found after it existed';
+  const clientSawOldVersion = describeClaim(late);
+  const newerVersionHadExisted = describeEarlierClaim(early);
   return {
     kind,
     reason:
-      `${describeClaim(late)} (called at ${calledAt(late.operation)}) ` +
-      `after ${describeEarlierClaim(early)} ` +
-      `(returned at ${returnedAt(early.operation)})${describeProof(dependent)}`,
+      `${clientSawOldVersion} (called at ${calledAt(late.operation)}) ` +
+      `after ${newerVersionHadExisted} (returned at ${returnedAt(early.operation)})` +
+      describeProof(dependent),
   };
 }
 
@@ -117,24 +124,27 @@ export function prematureReason(
   dependent?: ClaimedOperation,
 ): Reason {
   const { operation, claim, version } = creator;
-  const put = claim === WROTE ? 'the put that wrote' : 'the first put that may have written';
-  const what =
+  const putThatCreatedVersion =
+    claim === WROTE
+      ? `the put that wrote version ${version + 1}`
+      : `the first put that may have written version ${version + 1}`;
+  const clientSawVersion =
     early.claim === UNSURE
       ? `of ${keyOf(early)}, ${describeEarlierClaim(early)}`
       : describeClaim(early);
   return {
     kind: prematureKind(early.claim),
     reason:
-      `${what} (returned at ${returnedAt(early.operation)}) before ${put} ` +
-      `version ${version + 1}, by ${clientOf(creator)}, was called (at ${calledAt(operation)})` +
+      `${clientSawVersion} (returned at ${returnedAt(early.operation)}) before ` +
+      `${putThatCreatedVersion}, by ${clientOf(creator)}, was called (at ${calledAt(operation)})` +
       describeProof(dependent),
   };
 }
 
 function describeProof(dependent: ClaimedOperation | undefined): string {
-  return dependent === undefined
-    ? ''
-    : `, and that version existed, because ${describeClaim(dependent)}`;
+  if (dependent === undefined) return '';
+  const resultThatNeedsVersion = describeClaim(dependent);
+  return `, and that version existed, because ${resultThatNeedsVersion}`;
 }
 
 function prematureKind(claim: Claim): string {
@@ -160,7 +170,7 @@ export function missingReason(
   const { claim, version } = dependent;
   const [put] = others;
   if (put !== undefined) {
-    const mismatchedValues =
+    const putsHadOtherValues =
       others.length === 1
         ? `the only put that may have written it, by ${clientOf(put)}, had ${valueOf(put)}`
         : `the ${others.length} puts that may have written it had other values`;
@@ -168,14 +178,15 @@ export function missingReason(
       kind: OTHER_VALUE,
       reason:
         `${clientOf(dependent)} read value ${valueOf(dependent)} at version ${missing} ` +
-        `of ${keyOf(dependent)}, but ${mismatchedValues}`,
+        `of ${keyOf(dependent)}, but ${putsHadOtherValues}`,
     };
   }
   if (claim === SAW && version === missing) return impossibleReason(dependent);
   let kind = NEVER_WRITTEN;
   if (claim === WROTE) kind = 'OK put at a version that nobody wrote';
   if (claim === REFUSED) kind = 'ErrVersion of a key that nobody wrote';
-  return { kind, reason: `${describeClaim(dependent)}, but no client wrote version ${missing}` };
+  const resultThatNeedsVersion = describeClaim(dependent);
+  return { kind, reason: `${resultThatNeedsVersion}, but no client wrote version ${missing}` };
 }
 
 /**
@@ -194,48 +205,54 @@ export function refusedReason(
   until: ClaimedOperation | undefined,
 ): Reason {
   const { version } = refused;
-  const from =
+  const proofThatVersionExisted =
     since === undefined
       ? ''
       : `${describeEarlierClaim(since)} (returned at ${returnedAt(since.operation)}), and `;
-  let keyStateDuringCall = `the key was at version ${version} throughout that call`;
-  if (version === 0) keyStateDuringCall = 'the key did not exist during that call';
-  else if (since === undefined) keyStateDuringCall = 'the key had not reached a later version yet';
-  const sure = refused.claim === REFUSED;
+  const proofThatVersionLasted = untilPhrase(version, until);
+  let keyStateDuringPut = `the key was at version ${version} throughout that call`;
+  if (version === 0) keyStateDuringPut = 'the key did not exist during that call';
+  else if (since === undefined) keyStateDuringPut = 'the key had not reached a later version yet';
+  const wasRejected = refused.claim === REFUSED;
+  const putAndItsResult = `${describeClaim(refused)} (${describeInterval(refused)})`;
+  const putFailed = wasRejected ? putAndItsResult : `${putAndItsResult} and had no effect`;
   return {
-    kind: sure
+    kind: wasRejected
       ? 'ErrVersion although the version matched'
       : 'put without effect that must have had one',
     reason:
-      `${describeClaim(refused)} ` +
-      `(${describeInterval(refused)})${sure ? '' : ' and had no effect'}, ` +
-      `but ${keyStateDuringCall}: ${from}${untilPhrase(version, until)}`,
+      `${putFailed}, but ${keyStateDuringPut}: ` + proofThatVersionExisted + proofThatVersionLasted,
   };
 }
 
 function untilPhrase(version: number, until: ClaimedOperation | undefined): string {
   if (until === undefined) return `no other client wrote version ${version + 1}`;
-  const call = `(called at ${calledAt(until.operation)})`;
+  const callTime = `(called at ${calledAt(until.operation)})`;
+  const client = clientOf(until);
   if (until.claim === SAW) {
-    return (
-      `${clientOf(until)} still ` +
-      `${version === 0 ? 'found no key' : `read version ${version}`} ${call}`
-    );
+    return version === 0
+      ? `${client} still found no key ${callTime}`
+      : `${client} still read version ${version} ${callTime}`;
   }
-  if (until.claim === FOUND_NO_KEY) return `${clientOf(until)} still got ErrNoKey ${call}`;
-  const put = until.claim === WROTE ? 'wrote' : 'made the first put that may have written';
-  return `${clientOf(until)} ${put} version ${version + 1} ${call}`;
+  if (until.claim === FOUND_NO_KEY) return `${client} still got ErrNoKey ${callTime}`;
+  return until.claim === WROTE
+    ? `${client} wrote version ${version + 1} ${callTime}`
+    : `${client} made the first put that may have written version ${version + 1} ${callTime}`;
 }
 
 /**
  * Lists the constraints that leave no time at which the next version can have been created. This
  * explanation is used if no simpler one applies.
  */
-export function noPlaceReason(key: string, version: number, bounds: readonly string[]): Reason {
+export function noPlaceReason(
+  key: string,
+  version: number,
+  constraints: readonly string[],
+): Reason {
   return {
     kind: 'no place for a transition',
     reason:
       `${key} cannot have reached version ${version} at any time that fits all of these: ` +
-      bounds.join('; '),
+      constraints.join('; '),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The time ranges in which operations can take effect. Each lasts from the call until just before
- * the return, or until `NEVER` if the operation is pending.
+ * A list of the time ranges in which some operations can take effect. Each range lasts from the
+ * call until just before the return, or until `NEVER` if the operation is pending.
  */
 export class Spans {
   /** Only the first `count` elements are valid, because the arrays are reused after `clear`. */

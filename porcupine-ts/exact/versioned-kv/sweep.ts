@@ -6,16 +6,19 @@ import { addRefusals, addWriters, type VersionTable } from './version-table.ts';
 
 /** The result of checking a key's versions one by one, in ascending order. */
 export interface Sweep {
-  /** True if every version that must exist has a creation time, so the history is linearizable. */
+  /**
+   * True if a valid creation time was found for every version that the key must have reached, which
+   * means that the history is linearizable.
+   */
   readonly complete: boolean;
-  /** The last version that could be created. */
+  /** The highest version of the key for which a valid creation time was found. */
   readonly version: number;
   /**
    * For each version that was reached, all times at which it can have been created. `linearize`
    * later chooses one time per version.
    */
   readonly frontiers: Frontiers;
-  /** The time at which the last version was created. Only valid if `complete` is true. */
+  /** The time at which the key's final version was created. Only valid if `complete` is true. */
   readonly restingGap: number;
 }
 

@@ -25,13 +25,16 @@ export const NONE: number = -1;
 export interface VersionTable {
   readonly part: VersionedKvPart;
   readonly claims: Claims;
-  /** The highest version that must have existed. */
+  /** The highest version that the key must have reached, according to the operations' results. */
   readonly required: number;
   /** For each version, the put that specified it and returned OK, or {@link NONE}. */
   readonly writer: Int32Array;
   /** For each version, the earliest-called get that observed it, or {@link NONE}. */
   readonly reader: Int32Array;
-  /** For each version, limits on when it was created and replaced. See `VersionSummary`. */
+  /**
+   * For each version of the key, the time by which it must have been created, because a get that
+   * observed it had returned. `VersionSummary` describes this field and the next two.
+   */
   readonly seenBy: Int32Array;
   readonly keptUntil: Int32Array;
   readonly leftBy: Int32Array;
@@ -84,7 +87,10 @@ export function buildVersionTable(
   return table;
 }
 
-/** Adds one operation to the table. Returns an operation that it contradicts, or {@link NONE}. */
+/**
+ * Records one operation in the table of versions. Returns the index of an already recorded
+ * operation that contradicts it, or {@link NONE}.
+ */
 function take(table: Draft, operation: number): number {
   const { part, claims, writer, reader, seenBy, keptUntil, leftBy } = table;
   const { value } = claims;
@@ -142,15 +148,16 @@ function groupPuts(
   }
   for (let row = 2; row < firstPut.length; row++) firstPut[row]! += firstPut[row - 1]!;
   const puts = new Int32Array(count);
-  // Place the puts with a counting sort. `firstPut[v + 1]` is the next free index for version v.
-  // When the loop ends, it has advanced to the start of version v + 1, which is its final value.
+  // Fill `puts` with a counting sort by version. During the loop, `firstPut[v + 1]` is the next
+  // free index for a put at version v. After the loop, it is the index of the first put at version
+  // v + 1.
   for (const entry of entries) {
     if (entry < operationCount && isGrouped(entry)) puts[firstPut[version[entry]! + 1]!++] = entry;
   }
   return { firstPut, puts };
 }
 
-/** Adds the puts that may have created `version + 1`. See `VersionSummary.writers`. */
+/** Appends to `writers` the time ranges of the puts that may have created `version + 1`. */
 export function addWriters(table: VersionTable, version: number, writers: Spans): void {
   const { callAt, returnAt } = table.part.timeline;
   forEachWriter(table, version, (put) => writers.push(callAt[put]!, returnAt[put]! - 1));
@@ -175,7 +182,8 @@ export function forEachWriter(
 }
 
 /**
- * Adds the completed puts at `version` that may have had no effect. See `VersionSummary.refusals`.
+ * Collects the time ranges of the completed puts that specified `version` and were, or may have
+ * been, rejected. See `VersionSummary.refusals`.
  */
 export function addRefusals(
   { part, claims, firstPut, puts }: VersionTable,

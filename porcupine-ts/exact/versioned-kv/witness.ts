@@ -6,7 +6,7 @@ import { forEachWriter, NONE, type VersionTable } from './version-table.ts';
 
 /** When each version was created, and by which put. */
 interface Creations {
-  /** For each version from 0, the time at which it was created. */
+  /** For each version of the key, starting with version 0, the time at which it was created. */
   readonly gap: Int32Array;
   /** The put that created each version, or {@link NONE} for version 0. */
   readonly put: Int32Array;
@@ -64,8 +64,8 @@ function chooseCreations(table: VersionTable, sweep: Sweep): Creations {
 }
 
 /**
- * Returns the latest call time among the puts that specified `version`, may have been rejected, and
- * returned by time `at`.
+ * Considers the puts that specified `version`, may have been rejected, and returned by the time
+ * `at`. Returns the latest call time among them.
  */
 function lastCallBefore(table: VersionTable, version: number, at: number): number {
   const { part, claims, firstPut, puts } = table;
@@ -119,8 +119,9 @@ function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operatio
   const version = claims.version[operation]!;
   if (claim === SAW) return Math.max(call, creationGap[version]!);
   if (claim !== REFUSED && claim !== UNSURE) return call;
-  // Find the lowest version at which the put can have been rejected. In the strict `versioned-kv`
-  // model, ErrVersion implies that the key existed, so that version is 1.
+  // Find the lowest version that the key can have had when this put was rejected. In the
+  // `versioned-kv` model, ErrVersion implies that the key existed, so the lowest version is 1. In
+  // all other cases it is 0.
   const first = claim === REFUSED && claims.flavour === 'strict' ? 1 : 0;
   const before = Math.max(call, creationGap[first]!);
   if (version === UNREACHABLE || version >= creationGap.length) return before;
@@ -129,8 +130,8 @@ function gapOf({ part, claims }: VersionTable, creationGap: Int32Array, operatio
 }
 
 /**
- * Returns the version at which an operation takes effect. `current` is the latest version at that
- * time.
+ * Returns the version that the key has when `operation` takes effect. `current` is the latest
+ * version that has been created by the time chosen for the operation.
  */
 function versionDuring({ claims }: VersionTable, current: number, operation: number): number {
   const claim = claims.claim[operation]!;
@@ -138,8 +139,9 @@ function versionDuring({ claims }: VersionTable, current: number, operation: num
   if (claim === SAW) return version;
   if (claim === FOUND_NO_KEY) return 0;
   const isRefusal = claim === REFUSED || claim === UNSURE;
-  // A rejected put cannot take effect while the key has the version that the put specified. If that
-  // version is created at the same instant, order the put just before it, at the previous version.
+  // A put cannot be rejected while the key has the version that the put specified. If that version
+  // is created at the very instant chosen for the put, order the put just before the creation,
+  // while the key still has the previous version.
   return isRefusal && current === version ? version - 1 : current;
 }
 

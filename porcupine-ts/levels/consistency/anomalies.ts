@@ -20,6 +20,7 @@ export type ConsistencyLevel = (typeof consistencyLevels)[number];
 
 export type ConsistencyAnomaly = Anomaly<ConsistencyLevel>;
 
+/** Labels for the arrows of a cycle. Each leads from "this" operation to "the next" one. */
 const REASONS: Readonly<Record<number, string>> = {
   [Edge.session]: 'the same client ran the next operation later',
   [Edge.writeRead]: 'the next operation read this write',
@@ -28,15 +29,21 @@ const REASONS: Readonly<Record<number, string>> = {
 };
 
 /**
- * The session guarantees of Terry et al. (1994). Each has the phrase that explains why a read
+ * The session guarantees of Terry et al. (1994). Each maps to a function that explains why a read
  * should have seen the write that it missed.
  */
 const GUARANTEES = {
-  'read your writes': 'which the same client had written earlier',
-  'monotonic reads': 'which the same client had already read',
-  'monotonic writes': "although the client has read a later write by that write's author",
-  'writes follow reads': 'although the client has read a write whose author had already read it',
-  'causal order': 'which precedes it through a chain of reads and writes',
+  'read your writes': (read: string, write: string): string =>
+    `${read} misses ${write}, which the same client had written earlier`,
+  'monotonic reads': (read: string, write: string): string =>
+    `${read} misses ${write}, which the same client had already read`,
+  'monotonic writes': (read: string, write: string): string =>
+    `${read} misses ${write}, although the client has read a later write by that write's author`,
+  'writes follow reads': (read: string, write: string): string =>
+    `${read} misses ${write}, although the client has read a write ` +
+    'whose author had already read it',
+  'causal order': (read: string, write: string): string =>
+    `${read} misses ${write}, which precedes it through a chain of reads and writes`,
 } as const;
 
 type Guarantee = keyof typeof GUARANTEES;
@@ -87,8 +94,7 @@ export function missedWriteAnomaly(
   const write = missed
     .filter((each) => guaranteeOf(each) === kind)
     .reduce((a, b) => Math.max(a, b));
-  const reason =
-    `${describe(readsFrom, read)} misses ${describe(readsFrom, write)}, ` + GUARANTEES[kind];
+  const reason = GUARANTEES[kind](describe(readsFrom, read), describe(readsFrom, write));
   const stale = { from: read, to: write, kind: Edge.readWrite, label: NONE };
   const anomaly = cycleAnomaly('causal', kind, reason, [
     stale,
@@ -114,9 +120,10 @@ export function reorderedListAnomaly(
   if (session.some((each) => sources[each]?.includes(earlier))) kind = 'writes follow reads';
   if (session.includes(earlier) && history[earlier]!.return !== undefined)
     kind = 'monotonic writes';
+  const [earlierAppend, laterAppend] = [describe(readsFrom, earlier), describe(readsFrom, later)];
   const reason =
-    `${describe(readsFrom, read)} has the element of ${describe(readsFrom, later)} ahead of the ` +
-    `element of ${describe(readsFrom, earlier)}, which causally precedes it`;
+    `${describe(readsFrom, read)} has the element of ${laterAppend} ahead of the ` +
+    `element of ${earlierAppend}, which causally precedes it`;
   const swapped = { from: later, to: earlier, kind: Edge.writeWrite, label: read };
   const anomaly = cycleAnomaly('causal', kind, reason, [
     swapped,
@@ -141,7 +148,7 @@ function guaranteesFor(readsFrom: ReadsFrom, read: number): (write: number) => G
   };
 }
 
-/** Returns the operations that precede any of the given ones in the same client's session. */
+/** Returns every operation that a client ran before one of its operations in `operations`. */
 function sessionBefore({ graph, history }: ReadsFrom, operations: Iterable<number>): number[] {
   const found = new Set<number>();
   const queue = [...operations];

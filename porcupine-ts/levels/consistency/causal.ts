@@ -17,9 +17,10 @@ import {
 import type { ReadsFrom } from './reads-from.ts';
 
 /**
- * Returns the first read that contradicts the causal order, or undefined if there is none. A
- * register must not return a value that a write before the read had overwritten. A list must
- * contain all appends before the read, in an order that agrees with the causal order.
+ * Returns an anomaly for the first read that contradicts the causal order, or undefined if there is
+ * none. A read of a register must not return a value that a causally earlier write had overwritten.
+ * A read of a list must contain all causally earlier appends, in an order that agrees with the
+ * causal order.
  */
 export function findCausalAnomaly(
   readsFrom: ReadsFrom,
@@ -77,9 +78,9 @@ function checkListRead(
       .filter((each) => !present.has(each) && reachability.precedes(each, read));
     return missedWriteAnomaly(readsFrom, read, missed);
   }
-  // Scan the list from the start, to find an append that causally precedes one of the appends
-  // before it. `latest` holds the scanned appends that have no causal successor among the scanned
-  // ones.
+  // Check that the order of the list agrees with the causal order: no append may causally precede
+  // an append that comes earlier in the list. It is enough to compare each append with `latest`,
+  // the earlier appends that do not causally precede another earlier append.
   let latest: number[] = [];
   for (const source of sources) {
     const overtaker = latest.find((each) => reachability.precedes(source, each));
@@ -91,8 +92,9 @@ function checkListRead(
 }
 
 /**
- * Returns a copy of the causal order with the order of writes that the reads imply. The history is
- * causal+ if this graph has no cycle, because all clients can then agree on which write wins.
+ * Returns a copy of the causal graph with extra edges between writes to the same key, wherever a
+ * read shows which of two writes is newer. The history is causal+ if this graph has no cycle,
+ * because all clients can then agree on which write wins.
  */
 export function withWriteOrder(readsFrom: ReadsFrom, reachability: Reachability): DependencyGraph {
   const graph = readsFrom.graph.clone();

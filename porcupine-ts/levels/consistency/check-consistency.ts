@@ -26,9 +26,15 @@ import { checkSequential } from './sequential.ts';
 
 /** Options of {@link checkConsistency}. */
 export interface ConsistencyOptions extends LevelLimits {
-  /** The level to decide. Stronger levels may be left unexamined. Default: `linearizable`. */
+  /**
+   * The consistency level to check the history against. The check may skip levels that are
+   * stronger than this one. Default: `linearizable`.
+   */
   readonly level?: ConsistencyLevel | undefined;
-  /** The result of `checkOperations` for this history, if you have it. It is then not repeated. */
+  /**
+   * The result of an earlier `checkOperations` call on the same history. If it is given,
+   * `checkConsistency` reuses it instead of checking linearizability again.
+   */
   readonly linearizability?: Pick<CheckResult<unknown, unknown>, 'verdict' | 'reason'> | undefined;
 }
 
@@ -41,9 +47,10 @@ export function hasConsistencyLevels(model: AnyModel): boolean {
  * Checks a history against a consistency level. If the level is violated, the result also names the
  * strongest level that still holds, and explains why the next stronger one does not.
  *
- * The causal levels take polynomial time, and need each value to be written only once per key. If a
- * read returned a value that was written twice, they are `unknown` unless the other reads violate
- * them or a stronger level holds. Sequential consistency needs a search, which `maxSteps` limits.
+ * Checking causal and causal+ consistency takes polynomial time, but requires that each value is
+ * written only once per key. If a read returned a value that was written twice, the verdict for
+ * those two levels is `unknown`, unless other reads violate them or a stronger level holds.
+ * Checking sequential consistency needs a search, which `maxSteps` limits.
  *
  * @param model - `registerModel`, `casRegisterModel`, `versionedKvModel` or `appendListModel`
  * @throws HistoryError if the history is malformed
@@ -58,8 +65,10 @@ export function checkConsistency<S, I, O>(
   assertLevel(level, consistencyLevels);
   const interpretation = interpretationOf(model);
   if (interpretation === undefined) {
-    const problem = `the model "${model.name}" has no consistency levels`;
-    throw new RangeError(`${problem}; they are defined for ${MODELS_WITH_LEVELS}`);
+    throw new RangeError(
+      `the model "${model.name}" has no consistency levels; ` +
+        `they are defined for ${MODELS_WITH_LEVELS}`,
+    );
   }
   validateHistory(history);
   const budget = budgetOf(options, history.length);
@@ -78,9 +87,10 @@ export function checkConsistency<S, I, O>(
 
   const readsFrom = new ReadsFrom(model, history, interpretation);
   const graph = checkCausalLevels(readsFrom, verdicts);
-  // The expensive checks (linearizable and sequential) run only if linearizability was requested,
-  // or if the requested level is still undecided. In that case, confirming a stronger level would
-  // confirm the requested one too.
+  // Checking linearizability and sequential consistency is expensive. Do it only if the caller
+  // asked for linearizability, or if the requested level is still undecided. In the second case
+  // these checks can help, because a history that satisfies a stronger level also satisfies the
+  // requested one.
   const isNeeded = (): boolean => level === 'linearizable' || !verdicts.isDecided(level);
   if (isNeeded()) checkLinearizable();
   if (isNeeded() && !verdicts.isDecided('sequential')) {
@@ -92,7 +102,10 @@ export function checkConsistency<S, I, O>(
   return verdicts.toResult(level, readsFrom.duplicates, budget.steps);
 }
 
-/** Decides causal and causal+ if possible. Returns edges that a sequential order must respect. */
+/**
+ * Checks causal and causal+ consistency, and records the outcome in `verdicts`. Returns the
+ * dependency graph that it built, whose edges any sequentially consistent order must respect.
+ */
 function checkCausalLevels(
   readsFrom: ReadsFrom,
   verdicts: LevelVerdicts<ConsistencyLevel>,

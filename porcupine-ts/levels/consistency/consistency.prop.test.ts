@@ -10,7 +10,10 @@ import { checkConsistency } from './check-consistency.ts';
 
 const HISTORIES = 10_000;
 
-/** A generated operation that has no result yet. A write writes `id`, which is usually unique. */
+/**
+ * A randomly generated operation whose result has not been chosen yet. If it is a write, it writes
+ * the value `id`, which is usually unique.
+ */
 interface Draft {
   readonly key: string;
   readonly id: number;
@@ -21,7 +24,7 @@ interface Draft {
 
 type Call = Pick<ReadWrite, 'input' | 'output' | 'reads' | 'writes'>;
 
-/** Builds an operation that has seen the given writes of its key. */
+/** Builds an operation whose result reflects the given writes to its key. */
 type Builder = (
   draft: Draft,
   seen: readonly Draft[],
@@ -103,9 +106,10 @@ function drawHistory(random: RandomSource, model: string, values: number): ReadW
 }
 
 /**
- * Returns true if several puts, one of them pending, may have created the version that another put
- * replaced. The checker uses the gets to decide which one did. The brute-force oracle for causal
- * consistency does not, so the two may disagree on such a history.
+ * Returns true if it is ambiguous which put created a version that another put replaced, because
+ * one of the possible creators is pending. The real checker resolves this from the values that gets
+ * returned, but the brute-force checker for causal consistency does not. The two may therefore
+ * disagree on such a history.
  */
 function hasCompetingPendingPuts(history: readonly Operation<unknown, unknown>[]): boolean {
   const puts = history

@@ -35,7 +35,10 @@ export interface Effect {
   readonly isRejected?: boolean;
 }
 
-/** How the consistency levels interpret the operations of a model. */
+/**
+ * Describes a model's operations as reads and writes, which is the form that the checks for causal
+ * and sequential consistency need.
+ */
 export interface Interpretation {
   /** True if a key holds a list that writes append to, and false if writes overwrite it. */
   readonly isList: boolean;
@@ -43,8 +46,8 @@ export interface Interpretation {
 }
 
 /**
- * The supported models. The key is the model's `step` function, so that a copy with another name,
- * or one made by `byKey`, is found too.
+ * The models that can be checked for causal and sequential consistency. The map is keyed by each
+ * model's `step` function, so that it also finds a renamed copy of a model, or one made by `byKey`.
  */
 const INTERPRETATIONS = new Map<unknown, Interpretation>([
   [registerModel.step, { isList: false, effectOf: registerEffect }],
@@ -56,7 +59,10 @@ const INTERPRETATIONS = new Map<unknown, Interpretation>([
 /** The names of the models that have consistency levels below linearizability. */
 export const MODELS_WITH_LEVELS = 'register, cas-register, versioned-kv and append-list';
 
-/** Returns the interpretation of a model, or undefined if the model has no weaker levels. */
+/**
+ * Returns the description of a model's operations as reads and writes. Returns undefined if the
+ * model can only be checked for linearizability.
+ */
 export function interpretationOf(model: AnyModel): Interpretation | undefined {
   return INTERPRETATIONS.get(model.step);
 }
@@ -78,8 +84,9 @@ function versionedEffect({ input, output }: VersionedKvOperation): Effect {
     if (output === undefined || !('value' in output)) return {};
     const { value, version, err } = output;
     if (err === 'OK') return { reads: [versionedValue(value, version)] };
-    // A valid ErrNoKey result reads the initial value. One with a value or a version is mapped to
-    // version 0, which no put writes, so that it is reported as a read of an unwritten value.
+    // A get that returns ErrNoKey with the value '' and version 0 is a read of the initial value.
+    // ErrNoKey with any other value or version is invalid. Represent that as a read of a value at
+    // version 0, which no put can write, so that the checker reports it.
     return { reads: [value === '' && version === 0 ? null : versionedValue(value, 0)] };
   }
   if (output?.err === 'ErrVersion' || output?.err === 'ErrNoKey') return { isRejected: true };

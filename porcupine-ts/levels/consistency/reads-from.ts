@@ -10,16 +10,17 @@ import type { Effect, Interpretation, Value } from './effects.ts';
 /** The operations on one key. */
 export interface KeyHistory {
   readonly name: string;
-  /** The key's number in {@link ReadsFrom.versions}. */
+  /** The number that identifies this key in {@link ReadsFrom.versions}. */
   readonly id: number;
   readonly operations: number[];
   /** The operations that may have written each value. {@link NONE} stands for the initial value. */
   readonly writersOf: Map<Value, number[]>;
-  /** The versioned puts that may have replaced each version. */
+  /** Maps each version number of this key to the puts that specified it and may have succeeded. */
   readonly putsAt: Map<number, number[]>;
   /**
-   * True if matching each read with its write is not enough to check this key's results. The search
-   * must then also run the model on the key.
+   * True if this key has results that cannot be checked just by matching each read with a write,
+   * such as a rejected put. The search for a sequential order must then also apply the model to the
+   * key's operations.
    */
   needsSimulation: boolean;
 }
@@ -43,18 +44,24 @@ export class ReadsFrom {
    * for the initial value. Undefined if the operation is not a read, or if its writes are unknown.
    */
   readonly sources: (readonly number[] | undefined)[];
-  /** 1 for the operations that are known to have written their value. */
+  /** For each operation, 1 if it is known to have written its value, and otherwise 0. */
   readonly hasWritten: Uint8Array;
-  /** The causal order, which consists of the session edges and the write-read edges. */
+  /**
+   * The causal order as a graph. Edges lead from each operation to the same client's next
+   * operation, and from each write to the operations that read its value.
+   */
   readonly graph: DependencyGraph;
-  /** The written versions. A read of a list counts as a read of its last element. */
+  /**
+   * Every version of every key, with the operation that wrote it and the operations that read it. A
+   * read of a list counts as a read of the version that its last element created.
+   */
   readonly versions: Versions = new Versions();
   readonly duplicates: DuplicateWrite[] = [];
   /** The reads of a value that no operation wrote. */
   readonly unwrittenReads: number[] = [];
   /** True if a read returned a value that several operations wrote. */
   isAmbiguous: boolean = false;
-  /** The operations whose reads must still be resolved. */
+  /** The operations that read a value, and that have not been matched with its write yet. */
   private readonly unresolved: number[] = [];
 
   constructor(
@@ -98,8 +105,8 @@ export class ReadsFrom {
     if (isRejected === true) key.needsSimulation = true;
     if (isUncertain !== true) this.unresolved.push(index);
     // This operation returned without showing whether it wrote, like a put that returned ErrMaybe.
-    // Whether it wrote depends on its position in the order, so the search must run the model on
-    // this key.
+    // Whether it wrote depends on where it is placed in the order, so the search for a sequential
+    // order must apply the model to this key's operations.
     else if (this.history[index]!.return !== undefined) key.needsSimulation = true;
     if (writes === undefined) return;
     if (isUncertain !== true) this.hasWritten[index] = 1;
@@ -130,7 +137,8 @@ export class ReadsFrom {
   }
 
   /**
-   * Finds the put that created the version which the versioned put at `index` replaced.
+   * The put at `index` replaced some version of its key. Finds the earlier put that created that
+   * version.
    * @param isKnown - for each operation, 1 if it is a put that returned OK or whose value was read
    */
   private resolveVersion(index: number, isKnown: Uint8Array): void {

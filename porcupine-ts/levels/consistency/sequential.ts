@@ -40,9 +40,10 @@ export function checkSequential(
 }
 
 /**
- * Orders the appends to a list. In a single order, every read is a prefix of the longest read, and
- * the elements that the longest read lacks were appended after it. Returns an anomaly if a read is
- * not such a prefix.
+ * Adds graph edges that order the appends to a list. Under sequential consistency, every read must
+ * be a prefix of the longest read, which therefore gives the order of its elements. Elements that
+ * the longest read lacks must have been appended after it. Returns an anomaly if some read is not a
+ * prefix of the longest one.
  */
 function addListOrder(
   readsFrom: ReadsFrom,

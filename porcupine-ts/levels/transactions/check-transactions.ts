@@ -34,8 +34,8 @@ export interface TransactionOptions extends LevelLimits {
   /** The level that the result's `verdict` refers to. Default: `strict-serializable`. */
   readonly level?: IsolationLevel | undefined;
   /**
-   * The transactions that aborted, so that reading their writes is reported as G1a. In the result,
-   * their indices follow those of the history.
+   * The transactions that aborted. A read of a value that one of them wrote is reported as an
+   * aborted read (G1a). In the result, `failed[i]` has the index `history.length + i`.
    */
   readonly failed?: readonly TransactionOperation[] | undefined;
   /** Returns the value of a register before its first write. Default: null. Lists start empty. */
@@ -43,15 +43,16 @@ export interface TransactionOptions extends LevelLimits {
 }
 
 /**
- * If values are written repeatedly, the dependency graph cannot decide every level. The general
- * linearizability search is then tried, unless the history has more transactions than this.
+ * If a value was written twice, the dependency graph may leave some isolation levels undecided. The
+ * checker then falls back to a linearizability search, but only for histories with at most this
+ * many transactions.
  */
 const MAX_GENERAL_SEARCH = 10_000;
 
 /**
- * To have far fewer orders to try, the search first assumes that every commit becomes visible to
- * all transactions within a fixed delay. It tries each of these delays in turn. A delay is measured
- * as a number of events (calls and returns).
+ * The search for a commit order has far fewer orders to try if it assumes that every commit becomes
+ * visible to all transactions within a fixed delay. It tries each of these delays in turn. A delay
+ * is measured as a number of events (calls and returns).
  */
 const DELAYS = [0, 32, 256, 2048];
 
@@ -110,17 +111,26 @@ export function checkTransactions(
   return verdicts.toResult(level, transactions.duplicates, budget.steps);
 }
 
-/** Decides the isolation levels from the versions of each key. */
+/**
+ * Determines which isolation levels a history satisfies, given which transactions wrote and read
+ * each version of each key.
+ */
 class IsolationCheck {
   readonly verdicts = new LevelVerdicts(isolationLevels);
   private readonly history: TransactionHistory;
   private readonly keys: readonly KeyVersions[];
   private readonly timeline: Timeline;
   private readonly budget: StepBudget;
-  /** The dependencies that hold in every order of the versions. */
+  /**
+   * The dependencies between transactions that hold regardless of how the writes whose order is
+   * unknown are ordered.
+   */
   private readonly graph: DependencyGraph;
 
-  /** Builds the dependency graph, and records the anomalies that need no search. */
+  /**
+   * Builds the dependency graph of the transactions, and records the anomalies that can be found
+   * without searching for a commit order.
+   */
   constructor(
     history: TransactionHistory,
     keys: readonly KeyVersions[],
@@ -141,7 +151,10 @@ class IsolationCheck {
     for (const anomaly of anomalies) if (anomaly !== undefined) this.verdicts.addAnomaly(anomaly);
   }
 
-  /** Searches for an order at each level that no anomaly rules out, until one is found. */
+  /**
+   * For each isolation level that no anomaly has ruled out, searches for a commit order that
+   * satisfies the level. Stops at the first level for which it finds one.
+   */
   searchForOrders(): void {
     const { verdicts, history } = this;
     let refuted: IsolationLevel | undefined;
@@ -181,10 +194,10 @@ class IsolationCheck {
     };
     if (level === 'strict-serializable')
       return search(1 / 3, (copy) => addRealTimeEdges(copy, timeline));
-    // First search with extra constraints: each client's own order, or real-time order with some
-    // delay. Most databases respect these constraints, and they make the search much smaller. The
-    // isolation level may not require them, so if no order is found, a final search runs without
-    // them.
+    // First search for a commit order that also respects each client's own order, or real-time
+    // order with some delay. Most databases respect these extra constraints, and they make the
+    // search much smaller. The isolation level may not require them, so if no such order is found,
+    // a final search runs without them.
     const delays = DELAYS.filter(
       (delay) => delay < timeline.entries.length && (isSplit || delay > 0),
     );
@@ -203,9 +216,10 @@ class IsolationCheck {
   }
 
   /**
-   * Adds an example anomaly for a level that the search refuted without finding a cycle. In that
-   * case every order of the writes has a forbidden cycle, so this picks one plausible order and
-   * reports its cycle.
+   * Adds an example anomaly for an isolation level that an exhaustive search showed to be violated.
+   * Such a search yields no dependency cycle to show to the user. However, every order of the
+   * writes then has a forbidden cycle, so this method picks one plausible order and reports the
+   * cycle in it.
    */
   private addExample(level: IsolationLevel, commitOrder: readonly number[]): void {
     const { history, timeline } = this;
@@ -221,7 +235,10 @@ class IsolationCheck {
   }
 }
 
-/** Returns a timeline in which every return is moved later by `delay` calls and returns. */
+/**
+ * Returns a copy of the timeline in which every transaction returns `delay` events later. An event
+ * is a call or a return.
+ */
 function withLateReturns({ callAt, returnAt, returnedCount }: Timeline, delay: number): Timeline {
   const returns = Array.from(returnAt, (position) =>
     position === NEVER ? Infinity : position + delay,

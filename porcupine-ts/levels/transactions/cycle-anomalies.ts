@@ -102,7 +102,8 @@ function toAnomaly(
   versions: readonly Version[],
   found: readonly Link[],
 ): TransactionAnomaly {
-  // Start with a transaction that missed a write, because its read is the first thing to look at.
+  // Rotate the cycle so that it starts with a transaction that missed a write, because that
+  // transaction's read is the best place to start debugging.
   const start = Math.max(
     0,
     found.findIndex(({ kind }) => kind === readWrite),
@@ -142,13 +143,13 @@ function describeLink(
   const value = version.value === undefined ? undefined : describeDatum(version.value);
   if (kind === writeRead) return `the next transaction read this one's ${value} from ${key}`;
   const writes = all[to]!.input.value.filter(([f, each]) => f !== 'r' && each === version.key);
-  const written = describeDatum(writes.at(-1)![2]);
+  const newValue = describeDatum(writes.at(-1)![2]);
   if (kind === writeWrite) {
     return isList
       ? `the next transaction appended to ${key} after this one's ${value}`
-      : `the next transaction overwrote this one's ${value} in ${key} with ${written}`;
+      : `the next transaction overwrote this one's ${value} in ${key} with ${newValue}`;
   }
   return isList
-    ? `this transaction read ${key} without the ${written} that the next one appended`
-    : `this transaction read ${value} from ${key}, and missed the next one's write of ${written}`;
+    ? `this transaction read ${key} without the ${newValue} that the next one appended`
+    : `this transaction read ${value} from ${key}, and missed the next one's write of ${newValue}`;
 }

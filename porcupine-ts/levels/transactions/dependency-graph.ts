@@ -1,4 +1,7 @@
-/** Builds Adya's direct serialization graph, and the search problems that extend it. */
+/**
+ * Builds the graph of dependencies between transactions (Adya's direct serialization graph), and
+ * the inputs for the search for a commit order.
+ */
 import type { Link } from '../../order/cycles.ts';
 import { DependencyGraph, Edge, NONE } from '../../order/graph.ts';
 import { Versions } from '../../order/problem.ts';
@@ -20,8 +23,9 @@ export function buildDependencyGraph(
     };
     if (writer !== NONE) {
       connect(writer, readers, Edge.writeRead);
-      // A transaction that read a register's version and then overwrote it already has a write-read
-      // edge. That edge is stronger evidence, so no write-write edge is added.
+      // Add write-write edges to the transactions that overwrote this version. Skip them for a
+      // register if those transactions also read the version. They then already have write-read
+      // edges, which give a clearer explanation.
       if (isList || successors !== updaters) connect(writer, successors, Edge.writeWrite);
     }
     if (readers.length <= 1 || successors.length <= 1) {
@@ -63,8 +67,9 @@ export function splitTransactions(graph: DependencyGraph): DependencyGraph {
   const nodeOf = (node: number, isCommit: boolean): number =>
     graph.isRelay(node) ? node + operationCount : 2 * node + Number(isCommit);
   for (let edge = 0; edge < edgeCount; edge++) {
-    // A dependency may pass through a helper node (relay), and so consist of two edges. The second
-    // edge has the kind `relay`, and has a label only if the dependency is read-write.
+    // Determine whether this edge belongs to a read-write dependency. Some dependencies are split
+    // into two edges that meet at a helper node, and the second edge has the kind `relay`. Such an
+    // edge has a label only if the dependency is read-write.
     const isReadWrite =
       kind[edge] === Edge.readWrite || (kind[edge] === Edge.relay && label[edge] !== NONE);
     split.addEdge(
@@ -77,7 +82,10 @@ export function splitTransactions(graph: DependencyGraph): DependencyGraph {
   return split;
 }
 
-/** Converts a cycle of the graph from {@link splitTransactions} to a cycle of transactions. */
+/**
+ * Converts a cycle in the graph from {@link splitTransactions}, which has separate start and commit
+ * nodes for each transaction, to a cycle with one node per transaction.
+ */
 export function joinTransactions(cycle: readonly Link[]): Link[] {
   return cycle
     .filter(({ kind }) => kind !== Edge.session)
@@ -85,7 +93,8 @@ export function joinTransactions(cycle: readonly Link[]): Link[] {
 }
 
 /**
- * Returns the versions whose order the search must choose.
+ * Returns the versions of each key whose order the reads do not reveal. The search for a commit
+ * order must choose their order.
  *
  * @param isSplit - true for the graph from {@link splitTransactions}. Each writer then also holds a
  * lock on the key from its start to its commit, so that two writers cannot overlap (Biswas and Enea

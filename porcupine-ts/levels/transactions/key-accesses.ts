@@ -12,14 +12,17 @@ export interface Write {
   readonly value: Element | null;
 }
 
-/** A read whose result must come, at least in part, from other transactions. */
+/**
+ * A transaction's read of a key whose result is not fully determined by that transaction's own
+ * earlier writes.
+ */
 export interface Read {
   readonly value: StoredValue;
-  /** Number of elements at the end of the list that the same transaction appended. */
+  /** The number of elements at the end of the list that the reading transaction appended itself. */
   readonly ownAppends: number;
 }
 
-/** All steps of one transaction on one key. */
+/** All reads and writes that one transaction made on one key. */
 export interface KeyAccess {
   /** The index of the transaction. */
   readonly transaction: number;
@@ -27,7 +30,7 @@ export interface KeyAccess {
   readonly writes: Write[];
 }
 
-/** All steps on one key. */
+/** All reads and writes that any transaction made on one key. */
 export interface KeyAccesses {
   readonly key: Element;
   readonly accesses: KeyAccess[];
@@ -71,8 +74,8 @@ export class TransactionHistory {
   }
 
   /**
-   * Records an anomaly. Unless `level` is given, it violates read committed and therefore all
-   * levels.
+   * Records an anomaly. `level` is the weakest isolation level that forbids it. The default is read
+   * committed, which means that the anomaly violates every level.
    */
   report(
     kind: string,
@@ -113,8 +116,8 @@ export class TransactionHistory {
     write.access.writes.push(write);
     const same = writesOf.get(write.value);
     if (same === undefined) writesOf.set(write.value, [write]);
-    // Do not report a duplicate if the second write belongs to a failed transaction, because
-    // clients retry those with the same values.
+    // This is the second write of the same value to this key. Report it as a duplicate unless its
+    // transaction aborted, because clients retry aborted transactions with the same values.
     else if (same.push(write) === 2 && !this.hasFailed(write)) {
       this.duplicates.push({
         operations: [same[0]!.access.transaction, write.access.transaction],
@@ -130,7 +133,8 @@ export class TransactionHistory {
       ? writes.every((write, place) => write.value === list[list.length - writes.length + place])
       : writes.length === 0 || writes.at(-1)!.value === value;
     if (!seesOwnWrites) {
-      const reason = `${describeRead(key, value)}, which does not reflect its own earlier writes`;
+      const transactionReadValue = describeRead(key, value);
+      const reason = `${transactionReadValue}, which does not reflect its own earlier writes`;
       this.report('internal', [transaction], reason);
     } else if (this.isList) reads.push({ value: list, ownAppends: writes.length });
     else if (writes.length === 0) reads.push({ value, ownAppends: 0 });

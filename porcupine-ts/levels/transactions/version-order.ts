@@ -22,7 +22,7 @@ export interface Version {
   /** The register's value, or the list's last element. Undefined for an empty list. */
   readonly value: Element | null | undefined;
   readonly readers: number[];
-  /** The readers that wrote the key after reading this version. */
+  /** The transactions that read this version and then wrote the same key. */
   readonly updaters: number[];
   /** Transactions that are known to have written a later version. */
   successors: readonly number[];
@@ -32,7 +32,10 @@ export interface Version {
 export interface KeyVersions {
   /** The versions whose order is known, starting with the initial one. */
   readonly ordered: readonly Version[];
-  /** The other committed versions. They come after all of `ordered`, in an unknown order. */
+  /**
+   * The committed versions whose order the reads do not reveal. All of them are newer than the
+   * versions in `ordered`.
+   */
   readonly unordered: readonly Version[];
 }
 
@@ -49,8 +52,9 @@ export function inferVersions(
       ? listVersions(history, key)
       : registerVersions(history, key, initialValueOf(key.key)),
   );
-  // Filter out uncommitted writes only now. A pending transaction counts as committed if any of its
-  // writes was read, and that is known only after all keys have been examined.
+  // Remove the versions of uncommitted transactions. This must wait until all keys have been
+  // examined, because a pending transaction counts as committed if a write of it to any key was
+  // read.
   return keys.map(({ ordered, unordered: candidates }) => {
     const unordered = candidates.filter(({ writer }) => history.isCommitted[writer] === 1);
     ordered.at(-1)!.successors = unordered.map(({ writer }) => writer);
@@ -121,8 +125,9 @@ function listVersions(history: TransactionHistory, ofKey: KeyAccesses): KeyVersi
       const own = writes.find((write) => appends[placeOf.get(write.value) ?? NONE] === write);
       if (list.some((element, place) => element !== longest[place])) {
         resolveElements(history, ofKey, access, list);
+        const transactionReadList = describeRead(key, list);
         const reason =
-          `${describeRead(key, list)}, and another read ${describeDatum(longest)}; ` +
+          `${transactionReadList}, and another read ${describeDatum(longest)}; ` +
           `neither is a prefix of the other`;
         history.report('incompatible order', [transaction, longestAccess.transaction], reason);
       } else if (own !== undefined && placeOf.get(own.value)! < length) {
@@ -165,14 +170,14 @@ function resolveElements(
     const previous = siblings[siblings.indexOf(append) - 1];
     history.isCommitted[transaction] = 1;
     if (!isRepeated && (previous === undefined || seen.has(previous.value))) return append;
-    const [kind, problem] = isRepeated
-      ? ['repeated element', 'twice, although it was appended once']
-      : [
-          'reordered appends',
-          `without ${describeDatum(previous!.value)} before it, ` +
-            `which the same transaction appended first`,
-        ];
-    const reason = `${describeRead(key, list)}, which has ${describeDatum(element)} ${problem}`;
+    const kind = isRepeated ? 'repeated element' : 'reordered appends';
+    const transactionReadList = describeRead(key, list);
+    const shownElement = describeDatum(element);
+    const reason = isRepeated
+      ? `${transactionReadList}, which has ${shownElement} twice, although it was appended once`
+      : `${transactionReadList}, which has ${shownElement} ` +
+        `without ${describeDatum(previous!.value)} before it, ` +
+        'which the same transaction appended first';
     history.report(kind, [reader.transaction, transaction], reason);
     return undefined;
   });
@@ -186,17 +191,31 @@ function reportImpossibleRead(
   value: StoredValue,
   [write]: readonly Write[],
 ): void {
-  const read = describeRead(key, value);
+  const transactionReadValue = describeRead(key, value);
   const operations = [reader.transaction, write?.access.transaction ?? reader.transaction];
   if (write === undefined) {
-    history.report('unwritten value', operations, `${read}, but no transaction wrote that value`);
+    history.report(
+      'unwritten value',
+      operations,
+      `${transactionReadValue}, but no transaction wrote that value`,
+    );
   } else if (history.hasFailed(write)) {
-    history.report('G1a', operations, `aborted read: ${read}, which a failed transaction wrote`);
+    history.report(
+      'G1a',
+      operations,
+      `aborted read: ${transactionReadValue}, which a failed transaction wrote`,
+    );
   } else if (write.access === reader) {
-    history.report('internal', operations, `${read} before it wrote that value itself`);
+    history.report(
+      'internal',
+      operations,
+      `${transactionReadValue} before it wrote that value itself`,
+    );
   } else {
-    const problem = 'which another transaction wrote and then changed again before it committed';
-    history.report('G1b', operations, `intermediate read: ${read}, ${problem}`);
+    const reason =
+      `intermediate read: ${transactionReadValue}, ` +
+      'which another transaction wrote and then changed again before it committed';
+    history.report('G1b', operations, reason);
   }
 }
 
@@ -216,7 +235,10 @@ function addReader(
   if (isBeforeOwnWrites && writes.length > 0) updaters.push(transaction);
 }
 
-/** Returns all versions of a key in one order, with the unordered ones sorted by `rankOf`. */
+/**
+ * Returns all versions of a key in a single order. Versions whose order the reads do not reveal are
+ * sorted by `rankOf`.
+ */
 export function withTotalOrder(
   { ordered, unordered }: KeyVersions,
   rankOf: (transaction: number) => number,

@@ -27,7 +27,10 @@ import {
   VersionRecord,
 } from './version-record.ts';
 
-/** The checker looks for obsolete puts to discard only if it stores more operations than this. */
+/**
+ * The checker skips its search for puts that it can discard while it stores no more than this many
+ * operations.
+ */
 const PRUNE_MIN = 8;
 
 /** An operation whose result proves that a version had been created by the time it returned. */
@@ -37,9 +40,9 @@ interface Proof {
 }
 
 /**
- * The data needed to recompute when a version was created. It is saved if puts with different
- * values may have created that version. Once a get reveals the value, the computation is repeated
- * with only the puts that wrote that value.
+ * The data needed to recompute when a version of the key was created. It is saved if several puts
+ * with different values may have created that version. When a get later reveals the version's
+ * value, the creation time is recomputed using only the puts with that value.
  */
 interface Tentative {
   readonly gapsBefore: Intervals;
@@ -71,36 +74,44 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private stored = 0;
   private pruneAt = PRUNE_MIN;
   /**
-   * The operations in call order. An operation is removed once it has returned or been abandoned,
-   * and all earlier ones have been removed.
+   * A queue of operations in call order, used to find the oldest one that is still in progress.
+   * Operations are removed from the front once they have returned or been abandoned.
    */
   private readonly calls = new Queue<KvOperation>();
-  /** The number of the latest event. */
+  /** The current time, which is the sequence number of the latest call or return. */
   private now = START;
   /**
-   * Operations that prove that a version existed, in return order. Each proves a higher version
-   * than the one before.
+   * A queue of operations whose results prove that the key reached some version, in return order.
+   * Each one proves a higher version than the one before it.
    */
   private readonly proofs = new Queue<Proof>();
   private highestProven = 0;
-  /** The operation whose result proved that the key reached its current version (`top`). */
+  /** The operation whose result proved that the key reached the version that is being checked. */
   private passedBy: KvOperation | undefined;
-  /** The latest-called operation that observed a version older than the current one (`top`). */
+  /**
+   * Among the operations that observed an older version than the one being checked, the one that
+   * was called last.
+   */
   private keptBy: KvOperation | undefined;
-  /** The latest time at which the current version (`top`) can have been created. */
+  /** The latest time at which the version that is being checked can have been created. */
   private lastCreation = START;
   /**
-   * A put that specified the current version (`top`) and was rejected after that version was
-   * created, which proves that the next version existed. If there are several, this is the first to
-   * return.
+   * A put that specified the version being checked, was called after that version was created, and
+   * was still rejected. Such a put proves that the key reached the next version. If there are
+   * several, this is the one that returned first.
    */
   private forced: KvOperation | undefined;
-  /** Set while puts with different values may have created the current version (`top`). */
+  /**
+   * Set while it is unknown which value the version being checked has, because puts with different
+   * values may have created it. It holds the data for rechecking the version once a get reveals the
+   * value.
+   */
   private tentative: Tentative | undefined;
   private readonly spans: SummarySpans = { writers: new Spans(), refusals: new Spans() };
 
   get held(): number {
-    // `passedBy` and `keptBy` only serve to explain a violation, but they use memory too.
+    // Count the operations in the fields `passedBy` and `keptBy` too. They are stored only to
+    // explain a violation, but they also use memory.
     const kept = (this.passedBy === undefined ? 0 : 1) + (this.keptBy === undefined ? 0 : 1);
     return this.calls.size + this.stored + kept + (this.tentative?.step.record.size ?? 0);
   }
@@ -162,8 +173,9 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
         else this.note(0, (record) => record.sawUntil(put));
         return;
       case 'ErrVersion':
-        // Record the versions that the key must have moved past. ErrVersion proves that the key
-        // existed, so it was past version 0. If the put named version 1, the key was past 1 too.
+        // ErrVersion proves that the key existed, so record that it had moved past version 0. If
+        // the rejected put specified version 1, the key cannot have been at version 1 either, so
+        // record that it had moved past that version too.
         for (const left of version === 1 ? [0, 1] : [0]) {
           if (left < top) continue;
           this.note(left, (record) => (record.left ??= put));
@@ -205,7 +217,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     if (version === this.top && put.call > this.lastCreation) this.prove(version + 1, put);
   }
 
-  /** Records a version's value as revealed by an operation. Returns false on a contradiction. */
+  /**
+   * Records that the operation `from` shows the key to hold `value` at `version`. Returns false if
+   * that contradicts an earlier operation.
+   */
   private learnValue(version: number, value: string, from: KvOperation): boolean {
     const record = this.records.get(version);
     if (record?.value !== undefined) {
@@ -220,7 +235,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return version !== this.top || this.tentative === undefined || this.takeAgain(this.tentative);
   }
 
-  /** Updates a version's record, and the count of stored operations. */
+  /**
+   * Applies `change` to the data stored for one version of the key, and updates the total number of
+   * stored operations.
+   */
   private note(version: number, change: (record: VersionRecord) => void): void {
     let record = this.records.get(version);
     if (record === undefined) {
@@ -248,7 +266,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     }
   }
 
-  /** Returns the earliest-returning operation that proves that the next version existed. */
+  /**
+   * Returns the earliest-returning operation whose result proves that the key got past the version
+   * that is being checked.
+   */
   private earliestProof(): KvOperation | undefined {
     const { proofs, forced, top } = this;
     let first = proofs.first();
@@ -297,8 +318,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Computes when the next version can have been created, and makes it the current version. Returns
-   * false if that is impossible.
+   * Advances the checker to the key's next version, and computes when that version can have been
+   * created. Returns false if there is no valid time, which is a violation.
    */
   private take(step: Step): boolean {
     if (!this.frontier.advance(step.record.summarize(step.writers, this.spans))) {
@@ -308,7 +329,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
     return this.arrive(step);
   }
 
-  /** Recomputes when the current version can have been created, now that its value is known. */
+  /**
+   * Recomputes when the key's current version can have been created, after a get has revealed the
+   * version's value and so ruled out the puts with other values.
+   */
   private takeAgain({ gapsBefore, step }: Tentative): boolean {
     const { frontier } = this;
     const { value, valueFrom } = this.records.get(this.top)!;
@@ -320,8 +344,9 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Checks the gets and puts that were recorded for a version before the checker reached it.
-   * Returns false if a get observed that version before it can have been created.
+   * Call this method after the checker has advanced to a new version of the key. It checks the gets
+   * and puts that were recorded for that version in advance. Returns false if a get observed the
+   * version before it can have been created.
    */
   private arrive(step: Step): boolean {
     const { gaps } = this.frontier;
@@ -343,9 +368,10 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   }
 
   /**
-   * Discards the puts at versions above the current one (`top`) that can no longer affect the
-   * verdict. These are rejected puts that were called before the next version can have existed, and
-   * puts with an unknown effect that returned too early to create a version.
+   * Frees memory by discarding puts that specified a future version of the key and can no longer
+   * affect the verdict. A rejected put is discarded if it was called before the next version can
+   * have existed, because the rejection is then certainly legal. A put with an unknown effect is
+   * discarded if it returned too early to have created a version.
    */
   private prune(): void {
     const { top } = this;
@@ -365,8 +391,8 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private nextCreationFrom(): number {
     const record = this.records.get(this.top);
     const kept = Math.max(this.frontier.gaps.lows[0]!, record?.lastSeen?.call ?? START);
-    // The next version is created by a put that is already recorded, is in progress, or has not
-    // been called yet.
+    // Find the earliest possible call time of a put that creates the next version. That put may
+    // have finished already, may be in progress, or may not have been called yet.
     let writer = this.calls.first()?.call ?? this.now;
     for (const put of record?.writersOf(undefined) ?? []) writer = Math.min(writer, put.call);
     return Math.max(kept, writer);

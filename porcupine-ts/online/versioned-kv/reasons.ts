@@ -41,18 +41,24 @@ type KvEvidence = OnlineEvidence<VersionedKvInput, VersionedKvOutput>;
 /** The maximum number of operations to name when an explanation lists conflicting constraints. */
 const MAX_NAMED = 6;
 
-/** The facts that the checker has when it advances from one version of a key to the next. */
+/**
+ * The information that the checker has when it advances from one version of a key to the next. It
+ * is used to explain a violation that is found at that point.
+ */
 export interface Step {
-  /** The version that the checker advances from. `record` holds what is known about it. */
+  /**
+   * The version of the key that the checker advances from. `record` holds the operations that
+   * observed or specified that version.
+   */
   readonly version: number;
   readonly record: VersionRecord;
-  /** The earliest event at which this version can have been created. */
+  /** The earliest time, as an event number, at which `version` can have been created. */
   readonly earliest: number;
-  /** The puts that may have created the next version. */
+  /** The puts that may have created `version + 1`. */
   readonly writers: readonly KvOperation[];
-  /** The operation that proves that the next version existed. */
+  /** The operation whose result proves that the key reached `version + 1`. */
   readonly proof: KvOperation;
-  /** The operation that proved that this version existed. Undefined for version 0. */
+  /** The operation whose result proved that the key reached `version`. Undefined for version 0. */
   readonly passedBy: KvOperation | undefined;
   /**
    * Of the operations that observed this version or an earlier one, the one that was called last.
@@ -66,9 +72,10 @@ export function explainImpossible(operation: KvOperation): KvEvidence {
 }
 
 /**
- * Explains an operation that refers to a version that was already over when it was called.
+ * Explains an operation that read or overwrote a version of the key, although that version had been
+ * replaced before the operation was called.
  *
- * @param passedBy - the operation that had proved a later version
+ * @param passedBy - an earlier operation whose result proved that a newer version existed
  */
 export function explainStale(operation: KvOperation, passedBy: KvOperation): KvEvidence {
   const [subject, passed] = [withClaim(operation), withClaim(passedBy)];
@@ -76,10 +83,12 @@ export function explainStale(operation: KvOperation, passedBy: KvOperation): KvE
     return evidence(staleReason(subject, passed), operation, passedBy);
   }
   const kind = subject.claim === WROTE ? 'OK put at a version of the past' : 'stale read';
-  const before = passed.claim === UNSURE ? describeClaim(passed) : describeEarlierClaim(passed);
+  const clientSawOldVersion = describeClaim(subject);
+  const newerVersionHadExisted =
+    passed.claim === UNSURE ? describeClaim(passed) : describeEarlierClaim(passed);
   const reason =
-    `${describeClaim(subject)} (called at ${calledAt(operation)}) after ${before} ` +
-    `(returned at ${returnedAt(passedBy)})`;
+    `${clientSawOldVersion} (called at ${calledAt(operation)}) ` +
+    `after ${newerVersionHadExisted} (returned at ${returnedAt(passedBy)})`;
   return evidence({ kind, reason }, operation, passedBy);
 }
 
@@ -97,7 +106,7 @@ export function explainContradiction(first: KvOperation, second: KvOperation): K
   return evidence(contradictionReason(earlier, later), culprit, other);
 }
 
-/** Explains a get that observed the next version before it can have been created. */
+/** Explains a get that observed a version of the key before any put can have created it. */
 export function explainPremature(get: KvOperation, step: Step): KvEvidence {
   return wrongOrder(get, step) ?? explainConstraints(step, get);
 }
@@ -132,8 +141,8 @@ export function explainBlockedStep(step: Step): KvEvidence {
 }
 
 /**
- * Explains two operations in the wrong order: one proves that the next version existed, and a later
- * one shows that it did not exist yet.
+ * Explains two operations in the wrong order. The result of `early` proves that the key had reached
+ * its next version, but an operation that was called later shows that it had not.
  */
 function wrongOrder(early: KvOperation, { keptBy, writers }: Step): KvEvidence | undefined {
   if (keptBy !== undefined && keptBy.call > early.return!) return explainStale(keptBy, early);
@@ -168,7 +177,7 @@ function wrongRefusal(step: Step): KvEvidence | undefined {
  * limit its creation time. This is the fallback if no simpler explanation applies.
  */
 function explainConstraints(step: Step, get?: KvOperation): KvEvidence {
-  const { version, record, earliest, writers, proof, passedBy } = step;
+  const { version, record, earliest: earliestTime, writers, proof, passedBy } = step;
   const { firstSeen, lastSeen, left, refused } = record;
   const bounds = [get, lastSeen, left, passedBy, firstSeen, ...refused, proof];
   const named = new Set<KvOperation>(writers.slice(0, 2));
@@ -182,7 +191,7 @@ function explainConstraints(step: Step, get?: KvOperation): KvEvidence {
       ? `${clientOf(subject)} ${may} version ${version + 1} (${describeInterval(subject)})`
       : `${describeClaim(subject)} (${describeInterval(subject)})`;
   });
-  if (version > 0) phrases.unshift(`version ${version} was not created before ${earliest}`);
+  if (version > 0) phrases.unshift(`version ${version} was not created before ${earliestTime}`);
   const [culprit = proof, ...others] = named;
   const reason = noPlaceReason(keyOf(withClaim(culprit)), version + 1, phrases);
   return evidence(reason, culprit, ...others);

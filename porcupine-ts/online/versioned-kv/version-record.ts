@@ -18,7 +18,7 @@ export class VersionRecord {
    * version 0, in which the key does not exist.
    */
   value: string | undefined;
-  /** The get or put from which this version's value is known. */
+  /** The get or put that revealed which value the key has at this version. */
   valueFrom: KvOperation | undefined;
   /** Of the gets that observed this version, the one that returned first. */
   firstSeen: KvOperation | undefined;
@@ -32,7 +32,8 @@ export class VersionRecord {
   /** The put that specified this version and returned OK. */
   written: KvOperation | undefined;
   /**
-   * The puts that specified this version and whose effect is unknown. Empty once `written` is set.
+   * The puts that specified this version and whose effect is unknown. The list is cleared once a
+   * put at this version returns OK, because none of the others can then have succeeded.
    */
   unsure: KvOperation[] = [];
   /** The completed puts that specified this version and may have been rejected. */
@@ -81,8 +82,8 @@ export class VersionRecord {
   }
 
   /**
-   * Returns the constraints on when this version was created and replaced. The lists in `spans` are
-   * overwritten and become part of the result.
+   * Returns the constraints on when this version was created and replaced. To avoid allocations,
+   * the result reuses the two lists in `spans`, whose previous contents are overwritten.
    */
   summarize(writers: readonly KvOperation[], spans: SummarySpans): VersionSummary {
     if (this.refused.length > 1) this.refused.sort(byCall);
@@ -97,7 +98,10 @@ export class VersionRecord {
   }
 }
 
-/** The two lists of a `VersionSummary`, which are reused for every version to avoid allocations. */
+/**
+ * The time ranges of the puts that may have replaced a version (`writers`), and of those that may
+ * have been rejected (`refusals`). The two lists are reused for every version to avoid allocations.
+ */
 export type SummarySpans = Pick<VersionSummary, 'writers' | 'refusals'>;
 
 /** Returns the latest time at which an operation can have taken effect: just before its return. */
