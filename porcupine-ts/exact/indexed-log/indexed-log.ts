@@ -239,10 +239,11 @@ export class IndexedLog extends BlockObject<LogEffect> {
   }
 
   private explainIndexTooLow(operation: number): Evidence {
+    const { keyPrefix } = this.wording;
     const clientUsedLowIndex = this.wording.did(operation);
     return {
       kind: 'entry before the first',
-      reason: `${this.wording.keyPrefix}${clientUsedLowIndex}, but the log starts at a higher index`,
+      reason: `${keyPrefix}${clientUsedLowIndex}, but the log starts at a higher index`,
       culprit: operation,
       operations: [operation],
     };
