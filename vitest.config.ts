@@ -5,7 +5,6 @@ import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { transformSync } from 'esbuild';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
-import { options } from './vitest.native.mjs';
 
 const root = import.meta.dirname;
 /** Returns test patterns for the project's folders only, since a user may add other folders. */
@@ -70,7 +69,7 @@ export default defineConfig({
     onStackTrace(_error, frame) {
       if (!native.test(frame.file)) return;
       const source = readFileSync(frame.file, 'utf8');
-      const { map } = transformSync(source, { ...options, sourcemap: 'external' });
+      const { map } = transformSync(source, { loader: 'ts', sourcemap: 'external' });
       const at = originalPositionFor(new TraceMap(map), frame);
       if (at.line !== null) Object.assign(frame, { line: at.line, column: at.column + 1 });
     },

@@ -7,12 +7,6 @@ import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { transform, version } from 'esbuild';
 
-/** The options for esbuild. Class fields are compiled as in the build (see tsconfig.json). */
-export const options = {
-  loader: 'ts',
-  tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
-};
-
 /** The cache of transformed sources. Each thread loads hundreds of files, which rarely change. */
 const folder = fileURLToPath(new URL(`node_modules/.cache/sources-${version}/`, import.meta.url));
 await mkdir(folder, { recursive: true });
@@ -21,14 +15,10 @@ await mkdir(folder, { recursive: true });
 export async function load(url, context, next) {
   if (!url.endsWith('.ts')) return await next(url, context);
   const text = await readFile(fileURLToPath(url), 'utf8');
-  const kept =
-    folder +
-    createHash('sha256')
-      .update(JSON.stringify(options) + text)
-      .digest('hex');
+  const kept = folder + createHash('sha256').update(text).digest('hex');
   const source = await readFile(kept, 'utf8').catch(() => undefined);
   if (source !== undefined) return { format: 'module', source, shortCircuit: true };
-  const { code } = await transform(text, options);
+  const { code } = await transform(text, { loader: 'ts' });
   // Write atomically, because other threads may read the file at any time.
   await writeFile(`${kept}-${process.pid}-${threadId}`, code);
   await rename(`${kept}-${process.pid}-${threadId}`, kept);
