@@ -56,8 +56,8 @@ export async function cachedInference(
   }
   const deadline = Date.now() + TIMEOUT_MS;
   while (!existsSync(file) && !existsSync(abandoned)) {
-    // If the wait times out, assume that the thread that started the inference was killed. That
-    // usually happens because the solution hangs.
+    // Another thread is inferring the Raft fields. If it has not written them by the deadline,
+    // assume that it was killed, which usually happens because the solution hangs.
     if (Date.now() >= deadline) createExclusively(abandoned);
     else await setTimeout(50);
   }

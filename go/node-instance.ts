@@ -255,7 +255,10 @@ export class Instance {
     this.memory().writeUInt32LE(seed, this.mailbox + MAILBOX.switchSeed);
   }
 
-  /** Lets some of the extra goroutine switches last up to `ms`. */
+  /**
+   * Lets the simulator stall a goroutine for up to `ms` at some of the goroutine switches that
+   * {@link setSwitchSeed} adds.
+   */
   allowStalls(ms: number): void {
     this.memory().writeUInt32LE(ms, this.mailbox + MAILBOX.maxStallMs);
   }

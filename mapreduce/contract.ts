@@ -152,8 +152,8 @@ export interface ChangesArgs {
 
 export interface ChangesReply {
   /**
-   * The entries of the coordinator's log of map outputs that are about the requesting node, and
-   * that the node has not received yet, in order.
+   * The changes to the map outputs that the requesting node stores, oldest first. Changes that
+   * the node has already received are left out.
    */
   readonly changes: readonly OutputChange[];
   /** The current version of the coordinator's list of map outputs. */

@@ -1,4 +1,4 @@
-/** Tests the reference Raft with its own on-disk storage, in a small world. */
+/** Tests the reference Raft with its own on-disk storage, in a small simulated cluster. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../harness/run/node-host.ts';
 import { World, type FaultAction } from '../sim/index.ts';

@@ -75,7 +75,7 @@ export const ctrlerRules: CtrlerRules = {
     if ((next.config?.num ?? 0) <= now) return 'free';
     if (isSame(config, next.config)) return 'posted';
     return taken(
-      `another controller is already moving shards for a different configuration ${config.num}`,
+      `another controller has already proposed other contents for configuration ${config.num}`,
     );
   },
 

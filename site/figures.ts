@@ -48,7 +48,7 @@ export function figureCard({ pack, figure, curves }: MeasuredFigure, up: string)
       <table>
         <tr>
           <th>curve</th>
-          <th class="n">largest checked deviation</th>
+          <th class="n">largest deviation from the reference (checked points)</th>
           <th>result</th>
         </tr>
         ${curves.map(

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** The arbitrary that {@link drawn} returns. */
+/** A fast-check arbitrary that always generates one given value, and shrinks to simpler ones. */
 class Drawn<T> extends fc.Arbitrary<T> {
   private readonly value: T;
   private readonly simpler: readonly T[];

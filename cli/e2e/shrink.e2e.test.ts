@@ -251,7 +251,8 @@ test('Ctrl-C saves and prints the smallest plan so far, exit 130', async () => {
   const line = 'shrink lock/chaos --bug LK7 --set convergeMs=2000 --json';
   const { child, done } = start(line, { cwd });
   const shrunk = join(cwd, '.faultlab', 'lock', 'chaos', '1-shrunk');
-  // The folder is created just before the first of many long runs.
+  // `shrink` creates its output folder when it starts to try smaller plans. Wait for that folder,
+  // so that the signal arrives while the command is shrinking.
   while (!existsSync(shrunk) && child.exitCode === null) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }

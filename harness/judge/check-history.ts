@@ -41,7 +41,7 @@ export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf
    */
   readonly whole?:
     { readonly operations: number; readonly partitions: number; build(): History } | undefined;
-  /** One of the model's {@link levelsOf}. Default: the strongest. */
+  /** The consistency level to check (see {@link levelsOf}). Default: the model's strongest. */
   readonly level?: string | undefined;
   readonly algorithm: 'auto' | 'search';
   /**

@@ -12,7 +12,8 @@ const CALL_TIMEOUT_MS = 1000;
 
 /**
  * How long the clerk pauses, in ms, after it has tried every server without finding the leader: the
- * first time, the second time, and every later time. A few pauses last as long as an election.
+ * first time, the second time, and every later time. Together, the first few pauses are about as
+ * long as an election.
  */
 const ROUND_PAUSES_MS = [50, 100, 200] as const;
 

@@ -13,7 +13,7 @@ export interface TraceEvent {
   /** Identifies a span or an arrow within its category. */
   readonly id?: string;
   readonly dur?: number;
-  /** The scope of an instant, which is always its thread. */
+  /** The scope of an instant event. `t` limits its marker to the track of one thread. */
   readonly s?: 't';
   /** Binds the end of an arrow to the enclosing slice. */
   readonly bp?: 'e';

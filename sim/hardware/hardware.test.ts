@@ -113,8 +113,8 @@ describe('the CPU', () => {
       env.work(30, () => env.work(20, () => log('b')));
       env.setTimer(1, () => env.work(5, () => log('c')));
     };
-    // The timer that is due at 1 ms cannot run until the core is free at 40 ms. Work b is requested
-    // first and ends at 60 ms, and work c ends 5 ms later.
+    // The first two pieces of work (10 and 30 ms) keep the core busy until 40 ms, which delays the
+    // timer that requests work c. Work b (20 ms) therefore runs before work c (5 ms).
     expect(await runAndLog({ n: program })).toEqual(['a 10', 'b 60', 'c 65']);
     // With a pause until 50 ms, the CPU still finishes its queued work at 40 ms. The callbacks only
     // run when the pause ends, and request work c before work b.

@@ -36,7 +36,7 @@ export const HISTORY_PAGE: PageParts<HistoryApp, HistoryRow, Scene, HistoryHit> 
   tools: [
     {
       text: 'Rank',
-      title: 'Space calls and returns equally instead of by time',
+      title: 'Draw all calls and returns at equal distances, in their order',
       key: 't',
       isOn: ({ state }) => state.axis === 'rank',
     },

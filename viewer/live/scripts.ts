@@ -16,7 +16,7 @@ export async function loadScript(name: string, { scripts }: PlaygroundConfig): P
   const url = scripts?.[name];
   if (url !== undefined) return delivered.get(name) ?? (await download(name, url));
   const base64 = document.getElementById(scriptId(name))?.textContent ?? '';
-  if (base64 === '') throw new Error('this file is incomplete');
+  if (base64 === '') throw new Error(`this page is incomplete: it lacks the script ${name}`);
   return new TextDecoder().decode(await gunzipped(fromBase64(base64)));
 }
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
-/** An installed package. */
+/** The copy of the Faultlab package that is running. */
 export interface Installed {
-  /** The package's folder. */
+  /** The folder that contains Faultlab's package.json. */
   readonly root: string;
   readonly name: string;
   readonly version: string;

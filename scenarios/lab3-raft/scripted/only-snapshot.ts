@@ -10,8 +10,8 @@ const POLL_MS = 50;
 /**
  * Checks that a follower delivers a snapshot to its service even if no command follows. In other
  * tests, the next command wakes the task that applies entries, which hides a missing wake-up. The
- * rounds end at different indices, so that in one of them the leader's snapshot covers its whole
- * log.
+ * test repeats with a different log length each time, so that in one round the leader's snapshot
+ * covers its whole log.
  */
 export const onlySnapshot: ScriptedTest = {
   name: 'raft/only-snapshot',
