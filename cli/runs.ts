@@ -4,7 +4,7 @@ import type { RunResult } from '../harness/judge/result.ts';
 import { replayLine, reproLine } from '../report/repro.ts';
 import type { Limits } from '../harness/workers/node-limits.ts';
 import { Workers } from '../harness/workers/node-workers.ts';
-import type { CodeInfo, Job, JobReport, TargetInfo } from '../harness/run/job.ts';
+import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../harness/run/job.ts';
 import { UsageError } from './terminal/errors.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
@@ -20,16 +20,18 @@ export class Runs {
   readonly scenario: string;
   readonly options: TargetOptions;
   private readonly workers: Workers;
+  private readonly spec: TargetSpec;
 
   private constructor(
     workers: Workers,
     info: TargetInfo,
-    scenario: string,
+    spec: TargetSpec,
     options: TargetOptions,
   ) {
     this.workers = workers;
     this.info = info;
-    this.scenario = scenario;
+    this.spec = spec;
+    this.scenario = spec.scenario;
     this.options = options;
   }
 
@@ -65,14 +67,14 @@ export class Runs {
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);
-    return new Runs(workers, info, scenario, options);
+    return new Runs(workers, info, spec, options);
   }
 
   /** Runs one job. Returns undefined if interrupted. */
   async run(job: Job): Promise<JobReport | undefined> {
     const report = await this.workers.run(job).catch(blamingFaults(this.options.faults));
     if (report === undefined) return undefined;
-    const code = planCode(targetSpec(this.scenario, this.options), this.info.codeHash);
+    const code = planCode(this.spec, this.info.codeHash);
     const { runtime } = this.info;
     const plan = report.plan && { ...report.plan, code: runtime ? { ...code, runtime } : code };
     const { specimen } = this.options;

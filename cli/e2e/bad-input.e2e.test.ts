@@ -164,6 +164,15 @@ describe('files that cannot be used', () => {
     },
   );
 
+  test.skipIf(process.platform === 'win32')('faults from a pipe keep their own error', () => {
+    const command = `echo "$2" | "$0" "$1" run kv/chaos --faults /dev/stdin`;
+    const args = ['-c', command, process.execPath, MAIN, JSON.stringify([strayFault])];
+    const { status, stderr } = spawnSync('sh', args, { cwd: folder, encoding: 'utf8' });
+
+    expect(stderr).toMatch(/\/dev\/stdin: faults\[0\]\.node .*unknown node "srv"/);
+    expect(status).toBe(64);
+  });
+
   test('a plan that is cut off', async () => {
     await expectRefused(
       ['replay', fileOf('p.json', planWith({}).slice(0, 200))],

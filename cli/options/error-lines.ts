@@ -2,6 +2,7 @@
  * Adds a file name and a line to errors that the harness raises about a plan or a list of faults.
  * The harness sees only parsed values, so its messages name the field but not where it came from.
  */
+import { statSync } from 'node:fs';
 import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
 import { lineOfField } from '../../harness/files/json-position.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
@@ -51,7 +52,8 @@ function handlerFor(
 ): ErrorHandler {
   return (error) => {
     if (file === undefined || !isUsage(error)) throw error;
-    const text = readText(file);
+    // A pipe cannot be read twice, and a file may have been deleted since. Neither gets a line.
+    const text = statSync(file, { throwIfNoEntry: false })?.isFile() === true ? readText(file) : '';
     const field = find(error, text);
     if (field !== undefined)
       error.message = `${file}: ${lineOf(field, text, file)}${error.message}`;
@@ -69,7 +71,7 @@ function fieldOf({ name, message }: Error): Field {
 
 /** Returns `line N: ` for a field in a plan, a regression or an array of faults, or else ''. */
 function lineOf(field: Field, text: string, file: string): string {
-  if (field.length === 0) return '';
+  if (field.length === 0 || text === '') return '';
   const value = parseJson(text, file);
   const inPlanFile = kindOf(value) === 'regression' ? ['plan', ...field] : field;
   return linePrefix(text, lineOfField(text, Array.isArray(value) ? field.slice(1) : inPlanFile));
