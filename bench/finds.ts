@@ -42,8 +42,8 @@ async function measureScenario(test: GradedTest): Promise<ScenarioYield> {
 }
 
 /**
- * Ignores the error that `Target.open` throws if the scenario does not use the component that the
- * bug replaces. Rethrows any other error.
+ * Ignores a `UserCodeError`, which `Target.open` throws if the scenario does not use the component
+ * that the bug replaces. Rethrows errors of other classes.
  */
 function ignoreUnusedLayer(error: unknown): undefined {
   if (!(error instanceof UserCodeError)) throw error;

@@ -86,8 +86,8 @@ export function attemptSpec({ run, bug }: Challenge, moves: readonly Move[]): Ru
 /**
  * Grades an attempt at a challenge.
  * @param result the outcome of running the buggy code with `moves` (see {@link attemptSpec})
- * @param run runs a spec. If the attempt reaches the goal, `moves` are also run on the correct code,
- *   which must pass, to confirm that the bug caused the failure
+ * @param run runs a spec. If the attempt reaches the goal, `moves` are also run on the correct
+ *   code, which must pass, to confirm that the bug caused the failure
  */
 export async function gradeAttempt(
   challenge: Challenge,

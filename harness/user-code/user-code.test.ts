@@ -103,7 +103,7 @@ describe('code that is rejected before the first run', () => {
     );
 
     await expect(opening).rejects.toThrow(
-      /cluster-sort does not support --impl: it simulates data sizes/,
+      /cluster-sort does not support --impl: this scenario simulates data sizes/,
     );
   });
 

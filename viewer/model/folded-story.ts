@@ -15,7 +15,7 @@ export type StoryLine = StoryItem | FoldedLines;
 const FREQUENT_KINDS: ReadonlySet<StoryKind> = new Set(['commit', 'message', 'log']);
 const MAX_UNFOLDED = 60;
 /**
- * The number of lines that stay visible when the first long sequence of frequent lines is
+ * The number of lines that stay visible when the first sequence of frequent lines is
  * collapsed. Each later sequence keeps `LATER_VISIBLE` lines.
  */
 const FIRST_VISIBLE = 12;
