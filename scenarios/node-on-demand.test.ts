@@ -34,6 +34,6 @@ test("an official test, or a user's lab 4, loads the labs but no other system", 
   ];
   expect(tests.length).toBeGreaterThan(90);
   for (const spec of specs) {
-    expect((await catalogueFor({ ...spec, overrides: {} })).packs, spec.scenario).toBe(labPacks);
+    expect((await catalogueFor({ ...spec, overrides: {} })).packs).toBe(labPacks);
   }
 });

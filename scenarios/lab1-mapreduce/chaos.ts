@@ -120,8 +120,7 @@ export function mapReduceChaos(intermediate: Intermediate): Scenario {
     intermediate === 'shared' ? 'workers share one disk' : 'each worker has its own disk';
   return underFaults(intermediate, {
     name: `mapreduce/chaos-${intermediate}`,
-    description:
-      `${where}; the job runs under all kinds of fault, ` + 'and must finish after the faults end',
+    description: `${where}; the job runs under all kinds of fault, and must finish afterwards`,
     atLeast: { operations: 60, 'under faults': 30, crashes: 3, 'maps done again': 2 },
     isChaos: true,
     params,

@@ -17,6 +17,16 @@ const WARM_UP = 5000;
  */
 const VALUE = 'x'.repeat(1000);
 
+/**
+ * The heap size varies by about 10 kB for unrelated reasons, such as newly compiled code, so it is
+ * measured in several rounds. A per-client leak would show in every round, so the test passes if
+ * any round stays within the limit.
+ */
+function roundsField(rounds: number): z.ZodDefault<z.ZodInt> {
+  const description = 'number of heap measurements; at least one must stay within bytesPerClerk';
+  return z.int().min(1).default(rounds).describe(description);
+}
+
 function memoryScenario(
   name: string,
   test: string,
@@ -37,14 +47,7 @@ function memoryScenario(
         .min(1)
         .default(bytesPerClerk)
         .describe('maximum heap growth per clerk, in bytes'),
-      // The heap size varies by about 10 kB for unrelated reasons, such as newly compiled code, so
-      // it is measured in several rounds. A per-client leak would show in every round, so the test
-      // passes if any round stays within the limit.
-      rounds: z
-        .int()
-        .min(1)
-        .default(rounds)
-        .describe('number of heap measurements; at least one must stay within bytesPerClerk'),
+      rounds: roundsField(rounds),
     }),
     layers: kvLayers,
     once: true,

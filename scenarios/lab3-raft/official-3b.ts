@@ -262,8 +262,7 @@ async function startConcurrently(official: Official, cluster: Cluster): Promise<
   official.presume('commands started at once take the next indices', areNext && areOwn, () => {
     const indexContents = started.map(({ index }, i) => `${index} holds ${texts[i]}`).join(', ');
     return {
-      kind:
-        `${commands.join(', ')} were started after index ${first.index}, ` + `and ${indexContents}`,
+      kind: `${commands.join(', ')} were started after index ${first.index}, and ${indexContents}`,
       message:
         `the commands ${commands.join(', ')} should fill the indices right after ` +
         `${first.index}, each at the index that start() returned, but index ${indexContents}`,

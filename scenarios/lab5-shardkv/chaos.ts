@@ -42,6 +42,21 @@ interface Stage {
   readonly changes: Changes;
 }
 
+/** The counts that the median run of a sweep must reach, or the sweep is vacuous. */
+const MIN_ACTIVITY = {
+  operations: 250,
+  'under faults': 100,
+  crashes: 5,
+  leaders: 5,
+  changes: 5,
+  'shards moved': 20,
+  'shards used': 10,
+  'shards that moved': 8,
+  superseded: 2,
+  recoveries: 1,
+  'snapshots taken': 20,
+};
+
 /** Defines a scenario with random faults on a sharded service of `groups` groups. */
 export function shardChaos(groups: number): Scenario {
   return defineScenario({
@@ -87,19 +102,7 @@ export function shardChaos(groups: number): Scenario {
     }),
     layers: shardLayers,
     checks: [chaosIsLinearizable],
-    atLeast: {
-      operations: 250,
-      'under faults': 100,
-      crashes: 5,
-      leaders: 5,
-      changes: 5,
-      'shards moved': 20,
-      'shards used': 10,
-      'shards that moved': 8,
-      superseded: 2,
-      recoveries: 1,
-      'snapshots taken': 20,
-    },
+    atLeast: MIN_ACTIVITY,
     probes: [
       { name: 'a shard moved', within: 2 },
       { name: 'a shard came back', within: 10 },

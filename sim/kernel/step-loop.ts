@@ -74,8 +74,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
             if (at < Infinity) kernel.now = Math.max(kernel.now, limits.untilUs);
             return end();
           }
-          // Check the limit before popping the next event. Putting the event back would change its
-          // order among simultaneous events.
+          // Check before popping: putting an event back would reorder it among simultaneous events.
           if (kernel.event >= limits.maxEvents) return end();
           let event = kernel.queue.pop();
           if (event === undefined) return end();

@@ -104,7 +104,7 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
     if (unknownMiner !== undefined)
       t.refuse(
         `client ${client.id} names the unknown miner "${unknownMiner.node}"; use one of ` +
-          `${miners.join(', ')}`,
+          miners.join(', '),
       );
     t.addClient(client.id, async (env) => {
       const wallet = connect(env);

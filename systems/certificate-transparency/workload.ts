@@ -112,7 +112,7 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
     if (unknownTarget !== undefined)
       t.refuse(
         `client ${client.id} names the unknown browser "${unknownTarget.browser}"; use one of ` +
-          `${browsers.join(', ')}`,
+          browsers.join(', '),
       );
     t.addClient(client.id, async (env) => {
       const call = connect(env);
