@@ -18,7 +18,7 @@ export interface SpecOutcome {
   readonly remarks: readonly string[];
 }
 
-/** What a run must produce: all data that the viewer needs (`picture`), or only the verdict. */
+/** The requested output of a run: all data for the viewer (`picture`), or only the verdict. */
 export type Wanted = 'picture' | 'verdict';
 
 /**

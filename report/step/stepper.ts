@@ -18,7 +18,7 @@ import { RunEvents } from './run-events.ts';
 /** A run to step through. */
 export interface SteppedRun extends ComparedRun {
   readonly plan: Plan;
-  /** What the network did with each message; see {@link RunOptions.recordFates}. */
+  /** The delay, loss or duplication of each message; see {@link RunOptions.recordFates}. */
   readonly fates: readonly MessageOverride[];
 }
 
