@@ -71,3 +71,8 @@ export function statementsIn(code: string, statement: RegExp): RegExpExecArray[]
     /\b(for|if|switch)\b[^{\n]*$/.test(code.slice(code.lastIndexOf('\n', offset), offset));
   return [...code.matchAll(statement)].filter(({ index }) => !isInHeader(index));
 }
+
+/** Shortens `6.5840/raft1.(*Raft).ticker` to `Raft.ticker`. */
+export function shortFunctionName(name: string): string {
+  return name.replace(/^.*\/[^.]*\./, '').replace(/\(\*(\w+)\)/, '$1');
+}

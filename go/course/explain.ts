@@ -5,6 +5,7 @@ import { STUCK_MS, type BlockedGoroutines, type TestOutcome } from './test-outpu
 const MAX_FRAMES = 4;
 const MAX_BLOCKED_GROUPS = 5;
 const MAX_HOLDERS = 3;
+const MAX_SERVERS = 5;
 const MAX_REASON_LENGTH = 300;
 
 /** Matches the packages through which every RPC passes. Their calls say nothing about a failure. */
@@ -60,8 +61,12 @@ function describeCalls(stack: readonly Frame[]): string {
 }
 
 function describeGroup({ count, servers, reason, waitedMs, stack }: BlockedGoroutines): string {
-  const where = servers === undefined ? '' : ` on ${servers.join(', ')}`;
+  const where = servers === undefined ? '' : ` on ${describeServers(servers)}`;
   const duration = waitedMs < 1000 ? '' : ` for ${Math.round(waitedMs / 1000)} s`;
   const calls = describeCalls(stack);
   return `${count}${where} ${WAITS[reason] ?? `in ${reason}`}${duration} at ${calls}`;
+}
+
+function describeServers(servers: readonly string[]): string {
+  return servers.length > MAX_SERVERS ? `${servers.length} servers` : servers.join(', ');
 }

@@ -1,4 +1,5 @@
 /** Reads the stacks that Go prints. */
+import { shortFunctionName } from '../build/source-text.ts';
 import { isTesterFile } from './course-packages.ts';
 
 /** A line of the student's code or the tester. */
@@ -24,11 +25,6 @@ export function framesIn(stack: string, module: string): Frame[] {
       file: file!.slice(module.length + 1),
       line: Number(line),
     }));
-}
-
-/** Shortens `6.5840/raft1.(*Raft).ticker` to `Raft.ticker`. */
-export function shortFunctionName(name: string): string {
-  return name.replace(/^.*\/[^.]*\./, '').replace(/\(\*(\w+)\)/, '$1');
 }
 
 /** Returns true if a frame is in code that the student has written. */

@@ -7,6 +7,7 @@ import { storedCheckName } from '../../harness/judge/stored-check-names.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { TESTER } from '../../harness/run/scenario-tester.ts';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
+import { SLOW_HANDLER_MS } from './slow-handlers.ts';
 
 /** The first trace line of each incarnation of a node that runs Go code. */
 export const PROCESS_STARTED = 'Go process started';
@@ -71,7 +72,10 @@ export function diagnose(run: FailedRun): string[] {
   const chain = isTimeout ? [] : causalLines(trace, failingEvent(run));
   const named = namedNodes(result, lines);
   const involved = new Set([...named, ...chain.map(({ node }) => node)]);
-  const blocked = lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text));
+  const blocked = [
+    ...lines.filter(({ text }) => /^at \S+: .* has not returned for /.test(text)),
+    ...(isTimeout ? stuckHandlers(result, lines) : []),
+  ];
   const repeated = isTimeout || isClientCrash(run) ? repeatedCalls(run, lines) : [];
   // If a run timed out without a blocked or repeated call, no single event is to blame. Show the
   // servers' last state changes instead.
@@ -118,6 +122,15 @@ function wrongStep(
   const topic = topicOf(check);
   const inEvent = changes.filter((line) => line.event === event);
   return inEvent.find((line) => topic.test(changeIn(line))) ?? inEvent[0];
+}
+
+/** Returns the RPC handlers that were still blocked at the end of the run, longest wait first. */
+function stuckHandlers({ simMs }: RunResult, lines: readonly Line[]): Line[] {
+  const waited = ({ text }: Line): number =>
+    Number(/^at \S+: the handler of \S+ has been waiting for (\d+) s/.exec(text)?.[1] ?? 0);
+  return lines
+    .filter((line) => line.timeUs >= (simMs - SLOW_HANDLER_MS) * 1000 && waited(line) > 0)
+    .toSorted((a, b) => waited(b) - waited(a));
 }
 
 function describeStep({ event, timeUs, node, text }: Line): string {

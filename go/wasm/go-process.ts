@@ -5,8 +5,14 @@ import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
 import type { Memory, Shape } from './raft-fields/memory.ts';
-import { outputBeforeExit, GoExitError, BlockedCallError } from './panic.ts';
+import {
+  outputBeforeExit,
+  GoExitError,
+  BlockedCallError,
+  describeBlockedHandler,
+} from './panic.ts';
 import type { ProcessFiles } from './process-files.ts';
+import { SlowHandlers } from './slow-handlers.ts';
 import { decodeUtf8, lowerFirst, utf8 } from './text.ts';
 
 /**
@@ -115,6 +121,7 @@ export class GoProcess implements LockWatcher {
   private timerNs = Infinity;
   private readonly printed: string[] = [];
   private readonly pendingCalls = new Map<number, (frame: Frame) => void>();
+  private readonly slowHandlers = new SlowHandlers();
   private lastCallId = 0;
 
   constructor(env: Env, start: Start, receiver?: Receiver, system?: ProcessSystem) {
@@ -242,6 +249,7 @@ export class GoProcess implements LockWatcher {
     this.pendingCalls.set(id, ({ parts }) => done(isPlain ? parseFields(parts[0]!) : parts[0]));
     const content = isPlain ? utf8(JSON.stringify(args)) : args;
     this.enter(TO.request, id, isPlain ? 1 : 0, [method, content]);
+    if (this.pendingCalls.has(id)) this.slowHandlers.add(id, method, this.env.monotonic());
   }
 
   /** Terminates the process. Later calls into the program are ignored. */
@@ -253,9 +261,20 @@ export class GoProcess implements LockWatcher {
   }
 
   private blockedCall(name: string, ms: number): BlockedCallError {
-    this.program.enter(TO.stacks, 0, 0, []);
-    return new BlockedCallError(name, ms, this.printed.splice(0), this.program.module);
+    return new BlockedCallError(name, ms, this.dumpStacks(), this.program.module);
   }
+
+  private dumpStacks(): string[] {
+    this.program.enter(TO.stacks, 0, 0, []);
+    return this.printed.splice(0);
+  }
+
+  /** Returns the trace's line about a handler that has been blocked for long, if one is due. */
+  private readonly slowHandlerLine = (): string | string[] => {
+    const slow = this.slowHandlers.takeDue(this.env.monotonic());
+    if (slow === undefined) return [];
+    return describeBlockedHandler(slow, this.dumpStacks(), this.program.module) ?? [];
+  };
 
   private readClocks(): void {
     const { env, host, offsetNs } = this;
@@ -317,6 +336,7 @@ export class GoProcess implements LockWatcher {
     // Collect garbage in a separate call into the program, while all goroutines are blocked, so
     // that a collection cannot change their order.
     if (this.program.takeGcRequest()) this.program.enter(TO.collect, 0, 0, []);
+    this.env.log(this.slowHandlerLine);
     this.setTimer();
     this.afterEntry?.();
   }
@@ -369,6 +389,7 @@ export class GoProcess implements LockWatcher {
       default:
         this.pendingCalls.get(id)?.(frame);
         this.pendingCalls.delete(id);
+        this.slowHandlers.delete(id);
     }
   }
 

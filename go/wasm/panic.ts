@@ -1,4 +1,6 @@
+import { shortFunctionName } from '../build/source-text.ts';
 import { NO_FILES, READ_ATTEMPT } from './no-file-system.ts';
+import type { SlowHandler } from './slow-handlers.ts';
 
 /** A goroutine from one of Go's stack dumps. */
 interface Goroutine {
@@ -142,6 +144,28 @@ export class BlockedCallError extends Error {
         : `at ${held[0]}: ${blockedCall}: the lock taken there is still held`;
     this.line = held.length === 0 ? this.message : description;
   }
+}
+
+/**
+ * Returns a trace line that says where the goroutine of an unanswered RPC is blocked. Returns
+ * undefined if the stack dump has no such goroutine.
+ */
+export function describeBlockedHandler(
+  { method, waitedMs }: SlowHandler,
+  printed: readonly string[],
+  module: string,
+): string | undefined {
+  const handler = `.${method.split('.').at(-1)} (`;
+  const blocked = parseGoroutines(printed, module).find(({ frames }) =>
+    frames.at(-1)?.includes(handler),
+  );
+  const [, name, file] = /at (\S+) \((.*)\)$/.exec(blocked?.frames[0] ?? '') ?? [];
+  if (name === undefined) return undefined;
+  const state = /\[([^,\]]*)/.exec(blocked!.title)?.[1];
+  return (
+    `at ${file!.slice(module.length + 1)}: the handler of ${method} has been waiting for ` +
+    `${Math.floor(waitedMs / 1000)} s in ${shortFunctionName(name)} (${state})`
+  );
 }
 
 function waitsForLock({ title }: Goroutine): boolean {

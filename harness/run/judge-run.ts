@@ -42,7 +42,7 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
     verdict: 'violation',
     class: 'liveness',
     check: 'the run finishes',
-    message: `${cause}; ${waiting} operations are pending`,
+    message: `${cause}; ${waiting} ${waiting === 1 ? 'operation is' : 'operations are'} pending`,
     kind: `${kind}; ${waiting} operations are pending`,
     event: world.events,
   };

@@ -205,7 +205,7 @@ describe('a run that does not finish is a liveness violation', () => {
       }),
     );
 
-    expect(result.reason).toMatch(/; 1 operations are pending$/);
+    expect(result.reason).toMatch(/; 1 operation is pending$/);
     expect(result.signature).toBe(
       'the run comes to an end: nothing is left to happen, and the scenario still waits; ' +
         '# operations are pending',

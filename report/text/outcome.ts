@@ -16,6 +16,8 @@ export interface OutcomeOptions {
   readonly folder?: string | undefined;
   /** If the faults before a failure need more lines than this, only their number is printed. */
   readonly maxFaultLines?: number | undefined;
+  /** Paragraphs that say where in the user's code a failure comes from. */
+  readonly diagnosis?: readonly string[];
 }
 
 /**
@@ -24,7 +26,7 @@ export interface OutcomeOptions {
  */
 export function outcomeText(
   { result, trace }: Pick<JobReport, 'result' | 'trace'>,
-  { width, folder, maxFaultLines = MAX_FAULT_LINES }: OutcomeOptions,
+  { width, folder, maxFaultLines = MAX_FAULT_LINES, diagnosis = [] }: OutcomeOptions,
 ): string {
   if (isAsExpected(result)) return runLine(result, width);
   if (result.verdict === 'pass') return failureBlock(result, folder, width);
@@ -37,12 +39,12 @@ export function outcomeText(
   const causes = [...faults, ...droppedMessageLines(dropped)];
   if (causes.length <= maxFaultLines) {
     const timeline = [...causes, ...story].toSorted((a, b) => a.timeUs - b.timeUs);
-    return failureBlock({ ...result, story: timeline }, folder, width);
+    return failureBlock({ ...result, story: timeline }, folder, width, diagnosis);
   }
   const note =
     `${counted(faults.length, 'fault')} and ${counted(dropped.length, 'dropped message')} ` +
     'preceded the failure. Shrink the run to see which of them matter.';
-  return failureBlock(result, folder, width, note);
+  return failureBlock(result, folder, width, [...diagnosis, note]);
 }
 
 /** Returns one line per link and message type, at the time of the first drop. */

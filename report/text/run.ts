@@ -92,13 +92,13 @@ function tableLines(table: readonly TableRow[]): string[] {
  * Formats a run that did not end as expected: the reason, the failed check, and the commands to
  * investigate it.
  * @param folder the folder of the saved run; undefined if the run was not saved
- * @param note a sentence to print below the reason
+ * @param notes paragraphs to print below the reason
  */
 export function failureBlock(
   result: RunResult,
   folder: string | undefined,
   width: number = WIDTH,
-  note: string = '',
+  notes: readonly string[] = [],
 ): string {
   const { scenario, seed, verdict, event } = result;
   const wanted = result.expected === 'pass' ? '' : ` (expected: ${result.expected})`;
@@ -110,7 +110,7 @@ export function failureBlock(
   const lines = [
     title,
     ...reasonLines(result, width),
-    ...wrap(note, '   ', width),
+    ...notes.flatMap((note) => wrap(note, '   ', width)),
     ...bugLines(result.bug, '   '),
     ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
     pc.dim(`   ${at.padEnd(28)} digest ${result.digest || '-'}`),

@@ -331,7 +331,7 @@ const lockCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     layers: { makeLock: () => ({ acquire: () => never, release: async () => {} }) },
     check: END,
     class: 'liveness',
-    says: /1 operations are pending/,
+    says: /1 operation is pending/,
   },
   {
     broken: 'a release that never returns',

@@ -2,13 +2,13 @@ import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { VERSION } from '../../../harness/define/version.ts';
-import { outcomeText } from '../../../report/text/outcome.ts';
 import { counted } from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
+import { printOutcome } from '../../terminal/outcome.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from '../run/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
@@ -92,7 +92,7 @@ function printText(report: JobReport, lines: Iterable<string>): void {
   for (const line of lines) print(line);
   if (report.spans.length > 0) print(`\n${timelineText(report.spans, textWidth())}`);
   print('');
-  print(outcomeText(report, { width: textWidth() }));
+  printOutcome(report);
   for (const text of unmatchedTexts(report)) print(pc.yellow(text));
 }
 

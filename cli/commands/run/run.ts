@@ -5,10 +5,10 @@ import type { ExpectedFailure } from '../../../harness/files/regression-file.ts'
 import { isAsExpected, isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { outcomeText } from '../../../report/text/outcome.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from './metrics-view.ts';
 import { checkOutFolder, writeOutFolder } from './out-folder.ts';
@@ -65,7 +65,7 @@ async function runOnce(
     if (options.json === true) {
       printJson({ ...result, folder, ...(remarks.length === 0 ? {} : { remarks }) });
     } else {
-      print(outcomeText(report, { width: textWidth(), folder: isTraced ? folder : undefined }));
+      printOutcome(report, { folder: isTraced ? folder : undefined });
       if (isAsExpected(result)) print(`  saved in ${folder}`);
     }
     if (options.json !== true && report.spans.length > 0) {

@@ -4,13 +4,13 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { outcomeText } from '../../../report/text/outcome.ts';
 import { counted, runLine } from '../../../report/text/run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
+import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 import { regressionName, saveRegression } from './regressions.ts';
 import { Runs } from '../../runs.ts';
@@ -159,6 +159,6 @@ function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: Shri
     );
   }
   print('');
-  print(outcomeText(report, { width: textWidth(), folder, maxFaultLines: Infinity }));
+  printOutcome(report, { folder, maxFaultLines: Infinity });
   if (saved !== undefined) print(`   saved in ${saved}`);
 }

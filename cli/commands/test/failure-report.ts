@@ -162,14 +162,15 @@ export class FailureRecorder {
       throw error;
     }
     if (traced === undefined) return [];
-    const { broken, isChecked, remarks, rejected } = traced;
+    const { broken, isChecked, remarks, rejected, finding } = traced;
     const step = broken === undefined ? [] : describeWrongStep(broken, this.suite.module.name);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
-    const lines = [shortReason(outcome), ...step.slice(0, 2).map((line) => line.trim())];
+    const cause = broken === undefined ? (finding?.lines.slice(0, 1) ?? []) : step.slice(0, 2);
+    const lines = [shortReason(outcome), ...cause.map((line) => line.trim())];
     saveTrace(folder, { test, outcome, traced, lines, repro });
     const unbroken = isChecked ? ["None of Raft's invariants was violated."] : remarks;
     return [
-      ...(broken === undefined ? [rejected ?? [], unbroken].flat() : step),
+      ...(broken === undefined ? [rejected ?? [], finding?.lines ?? [], unbroken].flat() : step),
       `View: npx faultlab view ${quoted(folder)}`,
       ...(broken === undefined ? [] : [`Debug: ${repro} --debug --stop-at wrong-step`]),
     ];

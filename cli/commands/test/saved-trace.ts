@@ -37,7 +37,7 @@ const testFile = z.object({
   seed: z.string(),
   check: z.string(),
   reason: z.string(),
-  /** The event at which an invariant was first violated, or else the last event. */
+  /** The event that first broke an invariant or linearizability, or else the last event. */
   event: count,
   simMs: count,
   digest: z.string(),
@@ -66,7 +66,7 @@ export interface TracedFailure {
 
 export function saveTrace(folder: string, failure: TracedFailure): void {
   const { test, outcome, traced, lines, repro } = failure;
-  const { trace, broken, revealed, remarks } = traced;
+  const { trace, broken, revealed, remarks, finding } = traced;
   const { seed, digest = '' } = outcome;
   const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
   const content: z.input<typeof testFile> = {
@@ -76,7 +76,7 @@ export function saveTrace(folder: string, failure: TracedFailure): void {
     seed,
     check: broken?.rule ?? "the course's test passes",
     reason: lines.join('. '),
-    event: broken?.event ?? last?.event ?? 0,
+    event: broken?.event ?? finding?.event ?? last?.event ?? 0,
     simMs: outcome.virtualMs ?? Math.ceil((last?.timeUs ?? 0) / 1000),
     digest,
     repro,

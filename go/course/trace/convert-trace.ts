@@ -6,6 +6,7 @@ import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import { describeFrame } from '../stacks.ts';
 import { NetworkFaults } from './partitions.ts';
 import { describeChange } from './blame.ts';
+import type { ClerkOperation } from './history.ts';
 import { RaftChecks, type BrokenRule } from './raft-checks.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { RpcConverter } from './rpcs.ts';
@@ -26,18 +27,21 @@ export interface ConvertedTrace {
   readonly revealed: readonly Revealed[];
   /** The first invariant of Raft that the run violates. Undefined if it violates none. */
   readonly broken: BrokenRule | undefined;
+  /** The operations that the tester has recorded for its check of linearizability. */
+  readonly operations: readonly ClerkOperation[];
 }
 
 export function convertTrace(records: readonly RawRecord[], context: TraceContext): ConvertedTrace {
   const converter = new Converter(records, context);
   for (const record of records) converter.convert(record);
   const { trace, revealed } = converter.builder;
-  return { trace, revealed, broken: converter.checks.broken };
+  return { trace, revealed, broken: converter.checks.broken, operations: converter.operations };
 }
 
 class Converter {
   readonly builder: TraceBuilder;
   readonly checks: RaftChecks;
+  readonly operations: ClerkOperation[] = [];
   private readonly context: TraceContext;
   private readonly rpcs: RpcConverter;
   private readonly network: NetworkFaults;
@@ -72,6 +76,8 @@ class Converter {
     const resume = (label: string): void =>
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
+    else if (record.kind === 'operation')
+      this.operations.push({ record, rpc: rpcs.lastOf(record) });
     else if (record.kind === 'print') {
       const lines = record.text.split('\n').filter((line) => !/^(=== RUN|\s*$)/.test(line));
       if (lines.length > 0) resume('print');

@@ -13,6 +13,7 @@ import { makeWorkFolder } from '../node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../node-test-suite.ts';
 import type { TestOutcome } from '../test-output.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
+import { explainHistory, type HistoryFinding } from './history.ts';
 import { parseRawTrace, type RawRecord } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 
@@ -22,6 +23,8 @@ export interface TracedRun extends ConvertedTrace {
   readonly isChecked: boolean;
   /** The line that names the RPC or the applied message that has ended the run, if one has. */
   readonly rejected: string | undefined;
+  /** Why the history is not linearizable, if that is why the test has failed. */
+  readonly finding: HistoryFinding | undefined;
   /** Sentences that say what the trace or its checks leave out. */
   readonly remarks: readonly string[];
 }
@@ -73,8 +76,12 @@ export class RunTracer {
     // Without the snapshot's fields, a compacted log would look like one that has lost entries.
     const isReadable = inferred?.snapshot !== undefined || !hasSnapshots(settings.test, records);
     const fields = isReadable ? inferred : undefined;
+    const converted = convertTrace(records, { module: suite.module.name, fields, watch });
+    // A part of a history may lack the put that explains a get.
+    const isRejected = !isTruncated && outcome.reason?.includes('not linearizable') === true;
     return {
-      ...convertTrace(records, { module: suite.module.name, fields, watch }),
+      ...converted,
+      finding: isRejected ? explainHistory(converted.operations, suite.module.name) : undefined,
       isChecked: fields !== undefined && note === undefined && !isTruncated,
       rejected: describeRejected(records, outcome.reason ?? '', suite.module.name),
       remarks: [

@@ -56,6 +56,12 @@ const TESTER_EDITS: readonly Edit[] = [
   [/\bfor m := range applyCh \{/g, '$& faultlabTracer.Applied(applyCh, m);'],
 ];
 
+/** The edit of the log of operations that the tester checks for linearizability. */
+const HISTORY_EDIT: Edit = [
+  /\*OpLog\) Append\((\w+) porcupine\.Operation\) +\{/g,
+  '$& faultlabTracer.Operation($1.ClientId, $1.Call, $1.Return, $1.Input, $1.Output);',
+];
+
 /** The functions with which the tester creates a server. */
 const CONSTRUCTOR = /^(Make|MakeRSM|StartKVServer|StartServer|StartServerShardGrp)$/;
 
@@ -103,6 +109,7 @@ function traceFile(file: string, source: string, { raft }: LabModule): string {
   const role = roleOf(file);
   const isRaft = file.startsWith(`${raft}/`);
   if (role === 'solution') return withInsertions(source, solutionHooks(source, isRaft));
+  if (file === 'kvtest1/porcupine.go') return edited(source, [HISTORY_EDIT]);
   if (file !== 'labrpc/labrpc.go') {
     return isRaft || file.startsWith('tester1/') ? edited(source, TESTER_EDITS) : source;
   }

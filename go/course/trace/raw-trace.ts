@@ -1,5 +1,6 @@
 /** Parses the records that ../tracer/ writes among the output of a test. */
-import { isStudentFrame, shortFunctionName, type Frame } from '../stacks.ts';
+import { shortFunctionName } from '../../build/source-text.ts';
+import { isStudentFrame, type Frame } from '../stacks.ts';
 
 /** One execution of a statement of the student's code. */
 export interface RawSite {
@@ -29,6 +30,12 @@ export interface RawSnapshot {
   readonly checksum: number;
 }
 
+/** A get (`Op` is 0) or a put, as the course's model defines it. */
+interface RawKvOperation {
+  readonly input: { Op: number; Key: string; Value: string; Version: number };
+  readonly output: { Value: string; Version: number; Err: string };
+}
+
 /** The tester's name of a server: a number, or a string such as `server-100-0`. */
 type ServerName = string | number;
 
@@ -46,6 +53,7 @@ type Body =
   | { kind: 'save'; site: RawSite; snapshot: RawSnapshot | null }
   | { kind: 'apply'; value: Readonly<Record<string, unknown>>; site: RawSite | null }
   | { kind: 'fields'; held: string[]; changes: FieldChange[]; site: RawSite }
+  | ({ kind: 'operation'; client: number; callNs: number; returnNs: number } & RawKvOperation)
   | { kind: 'print'; size: number; text: string };
 
 /** One record of the tracer. */

@@ -9,6 +9,8 @@ export interface Rpc {
   /** The method without its service, for example `AppendEntries`. */
   readonly method: string;
   readonly args: unknown;
+  /** The calls that have led to the RPC, innermost first. */
+  readonly stack: readonly string[];
   reply?: unknown;
   to?: string;
   isReachable?: boolean;
@@ -38,7 +40,8 @@ export class RpcConverter {
       if (record.kind === 'call') {
         const method = record.method.slice(record.method.indexOf('.') + 1);
         const rpc = { caller: builder.actorOf(record), method, args: plain(record.value), n: 0 };
-        this.rpcs.set(record.call, { ...rpc, to: targets.get(record.end) ?? 'unknown' });
+        const to = targets.get(record.end) ?? 'unknown';
+        this.rpcs.set(record.call, { ...rpc, to, stack: record.stack });
       }
       const rpc = this.rpcs.get(record.call);
       if (rpc === undefined) continue;
@@ -46,6 +49,11 @@ export class RpcConverter {
       if (record.kind === 'handle') rpc.isHandled = true;
       if (record.kind === 'return') rpc.isAnswered = record.ok;
     }
+  }
+
+  /** Returns the RPC that the goroutine of a record has last made or handled. */
+  lastOf({ call }: RawRecord): Rpc | undefined {
+    return this.rpcs.get(call);
   }
 
   /** Returns the event that has led to a record: the last one of the RPC that it continues. */
@@ -71,12 +79,12 @@ export class RpcConverter {
     return rpc;
   }
 
-  private send(rpc: Rpc, { stack, cause }: RawRecord<'call'>): void {
+  private send(rpc: Rpc, { cause }: RawRecord<'call'>): void {
     const { builder } = this;
     const key = `${rpc.caller.node} ${rpc.to} ${rpc.method}`;
     rpc.n = this.counts.get(key) ?? 0;
     this.counts.set(key, rpc.n + 1);
-    const caller = studentFrames(stack, this.module).at(-1)?.function ?? 'goroutine';
+    const caller = studentFrames(rpc.stack, this.module).at(-1)?.function ?? 'goroutine';
     builder.resume(rpc.caller, caller, this.causeOf(rpc.caller, cause));
     rpc.callerEvent = builder.event;
     builder.note({ kind: 'send', ...requestOf(rpc) });

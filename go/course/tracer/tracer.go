@@ -186,3 +186,12 @@ func Applied(applyCh, message interface{}) {
 	}
 	emit("apply", "owner", server, "value", message, "site", siteOf(server, "<-"))
 }
+
+// Operation is called when the tester records a finished operation of a clerk. The tester's times
+// count from 1970, or from the start of the test.
+func Operation(client int, callNs, returnNs int64, input, output interface{}) {
+	if start := runtime.FaultlabStartNs(); callNs >= start {
+		callNs, returnNs = callNs-start, returnNs-start
+	}
+	emit("operation", "client", client, "callNs", callNs, "returnNs", returnNs, "input", input, "output", output)
+}

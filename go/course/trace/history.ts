@@ -1,0 +1,124 @@
+/**
+ * Explains the tester's verdict "history is not linearizable", by checking the operations that it
+ * has recorded with the same rules (2025 and later).
+ */
+import {
+  checkOperations,
+  describeCall,
+  HistoryError,
+  versionedKvLabModel,
+  type Operation,
+  type VersionedKvInput,
+  type VersionedKvOutput,
+  type VersionedPutOutput,
+} from '../../../porcupine-ts/index.ts';
+import { describeFrame } from '../stacks.ts';
+import { studentFrames, type RawRecord } from './raw-trace.ts';
+import type { Rpc } from './rpcs.ts';
+
+/** An operation in the tester's log, with the last RPC that its clerk made for it. */
+export interface ClerkOperation {
+  readonly record: RawRecord<'operation'>;
+  readonly rpc: Rpc | undefined;
+}
+
+/** Why a history is not linearizable. */
+export interface HistoryFinding {
+  readonly lines: readonly string[];
+  /** The event in which the operation that exposes the violation got its last reply. */
+  readonly event: number | undefined;
+}
+
+type KvOperation = Operation<VersionedKvInput, VersionedKvOutput>;
+
+const PUT_RESULTS: readonly string[] = ['OK', 'ErrVersion', 'ErrNoKey', 'ErrMaybe'];
+
+/** The number of operations, and of calls in the stack of each, that a finding shows. */
+const [MAX_OPERATIONS, MAX_FRAMES] = [3, 2];
+
+const MAYBE_RULE =
+  'The tester assumes that a put with ErrMaybe has taken effect if its version was current, ' +
+  'so a clerk must retry until a server replies with OK, ErrVersion or ErrNoKey.';
+
+/**
+ * Returns the contradiction in a history, and where the clerks got the results that it involves.
+ * Returns undefined if there is none.
+ * @param module the import path of the labs
+ */
+export function explainHistory(
+  operations: readonly ClerkOperation[],
+  module: string,
+): HistoryFinding | undefined {
+  const history = operations.map(toOperation);
+  const violation = forbiddenResult(history) ?? contradiction(history);
+  if (violation === undefined) return undefined;
+  const others = violation.operations.filter((index) => index !== violation.index);
+  const shown = [violation.index, ...others].slice(0, MAX_OPERATIONS).toSorted((a, b) => a - b);
+  const hasMaybe = shown.some((index) => history[index]!.output!.err === 'ErrMaybe');
+  return {
+    lines: [
+      `Contradiction: ${violation.reason}`,
+      ...shown.flatMap((index) => describeSource(history[index]!, operations[index]!.rpc, module)),
+      ...(hasMaybe ? [`  ${MAYBE_RULE}`] : []),
+    ],
+    event: operations[violation.index]!.rpc?.callerEvent,
+  };
+}
+
+interface Violation {
+  readonly reason: string;
+  readonly index: number;
+  readonly operations: readonly number[];
+}
+
+/** Finds a put that has returned an error which only servers may use, such as ErrWrongGroup. */
+function forbiddenResult(history: readonly KvOperation[]): Violation | undefined {
+  const index = history.findIndex(({ output }) => !PUT_RESULTS.includes(output!.err));
+  if (index === -1) return undefined;
+  const reason = `Put returned "${history[index]!.output!.err}" to the tester`;
+  return { reason, index, operations: [index] };
+}
+
+function contradiction(history: readonly KvOperation[]): Violation | undefined {
+  try {
+    return checkOperations(versionedKvLabModel, history).violation;
+  } catch (error) {
+    // An edited tester may record operations that the model does not define.
+    if (error instanceof HistoryError) return undefined;
+    throw error;
+  }
+}
+
+function toOperation({ record, rpc }: ClerkOperation): KvOperation {
+  const { client, callNs, returnNs, input, output } = record;
+  const common = {
+    clientId: rpc?.caller.node ?? client,
+    call: callNs,
+    return: returnNs,
+    metadata: { invokedUs: toWholeMs(callNs), completedUs: toWholeMs(returnNs) },
+  };
+  if (input.Op === 0) {
+    // The tester ignores the error of a get.
+    const result = { value: output.Value, version: output.Version, err: 'OK' } as const;
+    return { ...common, input: { op: 'get', key: input.Key }, output: result };
+  }
+  const put = { op: 'put', key: input.Key, value: input.Value, version: input.Version } as const;
+  return { ...common, input: put, output: { err: output.Err as VersionedPutOutput['err'] } };
+}
+
+/** Converts ns to µs, rounded to the precision with which the report prints times. */
+function toWholeMs(ns: number): number {
+  return Math.round(ns / 1e6) * 1000;
+}
+
+function describeSource(operation: KvOperation, rpc: Rpc | undefined, module: string): string[] {
+  const title = `  ${operation.clientId}: ${describeCall(versionedKvLabModel, operation)}`;
+  if (rpc === undefined) return [title];
+  const outcome = rpc.isAnswered === true ? `returned ${JSON.stringify(rpc.reply)}` : 'failed';
+  const frames = studentFrames(rpc.stack, module).slice(0, MAX_FRAMES).map(describeFrame);
+  return [
+    title,
+    `    Its last RPC, ${rpc.method} on ${rpc.to}, ${outcome} (event ${rpc.callerEvent})`,
+    ...(frames.length === 0 ? [] : [`    at ${frames.join(', called from ')}`]),
+  ];
+}

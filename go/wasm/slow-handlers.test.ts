@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { edited, hasGo, open, unlockedServer, withFiles } from '../testing/node-solutions.ts';
+import { diagnose } from './diagnosis.ts';
+
+const WAITS = `package kvsrv
+
+import "time"
+
+func (kv *KVServer) await() {
+	go func() { for { time.Sleep(time.Second) } }()
+	<-make(chan bool)
+}`;
+
+test.skipIf(!hasGo)('a run that does not finish names the line where a handler waits', async () => {
+  const put = 'if kv.at(args.Key).Version';
+  const waiting = edited(unlockedServer, 'kvsrv1/server.go', put, `kv.await(); ${put}`);
+  const target = await open(withFiles(waiting, { 'kvsrv1/await.go': WAITS }), 'kv/reliable-put');
+  const report = await target.run({ from: { seed: '1' }, isTraced: true });
+  expect(diagnose(report)[0]).toMatch(
+    /at kvsrv1\/await\.go:7: the handler of KVServer\.Put has been waiting for \d+ s in KVServer\.await \(chan receive\)$/,
+  );
+  const untraced = await target.run({ from: { seed: '1' }, isTraced: false });
+  expect(untraced.result.digest).toBe(report.result.digest);
+});
