@@ -117,8 +117,9 @@ export class ScenarioRunner {
     const rows = earlier.filter(({ lab }) => lab === test.lab);
     if (!test.isOfficial && rows.some(({ compileErrors }) => compileErrors !== undefined))
       return 'the lab does not compile';
+    const isUndecided = (row: GradeRow): boolean => row.isOfficial && row.verdict === 'unknown';
     return this.policy.whyPointless(test, [
-      ...rows.filter((row) => row.failed.length > 0),
+      ...rows.filter((row) => row.failed.length > 0 && !isUndecided(row)),
       ...alsoFailed.filter(({ lab }) => lab === test.lab),
     ]);
   }

@@ -123,7 +123,7 @@ func faultlabFindRunnable() (gp *g, inheritTime, tryWakeP bool) {
 		faketime = max(faketime+1, min(next, faultlab.deadlineNs))
 		faultlabCheckLimits()
 	}
-	faultlabAddWork(faultlabWorkPerSwitchNs)
+	faultlabAddWork(faultlabWorkPerSwitchNs, faultlabWorkPerSwitchNs)
 	faultlabCheckLimits()
 	return faultlabGiveTurn(faultlabPop())
 }
@@ -148,7 +148,7 @@ func faultlabCheckLimits() {
 	if faketime >= faultlab.deadlineNs {
 		faultlabStop("timeout")
 	}
-	if faultlabWork.totalNs > faultlabWork.maxNs {
+	if faultlabWork.spentNs > faultlabWork.maxNs {
 		faultlabStop("work")
 	}
 }

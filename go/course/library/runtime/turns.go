@@ -28,7 +28,7 @@ type faultlabFrame struct {
 	// From the root: the number of its runnable goroutines, which compete with the child's.
 	waiting uint64
 	// From a child: when it wants to run again, and the work that it has done in this turn.
-	wakeNs, workNs int64
+	wakeNs, workNs, spentNs int64
 }
 
 const faultlabFrameSize = int(unsafe.Sizeof(faultlabFrame{}))
@@ -48,10 +48,9 @@ var faultlabTurns struct {
 	// The root's children, as a linked list with the oldest one first.
 	children *FaultlabPeer
 	// The goroutine of a child that is waiting in FaultlabAwaitYield.
-	yielder        guintptr
-	sliceEndNs     int64
-	waitingInRoot  uint64
-	reportedWorkNs int64
+	yielder       guintptr
+	sliceEndNs    int64
+	waitingInRoot uint64
 	// True while this process waits for another one, which the watchdog must not count.
 	isWaiting bool
 }
@@ -125,7 +124,7 @@ func (peer *FaultlabPeer) Resume() (payload []byte, sleepNs int64, isAlive bool)
 		faultlabPrintTotals()
 		exit(1)
 	}
-	faultlabAddWork(frame.workNs)
+	faultlabAddWork(frame.workNs, frame.spentNs)
 	sleepNs = max(0, frame.wakeNs-faketime)
 	if frame.wakeNs == maxWhen {
 		sleepNs = -1
@@ -164,10 +163,11 @@ func FaultlabYieldToRoot() []byte {
 }
 
 func faultlabEndTurn(kind, wakeNs int64) {
-	turns := &faultlabTurns
-	workNs := faultlabWork.totalNs - turns.reportedWorkNs
-	turns.reportedWorkNs = faultlabWork.totalNs
-	turns.root.send(faultlabFrame{kind: kind, wakeNs: wakeNs, workNs: workNs})
+	work := &faultlabWork
+	frame := faultlabFrame{kind: kind, wakeNs: wakeNs, workNs: work.totalNs, spentNs: work.spentNs}
+	// The root keeps the totals.
+	work.totalNs, work.spentNs = 0, 0
+	faultlabTurns.root.send(frame)
 }
 
 func faultlabAwaitTurn() []byte {

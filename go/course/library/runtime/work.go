@@ -7,13 +7,18 @@ package runtime
 const (
 	faultlabWorkPerSwitchNs = 6_000
 	faultlabWorkPerByteNs   = 6
+	// Encoding is this many times cheaper here than with "go test", because of ../gob/cache.go.
+	faultlabEncodingSpeedup = 10
 
 	// A client pauses at most this long, so that even a short test performs many operations.
 	faultlabMaxPaceNs = 80_000_000
 )
 
 var faultlabWork struct {
-	totalNs, maxNs int64
+	// The CPU time that the run would take with "go test".
+	totalNs int64
+	// The CPU time that it takes here, and its limit.
+	spentNs, maxNs int64
 	// The virtual time at which the tester's clients may start their next operations.
 	resumeAtNs int64
 	// FaultlabPace pauses the tester's clients for this many ns of virtual time per ns of estimated
@@ -22,9 +27,10 @@ var faultlabWork struct {
 	hasPaced  bool
 }
 
-func faultlabAddWork(ns int64) {
+func faultlabAddWork(ns, spentNs int64) {
 	work := &faultlabWork
 	work.totalNs += ns
+	work.spentNs += spentNs
 	resumeAtNs := max(work.resumeAtNs, faketime) + ns*work.paceRatio
 	work.resumeAtNs = min(resumeAtNs, faketime+faultlabMaxPaceNs)
 }
@@ -32,7 +38,8 @@ func faultlabAddWork(ns int64) {
 // FaultlabEncoded is called for each gob message. Encoding dominates the CPU time of most
 // solutions, because they encode their whole log whenever they persist it.
 func FaultlabEncoded(bytes int) {
-	faultlabAddWork(int64(bytes) * faultlabWorkPerByteNs)
+	ns := int64(bytes) * faultlabWorkPerByteNs
+	faultlabAddWork(ns, ns/faultlabEncodingSpeedup)
 }
 
 // FaultlabPace is called by a client of the tester that sends requests in a loop until it is told
