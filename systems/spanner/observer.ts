@@ -116,7 +116,8 @@ export class SpannerObserver {
     return [...committed, ...this.returned.filter((position) => !reported.has(keyOf(position)))];
   }
 
-  private leaseEndOf(node: string): number {
+  /** Returns the time at which a replica's lease expires, in µs, or -1 if it holds none. */
+  leaseEndOf(node: string): number {
     return this.replicas.get(node)?.leaseEnd() ?? -1;
   }
 

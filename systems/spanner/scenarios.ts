@@ -165,6 +165,37 @@ export const scenarios: readonly SpannerScenario[] = [
     },
   },
   {
+    name: 'spanner/unseen-renewal',
+    description: 'a leader renews its lease, and is cut off before the others learn of the commit',
+    // The lease outlasts an election, so the next leader must wait for a renewal that is in its log
+    // but that it has not applied.
+    defaults: { groups: 1, leaseMs: 2000 },
+    atLeast: { operations: 100, 'renewals before a cut': 2 },
+    plan(stream) {
+      const random = stream('pauses');
+      const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 50 };
+      const writer = clientOf('writer', 40, () => withdrawal('k0', random.between(100, 400)));
+      return { clients: [writer, clientOf('reader', 200, () => read)] };
+    },
+    async run(t, cluster) {
+      const { observer } = cluster;
+      const { leaseMs } = t.params;
+      for (const id of ['first cut', 'second cut', 'third cut']) {
+        await t.sleep(leaseMs / 2);
+        const leader = observer.leaderOf('g0');
+        if (leader === undefined) continue;
+        const [end, deadline] = [observer.leaseEndOf(leader), t.world.now() + leaseMs];
+        while (observer.leaseEndOf(leader) === end && t.world.now() < deadline) await t.sleep(5);
+        if (observer.leaseEndOf(leader) > end) t.count('renewals before a cut');
+        const others = [...replicasOf(t.params), 'writer'].filter((node) => node !== leader);
+        t.world.begin({ id, kind: 'cut', between: [leader, others] });
+        await t.sleep(leaseMs);
+        t.world.lift(id);
+      }
+      await cluster.healAndFinish(t.world.now());
+    },
+  },
+  {
     name: 'spanner/takeovers',
     description: 'the groups are cut off from each other during a commit, and a leader crashes',
     defaults: { leaseMs: 200 },
