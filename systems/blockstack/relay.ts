@@ -1,6 +1,6 @@
 /** The dishonest relay, which stands between users and the miners and name nodes. */
 import type { Env } from '../../sim/index.ts';
-import type { Transaction } from '../bitcoin/contract.ts';
+import type { Block, Transaction } from '../bitcoin/contract.ts';
 import { nextLevel } from './chain-generator.ts';
 import {
   type Action,
@@ -38,7 +38,7 @@ function inventLevel(
   return levels[height]!;
 }
 
-/** The number of block intervals that the relay allows for its own preorder to be mined. */
+/** The number of block intervals after which the relay checks whether its preorder is mined. */
 const OUTRUN_BLOCKS = 8;
 
 /**
@@ -62,8 +62,13 @@ export function serveRelay(env: Env, observer: BlockstackObserver): void {
   ): Promise<void> => {
     const { name, salt } = registration;
     const commitment = observer.cryptography.commitmentOf(name, salt, env.id);
-    await submit(observer.transactionOf(env.id, { op: 'preorder', commitment }, consensus));
-    await env.sleep(OUTRUN_BLOCKS * observer.network.blockMs);
+    const { mined, blockMs, idOfTransaction } = observer.network;
+    const preorder = observer.transactionOf(env.id, { op: 'preorder', commitment }, consensus);
+    const hasPreorder = ({ transactions }: Block): boolean =>
+      transactions.some((one) => idOfTransaction(one) === idOfTransaction(preorder));
+    await submit(preorder);
+    do await env.sleep(OUTRUN_BLOCKS * blockMs);
+    while (![...mined.values()].some(hasPreorder));
     await submit(observer.transactionOf(env.id, registration, consensus));
     await submit(held);
   };

@@ -23,6 +23,13 @@ test.each([
   expect(history.find(({ client }) => client === 'c1')?.output).toEqual({ values });
 });
 
+test('replication continues past a write that was committed early before a restart', async () => {
+  // In this run ap0 commits write 9 of us0 before write 8, restarts, and then acknowledges both.
+  const chaos: Scenario = cops.scenarios.find(({ name }) => name === 'cops/chaos')!;
+
+  expect((await runScenario(chaos, 352)).result.verdict).toBe('pass');
+});
+
 test.each([
   [{ datacenters: 1 }, 'needs 2 or 3 datacenters'],
   [{ datacenters: 4 }, 'needs 2 or 3 datacenters'],

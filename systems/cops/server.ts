@@ -210,6 +210,9 @@ export class CopsServer {
       const link = this.links.get(this.servers[version % SERVER_NUMBERS]!)!;
       link.committedEarly.add(write.sn);
       while (link.committedEarly.delete(link.committedUpTo + 1)) link.committedUpTo++;
+      // The peer does not resend acknowledged writes, such as one that was committed early before a
+      // restart. The receiver must not wait for them.
+      link.receiver.delivered = Math.max(link.receiver.delivered, link.committedUpTo);
     } else {
       this.puts = write.sn;
       this.lastPuts.set(put.client, { number: put.number, version });
@@ -228,10 +231,7 @@ export class CopsServer {
     for (let saved; (saved = disk.read(`commit-${this.records}`)) !== undefined; this.records++) {
       this.apply(JSON.parse(String(saved)) as CommitRecord);
     }
-    for (const { stream, receiver, committedUpTo } of this.links.values()) {
-      receiver.delivered = committedUpTo;
-      stream.open(0);
-    }
+    for (const { stream } of this.links.values()) stream.open(0);
   }
 
   private announce(): Announcement {
