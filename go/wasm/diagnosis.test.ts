@@ -48,6 +48,15 @@ test('shows the causal chain and the other server that a violation names', () =>
   ]);
 });
 
+test('points to an erased snapshot only if the server later needs it', () => {
+  const erased: Step = ['s0', 'at raft.go:89: saved an empty snapshot'];
+  const sent: Step = ['s0', 's1 Raft.InstallSnapshot {Data:0} replied {} (called at rpc.go:4)'];
+  const advice = /raft\.go:89: saved an empty snapshot; every Save must/;
+  const result = { check: 'data is intact' };
+  expect(diagnoseSteps([erased, sent], result).join('\n')).toMatch(advice);
+  expect(diagnoseSteps([erased], result).join('\n')).not.toMatch(advice);
+});
+
 test('points to a failed Decode and to the restart of the group that gave a wrong reply', () => {
   const steps: Step[] = [
     ['g2.s0', STARTS_FROM_SNAPSHOT],

@@ -284,7 +284,7 @@ function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[])
   // Solutions commonly decode an empty snapshot at the first start, and ignore the error.
   const decode = lines.findLast(({ text }) => /^at \S+: Decode failed: (?!EOF$)/.test(text));
   const emptied = lines.find(({ text }) => /^at \S+: saved an empty snapshot$/.test(text));
-  const isAboutSnapshots = /snapshot/i.test(reason) || lines.some(isRestartedLater(emptied));
+  const isAboutSnapshots = /snapshot/i.test(reason) || lines.some(needsSnapshotAfter(emptied));
   return [
     ...(decode === undefined
       ? []
@@ -295,9 +295,12 @@ function persistenceProblems({ reason = '' }: RunResult, lines: readonly Line[])
   ];
 }
 
-function isRestartedLater(save: Line | undefined): (line: Line) => boolean {
+/** Matches the lines in which the server of a save later restarts, or sends its snapshot. */
+function needsSnapshotAfter(save: Line | undefined): (line: Line) => boolean {
   return ({ node, event, text }) =>
-    node === save?.node && event > save.event && text === PROCESS_STARTED;
+    node === save?.node &&
+    event > save.event &&
+    (text === PROCESS_STARTED || CALL.exec(text)?.[2]?.endsWith('.InstallSnapshot') === true);
 }
 
 /**

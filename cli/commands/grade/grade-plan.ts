@@ -228,11 +228,16 @@ function numberingNote(
 function renamedPackageNotes({ file }: GradeJob, modules: readonly LabModule[]): string[] {
   // If the user has named one package of a module, do not report other packages as left out.
   if (modules.some(({ root }) => realpathSync(file).startsWith(root + sep))) return [];
-  return findRenamedPackages(file).map(
-    ({ folder, name }) =>
-      `Not graded: ${folder}. It contains package ${name}, which Faultlab finds only in a ` +
-      'folder that is named as in the course, next to labrpc.',
-  );
+  // A stray file above a module does not make that folder a package of the labs.
+  const holdsModule = (folder: string): boolean =>
+    modules.some(({ root }) => root.startsWith(realpathSync(folder) + sep));
+  return findRenamedPackages(file)
+    .filter(({ folder }) => !holdsModule(folder))
+    .map(
+      ({ folder, name }) =>
+        `Not graded: ${folder}. It contains package ${name}, which Faultlab finds only in a ` +
+        'folder that is named as in the course, next to labrpc.',
+    );
 }
 
 function unstartedNote({ labs }: GradeJob, copies: readonly LabCopy[]): string[] {

@@ -27,6 +27,8 @@ export const lostReply: ScriptedTest = {
     const gid = addGroup(run);
     const moving = (await movesTo(run, ctrler, gid)).map(({ shard }) => shard);
     const key = keys.find((each) => moving.includes(shardOf(each, cluster.shards)))!;
+    const ownerOf = async (): Promise<Gid | undefined> =>
+      (await ctrler.query()).shards[shardOf(key, cluster.shards)];
 
     /**
      * Does a put, drops its reply and moves the shard. The clerk must then return OK or ErrMaybe.
@@ -34,11 +36,16 @@ export const lostReply: ScriptedTest = {
     const loseReply = async (put: Put, move: () => Promise<unknown>): Promise<void> => {
       const { client, by, value, version } = put;
       const { ids: from } = cluster.group(by);
-      t.world.begin({ id: `replies to ${client.id} lost`, kind: 'cut', from, to: client.id });
+      const id = `replies to ${client.id} lost`;
+      t.world.begin({ id, kind: 'cut', from, to: client.id });
       const work = client.put(key, value, version);
       while ((await reader.get(key)).version === version) await t.sleep(1);
       await move();
-      await t.expectDone('a clerk finds a shard after it has moved', FIND_MS, work, () => ({
+      const isDone = await t.inTime(FIND_MS, work);
+      // Until 2024 the student's controller chooses which shards move, and may keep this one.
+      const isKept = !isDone && (await ownerOf()) === by;
+      if (isKept) t.world.lift(id);
+      t.expectInTime('a clerk finds a shard after it has moved', isDone || isKept, () => ({
         kind: `the put of ${key} has no answer ${FIND_MS} ms after its shard has moved`,
         message:
           `the put of ${key} was still pending ${FIND_MS} ms after its shard moved to ` +
