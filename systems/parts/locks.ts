@@ -96,7 +96,7 @@ export class LockTable {
       const next = claims.find(
         (claim, i) =>
           claim.granted !== undefined &&
-          !claims.slice(0, i).some((other) => conflict(other, claim)),
+          claims.findIndex((other) => other === claim || conflict(other, claim)) === i,
       );
       if (next === undefined) return;
       const { granted } = next;
