@@ -11,7 +11,7 @@ import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
-import { print, printJson, textWidth } from '../../terminal/output.ts';
+import { print, printJson } from '../../terminal/output.ts';
 import { regressionName, saveRegression } from './regressions.ts';
 import { Runs } from '../../runs.ts';
 import { selectedSeeds } from '../../options/seeds.ts';
