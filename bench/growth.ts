@@ -63,7 +63,8 @@ export async function measureSize(
   factor: number,
 ): Promise<{ usPerEvent: number; peakMb: number }> {
   const workload = cases[name]!;
-  while (userCpuNs() < WARM_UP_NS) await workload(1);
+  const loadedNs = userCpuNs();
+  while (userCpuNs() - loadedNs < WARM_UP_NS) await workload(1);
   const startNs = userCpuNs();
   const events = await workload(factor);
   return { usPerEvent: (userCpuNs() - startNs) / 1000 / events, peakMb: peakMb() };
