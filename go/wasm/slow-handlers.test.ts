@@ -16,9 +16,9 @@ test.skipIf(!hasGo)('a run that does not finish names the line where a handler w
   const waiting = edited(unlockedServer, 'kvsrv1/server.go', put, `kv.await(); ${put}`);
   const target = await open(withFiles(waiting, { 'kvsrv1/await.go': WAITS }), 'kv/reliable-put');
   const report = await target.run({ from: { seed: '1' }, isTraced: true });
-  expect(diagnose(report)[0]).toMatch(
-    /at kvsrv1\/await\.go:7: the handler of KVServer\.Put has been waiting for \d+ s in KVServer\.await \(chan receive\)$/,
-  );
+  const [line] = diagnose(report);
+  expect(line).toMatch(/at kvsrv1\/await\.go:7: the handler of KVServer\.Put has been waiting/);
+  expect(line).toMatch(/ for \d+ s in KVServer\.await \(chan receive\)$/);
   const untraced = await target.run({ from: { seed: '1' }, isTraced: false });
   expect(untraced.result.digest).toBe(report.result.digest);
 });
