@@ -77,7 +77,7 @@ export class RunTracer {
     const isReadable = inferred?.snapshot !== undefined || !hasSnapshots(settings.test, records);
     const fields = isReadable ? inferred : undefined;
     const converted = convertTrace(records, { module: suite.module.name, fields, watch });
-    // A part of a history may lack the put that explains a get.
+    // A truncated trace may lack the put that explains a get, so its history is not checked.
     const isRejected = !isTruncated && outcome.reason?.includes('not linearizable') === true;
     return {
       ...converted,

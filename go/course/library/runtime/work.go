@@ -7,7 +7,7 @@ package runtime
 const (
 	faultlabWorkPerSwitchNs = 6_000
 	faultlabWorkPerByteNs   = 6
-	// Encoding is this many times cheaper here than with "go test", because of ../gob/cache.go.
+	// An estimate of how many times cheaper ../gob/cache.go makes the encoding of a long log.
 	faultlabEncodingSpeedup = 10
 
 	// A client pauses at most this long, so that even a short test performs many operations.
