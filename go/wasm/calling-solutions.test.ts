@@ -69,6 +69,34 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
     expect(simMs).toBeGreaterThan(8000);
   });
 
+  describe("follows the shards that an older edition's controller chooses", () => {
+    /** Returns a solution whose second group gets the shards for which `condition` holds. */
+    const moving = (condition: string): string => {
+      const choice = 'next.Shards[shard] = gid\n';
+      const rule = `if next.Shards[shard] = 1; ${condition} { next.Shards[shard] = last }\n`;
+      const last = 'last := len(next.Groups)\n';
+      return edited(labsOf2024, 'shardctrler/ctrler.go', choice, last + rule);
+    };
+    const STAYED = 'puts whose shard did not move';
+
+    test('whichever they are', async () => {
+      const { check, activity } = await run(moving('shard == 0'), 'shardkv/lost-reply');
+      // The stub servers do not detect duplicates, so the new owner applies the put again.
+      expect(check).toBe('a put moves with its shard');
+      expect(activity[STAYED]).toBeUndefined();
+    });
+
+    test('and says so if the second join moves another shard', async () => {
+      const { activity } = await run(moving('shard == next.Num'), 'shardkv/lost-reply');
+      expect(activity[STAYED]).toBe(1);
+    });
+
+    test('and reports a join that moves none', async () => {
+      const { check } = await run(moving('false'), 'shardkv/lost-reply');
+      expect(check).toBe('a group that joins is given shards');
+    });
+  });
+
   test('names the call of a sharded clerk that never asks for a new configuration', async () => {
     const query = 'for {\n\t\tconfig, reply := ck.ctrlers.Query(-1), Reply{}';
     const once =

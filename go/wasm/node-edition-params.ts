@@ -33,8 +33,9 @@ export function coordinatorAddress({ root }: Pick<LabModule, 'root'>): string {
 }
 
 /** Returns the constant `NShards` of lab 5, or undefined if it is not a plain number. */
-export function shardCount({ root }: LabModule): number | undefined {
-  const sources = readPackage(root, 'shardkv1/shardcfg').map(maskCommentsAndLiterals);
+export function shardCount({ root, edition }: LabModule): number | undefined {
+  const folders = edition < 2025 ? ['shardctrler', 'shardmaster'] : ['shardkv1/shardcfg'];
+  const sources = folders.flatMap((each) => readPackage(root, each)).map(maskCommentsAndLiterals);
   const count = /\bNShards(?: +\w+)? *= *(\d+)\s*$/m.exec(sources.join('\n'))?.[1];
   return count === undefined ? undefined : Number(count);
 }

@@ -89,13 +89,13 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       makeShardClerk: shardClerk,
     };
   },
-  'lab5-2024': (program) => {
+  'lab5-2024': (program, module) => {
     const { store, ctrler, shardClerk } = clientsOf(program.start, true);
     return {
       makeRaft: embeddedRaft,
       makeReplicatedKvServer: replicatedKvServerOf(program, 'store'),
       makeReplicatedKvClerk: store,
-      makeShardGroup: fetchingGroupOf(program),
+      makeShardGroup: Object.assign(fetchingGroupOf(program), { shards: shardCount(module) }),
       makeGroupClerk: silentClerk,
       makeShardCtrler: Object.assign(ctrler, { choosesOwners: true }),
       makeShardClerk: shardClerk,

@@ -87,6 +87,7 @@ export const hints: readonly Hint[] = [
       'the configuration has the groups that the change requested',
       'the first configuration is the one that was given',
       'the joining group is in the current configuration',
+      'a group that joins is given shards',
       'a change that another controller has finished is reported as successful',
       'a change succeeds if no other controller competes with it',
     ],

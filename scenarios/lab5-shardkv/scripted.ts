@@ -386,14 +386,24 @@ export async function tryJoinAndLeave(
   await t.sleep(BETWEEN_MS);
 }
 
-/** Returns the shard moves that would result if group `gid` joined now. */
+/**
+ * Returns the shard moves that would result if group `gid` joined now. If the controller chooses
+ * the owners, the group joins and leaves once to find out.
+ */
 export async function movesTo(
-  { cluster }: ScriptRun,
+  { t, cluster }: ScriptRun,
   ctrler: ScriptedCtrler,
   gid: Gid,
 ): Promise<Move[]> {
   const now = await ctrler.query();
-  return movesBetween(now, joined(now, cluster.serversOf(gid)));
+  if (!cluster.choosesOwners) return movesBetween(now, joined(now, cluster.serversOf(gid)));
+  const moves = movesBetween(now, await ctrler.join(gid));
+  t.expect('a group that joins is given shards', moves.length > 0, () => ({
+    kind: `group ${gid} has no shard after it has joined`,
+    message: `group ${gid} joined, but the controller gave it none of the shards`,
+  }));
+  await ctrler.leave(gid);
+  return moves;
 }
 
 /** Starts one more group and returns its gid. */

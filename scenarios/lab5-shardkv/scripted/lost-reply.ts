@@ -42,9 +42,13 @@ export const lostReply: ScriptedTest = {
       while ((await reader.get(key)).version === version) await t.sleep(1);
       await move();
       const isDone = await t.inTime(FIND_MS, work);
-      // Until 2024 the student's controller chooses which shards move, and may keep this one.
+      // Until 2024 the student's controller chooses which shards move. It may choose other ones
+      // than it did for `movesTo`.
       const isKept = !isDone && (await ownerOf()) === by;
-      if (isKept) t.world.lift(id);
+      if (isKept) {
+        t.count('puts whose shard did not move');
+        t.world.lift(id);
+      }
       t.expectInTime('a clerk finds a shard after it has moved', isDone || isKept, () => ({
         kind: `the put of ${key} has no answer ${FIND_MS} ms after its shard has moved`,
         message:
