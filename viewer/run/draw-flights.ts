@@ -21,6 +21,10 @@ const MAX_MESSAGES = 2500;
 const MAX_UNUSUAL = 600;
 /** If more messages than this are visible, their arrowheads are omitted. */
 const MAX_HEADS = 500;
+/** If more messages than this are visible, their lines are hairlines. */
+const MAX_WIDE = 250;
+/** The width of a hairline, in device pixels. Browsers draw lines up to 1 pixel much faster. */
+const HAIRLINE = 0.99;
 /** The minimum horizontal length of the line that shows a lost message, in px. */
 const STUB_PX = 10;
 /** The fraction of the distance to the receiver that the short line of a lost message covers. */
@@ -132,10 +136,14 @@ function drawGroup(
   const colour = isBad ? palette.bad : hueOfType(diagram, type);
   const arrows = members.map((i) => arrowOf(diagram, i)).filter((arrow) => arrow !== undefined);
   context.strokeStyle = colour;
-  context.lineWidth = conflicting === 1 ? 2.2 : fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
-  const plain = crowd > 700 ? 0.3 : crowd > 250 ? 0.5 : reply === 1 ? 0.6 : 0.9;
+  const width = conflicting === 1 ? 2.2 : fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
+  const plain = crowd > 700 ? 0.3 : crowd > MAX_WIDE ? 0.5 : reply === 1 ? 0.6 : 0.9;
   const isUsual = fate === DELIVERED || fate === DELAYED || fate === DUPLICATED;
-  context.globalAlpha = apart === 1 ? 0.1 : isUsual ? plain : 0.95;
+  const alpha = apart === 1 ? 0.1 : isUsual ? plain : 0.95;
+  const isThin = crowd > MAX_WIDE && conflicting === 0;
+  context.lineWidth = isThin ? Math.min(width, HAIRLINE / context.getTransform().a) : width;
+  // A line that was made thinner is more opaque, so that it looks as strong.
+  context.globalAlpha = Math.min(1, (alpha * width) / context.lineWidth);
   context.setLineDash([...(DASHES[fate] ?? [])]);
   context.beginPath();
   for (const { x, y, toX, toY } of arrows) {
@@ -144,6 +152,7 @@ function drawGroup(
   }
   context.stroke();
   context.setLineDash([]);
+  context.globalAlpha = alpha;
   if (fate === LOST && arrows.length < 1500) {
     for (const { toX, toY } of arrows) cross(context, toX, toY, 3, colour);
   } else if (hasHeads) heads(context, arrows, colour);
