@@ -59,6 +59,28 @@ describe.skipIf(!hasGo)('calling a Go solution', { timeout: 300_000 }, () => {
     expect(await run(module, 'kvraft/basic')).toMatchObject({ check: 'Put replaces the value' });
   });
 
+  test('keeps a condition that the student has added to Save', async () => {
+    const saves = `
+      persister.Save([]byte("a"), []byte("snapshot"))
+      persister.Save([]byte("b"), nil)
+      if !persister.saved.Holds([]byte("b"), []byte("snapshot")) { panic("not kept") }
+      persister.Save(nil, []byte{})
+      return &Raft{me}`;
+    const module = withFiles(edited(labsOf2024, 'raft/raft.go', 'return &Raft{me}', saves), {
+      'raft/persister.go': `package raft
+func clone(data []byte) []byte { return append([]byte{}, data...) }
+func (ps *Persister) Save(state, snapshot []byte) {
+	ps.raftstate = clone(state)
+	if snapshot != nil {
+		ps.snapshot = clone(snapshot)
+	}
+}
+`,
+    });
+    const { verdict, reason } = await run(module, 'raft/initial-election');
+    expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+  });
+
   test('gives a group of an older edition more than 2 s to fetch its shards', async () => {
     const poll = 'kv.config = next\n\t\ttime.Sleep(';
     const slow = edited(labsOf2024, 'shardkv/server.go', `${poll}20`, `${poll}8000`);
@@ -138,7 +160,15 @@ test.each([
   ['var n int', 'ck.n++', []],
 ])('detects id counters in %j used as %j', (declaration, use, expected) => {
   const source = `${declaration}\nfunc MakeClerk() {\n\t${use}\n}\n`;
-  expect(idCountersIn(source).map(({ name, type }) => `${name} ${type}`)).toEqual(expected);
+  expect(idCountersIn(source, 2026).map(({ name, type }) => `${name} ${type}`)).toEqual(expected);
+});
+
+test('a counter in Submit gives unique ids only while the servers share a process', () => {
+  const source =
+    'var n uint64 = 0\nfunc next() uint64 {\n\treturn atomic.AddUint64(&n, 1)\n}\n' +
+    'func (rsm *RSM) Submit(req any) {\n\tid := next()\n}\n';
+  expect(idCountersIn(source, 2025)).toEqual([{ name: 'n', type: 'uint64' }]);
+  expect(idCountersIn(source, 2026)).toEqual([]);
 });
 
 test('a change counts as rejected only if another configuration has its number', () => {

@@ -1,13 +1,14 @@
 /**
- * In the course's tests all clerks share one process, so a package-level counter gives them unique
- * ids. In the simulator each client is a process, and every clerk would get the same id. To accept
- * such solutions, each process starts these counters at a random value.
+ * In the course's tests all clerks share one process, and until 2025 the servers do too. A
+ * package-level counter then gives them unique ids. In the simulator each node is a process, and
+ * the ids would collide. To accept such solutions, each process starts these counters at a random
+ * value.
  */
 import path from 'node:path';
 import type { LabModule } from '../build/node-module.ts';
 import { readPackage } from '../build/node-sources.ts';
 
-/** A package-level variable from which clerks or locks take their ids. */
+/** A package-level variable from which clerks, locks or submitted operations take their ids. */
 export interface IdCounter {
   /** The package's folder, relative to the root of the labs. */
   readonly folder: string;
@@ -19,6 +20,8 @@ export interface IdCounter {
 
 const INTEGER = String.raw`u?int(?:32|64)?|atomic\.(?:Int|Uint)(?:32|64)`;
 
+const CLIENT_MAKERS = ['MakeClerk', 'MakeLock', 'MakeShardCtrler'];
+
 const END = String.raw`\s*(?:$|//)`;
 
 /** Matches the declarations `name type`, `name = 0` and `name = type(0)`. */
@@ -26,18 +29,18 @@ const VARIABLE = new RegExp(
   String.raw`^\s*(\w+)(?:\s+(${INTEGER})(?:\s*=|${END})|\s*=\s*(?:(${INTEGER})\()?-?\d+\)?${END})`,
 );
 
-/** Returns the id counters in the packages that define a clerk, a lock or a controller. */
-export function findIdCounters({ root, started }: LabModule): IdCounter[] {
+/** Returns the id counters in the packages that the student has worked on. */
+export function findIdCounters({ root, started, edition }: LabModule): IdCounter[] {
   return started.flatMap((folder) => {
     const source = readPackage(root, folder).join('\n');
     const packageName = /^\uFEFF?package (\w+)/m.exec(source)?.[1] ?? '';
-    return idCountersIn(source).map((counter) => ({ ...counter, folder, packageName }));
+    return idCountersIn(source, edition).map((counter) => ({ ...counter, folder, packageName }));
   });
 }
 
-/** Returns the variables of a package that are used only to number its clerks or locks. */
-export function idCountersIn(source: string): Pick<IdCounter, 'name' | 'type'>[] {
-  const constructors = withCallees(source, /^Make(Clerk|Lock|ShardCtrler)$/);
+/** Returns the variables of a package that are used only to number clerks, locks or operations. */
+export function idCountersIn(source: string, edition: number): Pick<IdCounter, 'name' | 'type'>[] {
+  const users = withCallees(source, [...CLIENT_MAKERS, ...(edition <= 2025 ? ['Submit'] : [])]);
   const declarations = [...source.matchAll(/^var (?:\(([^]*?)^\)|(.*))/gm)].flatMap(
     ([, block, line]) => (block ?? line!).split(/\r?\n/),
   );
@@ -49,15 +52,15 @@ export function idCountersIn(source: string): Pick<IdCounter, 'name' | 'type'>[]
     // Leave a variable alone if it is also compared, decremented or used as an index. It is then
     // not just an ID, and must start at its declared value.
     const otherUse = String.raw`\[${use}|${use}\s*(--|-=|[<>]|[=!]=)|[<>]=?\s*${use}`;
-    const isId = new RegExp(increment).test(constructors) && !new RegExp(otherUse).test(source);
+    const isId = new RegExp(increment).test(users) && !new RegExp(otherUse).test(source);
     return isId ? [{ name, type: declared ?? converted ?? 'int' }] : [];
   });
 }
 
-/** Returns the source of the functions whose names match, and of those that they call directly. */
-function withCallees(source: string, names: RegExp): string {
-  const functions = [...source.matchAll(/^func (\w+)\((?:.*\}\r?$|[^]*?^\})/gm)];
-  const callers = functions.filter(([, name]) => names.test(name!)).map(([text]) => text);
+/** Returns the source of the named functions or methods, and of those that they call directly. */
+function withCallees(source: string, names: readonly string[]): string {
+  const functions = [...source.matchAll(/^func (?:\([^)]*\) )?(\w+)\((?:.*\}\r?$|[^]*?^\})/gm)];
+  const callers = functions.filter(([, name]) => names.includes(name!)).map(([text]) => text);
   const callees = functions.filter(([, name]) => callers.some((text) => text.includes(`${name}(`)));
   return callees.map(([text]) => text).join('\n');
 }
@@ -84,7 +87,7 @@ func init() { ${statement} }
 export function describeIdCounter({ folder, name }: IdCounter): string {
   return (
     `${folder} takes IDs from the package-level counter ${name}. They are unique in the course's ` +
-    'tests, where all clients share a process, but would collide between real clients. Faultlab ' +
+    'tests, where the nodes share a process, but would collide between real machines. Faultlab ' +
     'starts the counter at a random value in each process.'
   );
 }

@@ -11,7 +11,7 @@ import { instrument } from './instrument.ts';
 import { filesOf, sourcesOf, type LabModule } from '../build/node-module.ts';
 import { withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { goFilesIn, readPackage } from '../build/node-sources.ts';
-import { maskCommentsAndLiterals } from '../build/source-text.ts';
+import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
 
 /** The course's packages that are replaced completely by Faultlab's versions in go/shims. */
 const REPLACED_PACKAGES = ['labrpc', 'labgob', 'tester1', 'kvtest1'];
@@ -108,8 +108,11 @@ function readShims(module: LabModule): Map<string, string> {
     const source = adaptShim(module, readFileSync(path.join(shimFolder, entry), 'utf8'));
     if (file === PERSISTER_SHIM) {
       const hidden = source.replace('faultlabHidesFields = false', 'faultlabHidesFields = true');
-      shims.set('tester1/persister.go', hidden.replace(/^package raft/m, 'package tester'));
-      if (module.raft === 'raft') shims.set(file, adaptPersister(module, source));
+      const tester = hidden.replace(/^package raft/m, 'package tester');
+      shims.set('tester1/persister.go', withoutChangedSaves(module, 'tester1', tester));
+      if (module.raft === 'raft') {
+        shims.set(file, withoutChangedSaves(module, 'raft', adaptPersister(module, source)));
+      }
     } else if (EXTENDED_PACKAGES.includes(folder)) {
       if (module.raft === 'raft') shims.set(file, source);
     } else shims.set(REPLACED_PACKAGES.includes(folder) ? file : `faultlab/${file}`, source);
@@ -149,4 +152,19 @@ function adaptPersister({ root, edition }: LabModule, source: string): string {
     'faultlabEmptyIsNil = false',
     `faultlabEmptyIsNil = ${edition === 2020}`,
   );
+}
+
+/**
+ * Removes the methods that save from Faultlab's `Persister` if the student has given them a
+ * condition, such as keeping the snapshot when the argument is nil. The course's methods have none.
+ * The build then borrows the student's methods (borrower.ts).
+ */
+function withoutChangedSaves({ root }: LabModule, folder: string, shim: string): string {
+  const file = path.join(root, folder, 'persister.go');
+  if (!existsSync(file)) return shim;
+  const source = maskCommentsAndLiterals(readFileSync(file, 'utf8'));
+  const changed = functionsIn(source).filter(
+    ({ name, start, end }) => name.startsWith('Save') && /\bif\b/.test(source.slice(start, end)),
+  );
+  return removeDeclarations(shim, new Set(changed.map(({ name }) => `Persister.${name}`)));
 }

@@ -32,6 +32,8 @@ export function outcomeText(
   if (result.verdict === 'pass') return failureBlock(result, folder, width);
   const { event: lastEvent = Infinity, story = [] } = result;
   const records = [...Trace.from(trace)].filter(({ event }) => event <= lastEvent);
+  // The failure block already shows the result's note, which a diagnosis may quote.
+  const remarks = diagnosis.filter((line) => line !== result.note);
   const faults = faultSpans(records).map(({ id, text, fromUs }): StoryLine => {
     return { timeUs: fromUs, who: 'fault', text: `${text} (${id})` };
   });
@@ -39,12 +41,12 @@ export function outcomeText(
   const causes = [...faults, ...droppedMessageLines(dropped)];
   if (causes.length <= maxFaultLines) {
     const timeline = [...causes, ...story].toSorted((a, b) => a.timeUs - b.timeUs);
-    return failureBlock({ ...result, story: timeline }, folder, width, diagnosis);
+    return failureBlock({ ...result, story: timeline }, folder, width, remarks);
   }
   const note =
     `${counted(faults.length, 'fault')} and ${counted(dropped.length, 'dropped message')} ` +
     'preceded the failure. Shrink the run to see which of them matter.';
-  return failureBlock(result, folder, width, [...diagnosis, note]);
+  return failureBlock(result, folder, width, [...remarks, note]);
 }
 
 /** Returns one line per link and message type, at the time of the first drop. */

@@ -40,6 +40,10 @@ interface RunningMachine {
  */
 const EARLY_SNAPSHOT_DIVISOR = 4;
 
+function isSnapshotDue({ persister, maxRaftState }: RsmHost): boolean {
+  return maxRaftState >= 0 && persister.stateSize() * EARLY_SNAPSHOT_DIVISOR >= maxRaftState;
+}
+
 /** Checks that all replicas apply the same request and return the same result at each index. */
 export class StateMachineJudge {
   private readonly t: Judge;
@@ -116,6 +120,9 @@ export class StateMachineJudge {
     life: { readonly isUp: boolean },
   ): StateMachine {
     let last = 0;
+    // Each request that is applied while Raft's state is large justifies one snapshot. That
+    // snapshot may be taken by another task, after an earlier one has trimmed the log.
+    let justified = 0;
     const present: RunningMachine = { machine, last: 0 };
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
@@ -129,6 +136,7 @@ export class StateMachineJudge {
           message: `${node} applied index ${index} after index ${last}; indices must increase`,
         }));
         last = index;
+        if (isSnapshotDue(host)) justified++;
         this.catchUp(node, present, index);
         present.last = index;
         const answer = carryOut(checked, node, index, request);
@@ -148,7 +156,11 @@ export class StateMachineJudge {
         this.compare(node, index, request, answer);
         return answer;
       },
-      snapshot: () => this.checkedSnapshot(node, host, machine, last),
+      snapshot: () => {
+        if (justified > 0) justified--;
+        else this.expectSnapshotDue(node, host);
+        return this.checkedSnapshot(node, machine, last);
+      },
       restore: (snapshot) => {
         present.last = undefined;
         machine.restore(snapshot);
@@ -162,24 +174,19 @@ export class StateMachineJudge {
     };
   }
 
-  /**
-   * Takes a snapshot after index `last`. Checks that Raft's state is large enough to justify a
-   * snapshot, and that the snapshot is a string.
-   */
-  private checkedSnapshot(
-    node: string,
-    { persister, maxRaftState }: RsmHost,
-    machine: StateMachine,
-    last: number,
-  ): string {
+  private expectSnapshotDue(node: string, host: RsmHost): void {
+    const { persister, maxRaftState } = host;
     const size = persister.stateSize();
-    const isTime = maxRaftState >= 0 && size * EARLY_SNAPSHOT_DIVISOR >= maxRaftState;
-    this.t.expectWithin('snapshots are taken when they are due', isTime, () => ({
+    this.t.expectWithin('snapshots are taken when they are due', isSnapshotDue(host), () => ({
       kind: `${node} takes one at ${size} bytes of Raft state; ${maxRaftState} are allowed`,
       message:
         `${node} took a snapshot when its Raft state had only ${size} bytes, although ` +
         `maxraftstate is ${maxRaftState}`,
     }));
+  }
+
+  /** Takes a snapshot after index `last`, and checks that it is a string. */
+  private checkedSnapshot(node: string, machine: StateMachine, last: number): string {
     this.t.count('snapshots taken');
     const snapshot: unknown = machine.snapshot();
     this.t.expect('a snapshot is a string', typeof snapshot === 'string', () => ({

@@ -150,7 +150,11 @@ class GoLogView implements LogView {
     if (snapshot === undefined) return placeholders;
     const value = this.reader.value(snapshot.index) as number;
     this.snapshotIndex = value === snapshot.initial ? 0 : Math.max(0, value + snapshot.offset);
-    if (this.snapshotIndex === 0) return placeholders;
+    if (this.snapshotIndex === 0) {
+      // A snapshot at index 0 contains no entry, but it may have removed the placeholder.
+      const hasSnapshot = value !== snapshot.initial && value + snapshot.offset === 0;
+      return hasSnapshot ? snapshot.placeholders : placeholders;
+    }
     // Some solutions store the snapshot's term in several fields. If they disagree, treat the term
     // as unknown, because there is no way to tell which field the solution uses.
     const terms = snapshot.terms.map((name) => this.reader.value(name) as number);

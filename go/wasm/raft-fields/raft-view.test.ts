@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import type { RaftFields } from './raft-fields.ts';
+import { GoRaftView } from './raft-view.ts';
+
+/** A log that starts with a placeholder. The field `first` is the index of its first element. */
+const FIELDS: RaftFields = {
+  term: 'term',
+  role: { name: 'role', leader: 2, follower: 0 },
+  commitIndex: { name: 'commitIndex', offset: 0, isRelative: false },
+  log: 'log',
+  placeholders: 1,
+  snapshot: { index: 'first', offset: -1, initial: 0, placeholders: 0, terms: [] },
+  locks: [],
+  isValidAfterRestart: true,
+};
+
+test.each([
+  ['before any snapshot', 0, [0, 4, 5]],
+  ['after a snapshot at index 0 has removed the placeholder', 1, [4, 5]],
+  ['after a snapshot at index 1', 2, [5]],
+])('finds the last entry %s', (_when, first, terms) => {
+  const reader = {
+    value: (name: string) => (name === 'first' ? first : 0),
+    length: () => terms.length,
+    entryTerm: (_list: string, position: number) => terms[position]!,
+    entryCommand: () => undefined,
+    isHeld: () => false,
+  };
+  const { log } = new GoRaftView(reader, FIELDS, false);
+  expect([log.lastIndex, log.term(2)]).toEqual([2, 5]);
+});
