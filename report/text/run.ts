@@ -210,6 +210,9 @@ export function seconds(ms: number): string {
 
 /** The printed wording of the built-in counters, whose stored names are terse. */
 const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> = new Map([
+  ['operations', ['operation', 'operations']],
+  ['leaders', ['leader', 'leaders']],
+  ['changes', ['change', 'changes']],
   ['lost', ['lost message', 'lost messages']],
   ['late', ['late request', 'late requests']],
   ['crashes', ['crash', 'crashes']],
