@@ -77,6 +77,17 @@ const ctrler = (wrap: (own: ShardCtrler, env: Env) => Partial<ShardCtrler>): Lay
   },
 });
 
+/** A controller that chooses the owners of the shards itself, and never changes them. */
+const keepsOwners: Layers = {
+  makeShardCtrler: Object.assign(
+    ctrler((own) => ({
+      changeConfigTo: async (config) =>
+        own.changeConfigTo({ ...config, shards: (await own.query()).shards }),
+    })).makeShardCtrler!,
+    { choosesOwners: true },
+  ),
+};
+
 /** Returns the reference clerk with the methods from `wrap` overridden. */
 const clerk = (wrap: (own: KvClerk, env: Env) => Partial<KvClerk>): Layers => ({
   makeShardClerk(env, directory, groups, options) {
@@ -227,6 +238,12 @@ const changes: readonly BrokenCase[] = [
     layers: ctrler((own) => ({ query: async () => ({ ...(await own.query()), num: 2 }) })),
     check: 'the first configuration is the one that was given',
     says: /^query returned configuration 2 with shard owners 1 1 1/,
+  },
+  {
+    broken: 'a controller that gives a new group no shard',
+    scenario: 'shardkv/lost-reply',
+    layers: keepsOwners,
+    check: 'a group that joins is given shards',
   },
   {
     broken: 'a controller that never finishes a change',
