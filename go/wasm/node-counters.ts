@@ -20,6 +20,7 @@ export interface IdCounter {
 
 const INTEGER = String.raw`u?int(?:32|64)?|atomic\.(?:Int|Uint)(?:32|64)`;
 
+/** The course's functions that create a clerk, a lock or a controller. */
 const CLIENT_MAKERS = ['MakeClerk', 'MakeLock', 'MakeShardCtrler'];
 
 const END = String.raw`\s*(?:$|//)`;
@@ -40,7 +41,8 @@ export function findIdCounters({ root, started, edition }: LabModule): IdCounter
 
 /** Returns the variables of a package that are used only to number clerks, locks or operations. */
 export function idCountersIn(source: string, edition: number): Pick<IdCounter, 'name' | 'type'>[] {
-  const users = withCallees(source, [...CLIENT_MAKERS, ...(edition <= 2025 ? ['Submit'] : [])]);
+  const idAssigners = edition <= 2025 ? [...CLIENT_MAKERS, 'Submit'] : CLIENT_MAKERS;
+  const assigning = withCallees(source, idAssigners);
   const declarations = [...source.matchAll(/^var (?:\(([^]*?)^\)|(.*))/gm)].flatMap(
     ([, block, line]) => (block ?? line!).split(/\r?\n/),
   );
@@ -52,7 +54,7 @@ export function idCountersIn(source: string, edition: number): Pick<IdCounter, '
     // Leave a variable alone if it is also compared, decremented or used as an index. It is then
     // not just an ID, and must start at its declared value.
     const otherUse = String.raw`\[${use}|${use}\s*(--|-=|[<>]|[=!]=)|[<>]=?\s*${use}`;
-    const isId = new RegExp(increment).test(users) && !new RegExp(otherUse).test(source);
+    const isId = new RegExp(increment).test(assigning) && !new RegExp(otherUse).test(source);
     return isId ? [{ name, type: declared ?? converted ?? 'int' }] : [];
   });
 }

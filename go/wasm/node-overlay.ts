@@ -155,9 +155,9 @@ function adaptPersister({ root, edition }: LabModule, source: string): string {
 }
 
 /**
- * Removes the methods that save from Faultlab's `Persister` if the student has given them a
- * condition, such as keeping the snapshot when the argument is nil. The course's methods have none.
- * The build then borrows the student's methods (borrower.ts).
+ * Returns Faultlab's `Persister` without the Save methods that the student has changed, so that the
+ * build borrows the student's (borrower.ts). The course's Save methods contain no `if`, so one that
+ * does has been changed, for example to keep the snapshot when the argument is nil.
  */
 function withoutChangedSaves({ root }: LabModule, folder: string, shim: string): string {
   const file = path.join(root, folder, 'persister.go');

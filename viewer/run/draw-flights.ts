@@ -21,7 +21,7 @@ const MAX_MESSAGES = 2500;
 const MAX_UNUSUAL = 600;
 /** If more messages than this are visible, their arrowheads are omitted. */
 const MAX_HEADS = 500;
-/** If more messages than this are visible, their lines are hairlines. */
+/** If more messages than this are visible, their lines are faint hairlines. */
 const MAX_WIDE = 250;
 /** The width of a hairline, in device pixels. Browsers draw lines up to 1 pixel much faster. */
 const HAIRLINE = 0.99;
@@ -141,7 +141,8 @@ function drawGroup(
   const isUsual = fate === DELIVERED || fate === DELAYED || fate === DUPLICATED;
   const alpha = apart === 1 ? 0.1 : isUsual ? plain : 0.95;
   const isThin = crowd > MAX_WIDE && conflicting === 0;
-  context.lineWidth = isThin ? Math.min(width, HAIRLINE / context.getTransform().a) : width;
+  const devicePixelsPerPx = context.getTransform().a;
+  context.lineWidth = isThin ? Math.min(width, HAIRLINE / devicePixelsPerPx) : width;
   // A line that was made thinner is more opaque, so that it looks as strong.
   context.globalAlpha = Math.min(1, (alpha * width) / context.lineWidth);
   context.setLineDash([...(DASHES[fate] ?? [])]);

@@ -42,8 +42,8 @@ export const lostReply: ScriptedTest = {
       while ((await reader.get(key)).version === version) await t.sleep(1);
       await move();
       const isDone = await t.inTime(FIND_MS, work);
-      // Until 2024 the student's controller chooses which shards move. It may choose other ones
-      // than it did for `movesTo`.
+      // Until 2024 the student's controller chooses which shards move. The shard may stay
+      // this time, although it moved in the trial join of `movesTo`.
       const isKept = !isDone && (await ownerOf()) === by;
       if (isKept) {
         t.count('puts whose shard did not move');
