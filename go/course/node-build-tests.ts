@@ -78,11 +78,17 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
       isDebugged: variant === 'debug',
       signal,
     });
-  const compiled = instrumentedSources(build, sources);
-  let errors = await go(compiled, `./${test.folder}`, 'test', '-c', '-vet=off', '-o', binary);
-  for (const program of test.programs ?? []) {
-    errors ??= await go(compiled, programFile(program), 'build', '-o', `${programs}/${program}`);
-  }
+  const compile = async (hasServiceHooks: boolean): Promise<string | undefined> => {
+    const files = instrumentedSources(build, sources, hasServiceHooks);
+    let messages = await go(files, `./${test.folder}`, 'test', '-c', '-vet=off', '-o', binary);
+    for (const program of test.programs ?? []) {
+      messages ??= await go(files, programFile(program), 'build', '-o', `${programs}/${program}`);
+    }
+    return messages;
+  };
+  let errors = await compile(true);
+  // The hooks in a service guess its types. If they are wrong, the rest of the tracer still works.
+  if (errors !== undefined && hasTracer(variant)) errors = await compile(false);
   if (errors === undefined && build.isVetted) {
     const messages = await go(sources, `./${test.folder}`, 'vet', ...vetFlags(toolchain));
     errors = vetFindings(messages ?? '');
@@ -144,7 +150,15 @@ function sourcesOf({ module, files, testerName }: TestSuite): Sources {
   );
 }
 
-function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sources): Sources {
+function hasTracer(variant: Variant): boolean {
+  return variant === 'trace' || variant === 'debug';
+}
+
+function instrumentedSources(
+  { suite, test, variant }: TestBuild,
+  sources: Sources,
+  hasServiceHooks: boolean,
+): Sources {
   const scheduled = new Map(
     [...sources].map(([file, text]) => {
       const role = roleOf(file);
@@ -154,7 +168,7 @@ function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sourc
   return new Map([
     ...scheduled,
     ...(test.lab === 1 ? linkedPlugins(suite, scheduled) : []),
-    ...(variant === 'trace' || variant === 'debug' ? tracedSources(suite.module, scheduled) : []),
+    ...(hasTracer(variant) ? tracedSources(suite.module, scheduled, hasServiceHooks) : []),
   ]);
 }
 

@@ -86,10 +86,10 @@ export function failedRun(outcome: SeedOutcome): SeedOutcome | undefined {
   return outcome.pacedFailure && { ...outcome.pacedFailure, seed: outcome.seed };
 }
 
-/** The sentence that follows the reason of a failure that occurs only with pacing. */
+/** The sentence that follows the reason of a timeout whose seed passes with unpaced clients. */
 export const ONLY_IF_PACED: string =
-  'This happens only if the clients pause between operations, as Faultlab makes them do. ' +
-  'The seed passes at their real speed, so "go test" may not find this bug.';
+  'The hang is real, but it depends on timing: the seed passes when the clients run at their ' +
+  'real speed, so "go test" may find this bug only in some runs.';
 
 /** Saves, traces and explains the first failed run of each test. The caller must close it. */
 export class FailureRecorder {
@@ -162,7 +162,7 @@ export class FailureRecorder {
       throw error;
     }
     if (traced === undefined) return [];
-    const { broken, isChecked, remarks, rejected, finding } = traced;
+    const { broken, isChecked, remarks, rejected, finding, facts } = traced;
     const step = broken === undefined ? [] : describeWrongStep(broken, this.suite.module.name);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
     const cause = broken === undefined ? (finding?.lines.slice(0, 1) ?? []) : step.slice(0, 2);
@@ -170,7 +170,7 @@ export class FailureRecorder {
     saveTrace(folder, { test, outcome, traced, lines, repro });
     const unbroken = isChecked ? ["None of Raft's invariants was violated."] : remarks;
     return [
-      ...(broken === undefined ? [rejected ?? [], finding?.lines ?? [], unbroken].flat() : step),
+      ...(broken === undefined ? [rejected ?? facts, unbroken].flat() : step),
       `View: npx faultlab view ${quoted(folder)}`,
       ...(broken === undefined ? [] : [`Debug: ${repro} --debug --stop-at wrong-step`]),
     ];

@@ -10,6 +10,7 @@ import type { ClerkOperation } from './history.ts';
 import { RaftChecks, type BrokenRule } from './raft-checks.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { RpcConverter } from './rpcs.ts';
+import { serviceTrace, type ServiceTrace } from './service/service-trace.ts';
 import { TraceBuilder, type Actor } from './trace-builder.ts';
 
 /** The facts about a solution that are needed to interpret its records. */
@@ -29,21 +30,24 @@ export interface ConvertedTrace {
   readonly broken: BrokenRule | undefined;
   /** The operations that the tester has recorded for its check of linearizability. */
   readonly operations: readonly ClerkOperation[];
+  readonly service: ServiceTrace;
 }
 
 export function convertTrace(records: readonly RawRecord[], context: TraceContext): ConvertedTrace {
   const converter = new Converter(records, context);
   for (const record of records) converter.convert(record);
   const { trace, revealed } = converter.builder;
-  return { trace, revealed, broken: converter.checks.broken, operations: converter.operations };
+  const { checks, operations, rpcs, builder } = converter;
+  const service = serviceTrace(records, rpcs, builder, context.module);
+  return { trace, revealed, broken: checks.broken, operations, service };
 }
 
 class Converter {
   readonly builder: TraceBuilder;
   readonly checks: RaftChecks;
   readonly operations: ClerkOperation[] = [];
+  readonly rpcs: RpcConverter;
   private readonly context: TraceContext;
-  private readonly rpcs: RpcConverter;
   private readonly network: NetworkFaults;
   /** The incarnation of each server that has started last. */
   private readonly started = new Map<string, Actor>();
@@ -57,6 +61,7 @@ class Converter {
   }
 
   convert(record: RawRecord): void {
+    if (['invoke', 'result', 'create'].includes(record.kind)) return;
     const { builder, network } = this;
     const actor = builder.actorOf(record);
     const isSetting = ['end', 'link', 'mode', 'peer', 'crash'].includes(record.kind);

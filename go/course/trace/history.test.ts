@@ -1,5 +1,15 @@
 import { expect, test } from 'vitest';
 import { explainHistory, type ClerkOperation } from './history.ts';
+import type { ServiceTrace } from './service/service-trace.ts';
+
+const service: ServiceTrace = {
+  module: 'labs',
+  invocations: new Map(),
+  rpcs: [],
+  starts: new Map(),
+  downSinceNs: new Map(),
+  endNs: 0,
+};
 
 /** Returns an operation on the key `k` that runs during the given second. A get has no version. */
 function operation(second: number, Value: string, Version?: number, Err = 'OK'): ClerkOperation {
@@ -16,6 +26,8 @@ function operation(second: number, Value: string, Version?: number, Err = 'OK'):
       caller: { node: 'c1', incarnation: 1, isServer: false, isUp: true },
       ...{ method, args: {}, reply: { err: 'OK' }, to: 's2', isAnswered: true, n: 0 },
       stack: [`labs/kv.(*Clerk).${method} labs/kv/client.go:${second}`],
+      invocation: 0,
+      sentNs: callNs,
       callerEvent: second * 10,
     },
   };
@@ -23,8 +35,8 @@ function operation(second: number, Value: string, Version?: number, Err = 'OK'):
 
 test('a stale read names its RPC, its line and its event', () => {
   const puts = [operation(1, 'a', 0), operation(2, 'b', 1)];
-  expect(explainHistory([...puts, operation(3, 'b')], 'labs')).toBeUndefined();
-  const { lines, event } = explainHistory([...puts, operation(3, 'a')], 'labs')!;
+  expect(explainHistory([...puts, operation(3, 'b')], service)).toBeUndefined();
+  const { lines, event } = explainHistory([...puts, operation(3, 'a')], service)!;
   expect(lines[0]).toMatch(/^Contradiction: client c1 read .*called at 3 s/);
   expect(lines.slice(-2)).toEqual([
     '    Its last RPC, Get on s2, returned {"err":"OK"} (event 30)',
@@ -35,10 +47,15 @@ test('a stale read names its RPC, its line and its event', () => {
 
 test("an ErrMaybe without an effect is explained with the tester's rule", () => {
   const history = [operation(1, 'a', 0), operation(2, 'b', 1, 'ErrMaybe'), operation(3, 'a')];
-  expect(explainHistory(history, 'labs')!.lines.at(-1)).toContain('a clerk must retry until');
+  expect(explainHistory(history, service)!.lines.at(-1)).toContain('a clerk must retry until');
 });
 
 test('an error that only a server may return is named', () => {
-  const { lines } = explainHistory([operation(1, 'a', 0, 'ErrWrongGroup')], 'labs')!;
+  const { lines } = explainHistory([operation(1, 'a', 0, 'ErrWrongGroup')], service)!;
   expect(lines[0]).toBe('Contradiction: Put returned "ErrWrongGroup" to the tester');
+});
+
+test('a read of a value whose put was rejected names that put', () => {
+  const history = [operation(1, 'a', 0), operation(2, 'b', 1, 'ErrVersion'), operation(3, 'b')];
+  expect(explainHistory(history, service)!.lines).toContain('    at kv/client.go:2 (Clerk.Put)');
 });

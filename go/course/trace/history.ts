@@ -12,9 +12,12 @@ import {
   type VersionedKvOutput,
   type VersionedPutOutput,
 } from '../../../porcupine-ts/index.ts';
-import { describeFrame } from '../stacks.ts';
-import { studentFrames, type RawRecord } from './raw-trace.ts';
+import type { RawRecord } from './raw-trace.ts';
 import type { Rpc } from './rpcs.ts';
+import { explainReply } from './service/explain-service.ts';
+import { describeInnerReturns, describeLastRpc, describeOrigin } from './service/phrases.ts';
+import { describeReturn, describeSender } from './service/phrases.ts';
+import type { ServiceTrace } from './service/service-trace.ts';
 
 /** An operation in the tester's log, with the last RPC that its clerk made for it. */
 export interface ClerkOperation {
@@ -33,8 +36,8 @@ type KvOperation = Operation<VersionedKvInput, VersionedKvOutput>;
 
 const PUT_RESULTS: readonly string[] = ['OK', 'ErrVersion', 'ErrNoKey', 'ErrMaybe'];
 
-/** The number of operations, and of calls in the stack of each, that a finding shows. */
-const [MAX_OPERATIONS, MAX_FRAMES] = [3, 2];
+/** The number of operations that a finding shows. */
+const MAX_OPERATIONS = 3;
 
 const MAYBE_RULE =
   'The tester assumes that a put with ErrMaybe has taken effect if its version was current, ' +
@@ -43,25 +46,30 @@ const MAYBE_RULE =
 /**
  * Returns the contradiction in a history, and where the clerks got the results that it involves.
  * Returns undefined if there is none.
- * @param module the import path of the labs
  */
 export function explainHistory(
   operations: readonly ClerkOperation[],
-  module: string,
+  service: ServiceTrace,
 ): HistoryFinding | undefined {
   const history = operations.map(toOperation);
   const violation = forbiddenResult(history) ?? contradiction(history);
   if (violation === undefined) return undefined;
-  const others = violation.operations.filter((index) => index !== violation.index);
-  const shown = [violation.index, ...others].slice(0, MAX_OPERATIONS).toSorted((a, b) => a - b);
+  const involved = [
+    violation.index,
+    ...violation.operations,
+    ...writersOf(history, violation.index),
+  ];
+  const shown = [...new Set(involved)].slice(0, MAX_OPERATIONS).toSorted((a, b) => a - b);
   const hasMaybe = shown.some((index) => history[index]!.output!.err === 'ErrMaybe');
+  const { rpc } = operations[violation.index]!;
   return {
     lines: [
       `Contradiction: ${violation.reason}`,
-      ...shown.flatMap((index) => describeSource(history[index]!, operations[index]!.rpc, module)),
+      ...shown.flatMap((index) => describeSource(history[index]!, operations[index]!.rpc, service)),
       ...(hasMaybe ? [`  ${MAYBE_RULE}`] : []),
+      ...(rpc === undefined ? [] : explainReply(service, rpc)),
     ],
-    event: operations[violation.index]!.rpc?.callerEvent,
+    event: rpc?.callerEvent,
   };
 }
 
@@ -77,6 +85,16 @@ function forbiddenResult(history: readonly KvOperation[]): Violation | undefined
   if (index === -1) return undefined;
   const reason = `Put returned "${history[index]!.output!.err}" to the tester`;
   return { reason, index, operations: [index] };
+}
+
+/** Returns the indices of the rejected puts whose value a get has nevertheless read. */
+function writersOf(history: readonly KvOperation[], index: number): number[] {
+  const { input: get, output: read } = history[index]!;
+  if (get.op !== 'get' || !('value' in read!)) return [];
+  return history.flatMap(({ input, output }, at) => {
+    const isSame = input.op === 'put' && input.key === get.key && input.value === read.value;
+    return isSame && ['ErrVersion', 'ErrNoKey'].includes(output!.err) ? [at] : [];
+  });
 }
 
 function contradiction(history: readonly KvOperation[]): Violation | undefined {
@@ -111,14 +129,23 @@ function toWholeMs(ns: number): number {
   return Math.round(ns / 1e6) * 1000;
 }
 
-function describeSource(operation: KvOperation, rpc: Rpc | undefined, module: string): string[] {
+function describeSource(
+  operation: KvOperation,
+  rpc: Rpc | undefined,
+  { module, invocations }: ServiceTrace,
+): string[] {
   const title = `  ${operation.clientId}: ${describeCall(versionedKvLabModel, operation)}`;
   if (rpc === undefined) return [title];
-  const outcome = rpc.isAnswered === true ? `returned ${JSON.stringify(rpc.reply)}` : 'failed';
-  const frames = studentFrames(rpc.stack, module).slice(0, MAX_FRAMES).map(describeFrame);
+  const invocation = invocations.get(rpc.invocation);
+  const result = invocation?.result;
+  const clerk =
+    result === undefined
+      ? `at ${describeSender(rpc, module)}`
+      : `The clerk ${describeReturn(result)}${describeInnerReturns(invocation!, result)}`;
+  const origin = describeOrigin(rpc, module);
   return [
     title,
-    `    Its last RPC, ${rpc.method} on ${rpc.to}, ${outcome} (event ${rpc.callerEvent})`,
-    ...(frames.length === 0 ? [] : [`    at ${frames.join(', called from ')}`]),
+    `    ${describeLastRpc(rpc, invocation)}`,
+    `    ${origin === undefined ? '' : `${origin}. `}${clerk}`,
   ];
 }

@@ -16,6 +16,7 @@ import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
 import { explainHistory, type HistoryFinding } from './history.ts';
 import { parseRawTrace, type RawRecord } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
+import { explainService } from './service/explain-service.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
@@ -25,12 +26,17 @@ export interface TracedRun extends ConvertedTrace {
   readonly rejected: string | undefined;
   /** Why the history is not linearizable, if that is why the test has failed. */
   readonly finding: HistoryFinding | undefined;
+  /** The lines that lead from the failure to the student's code, apart from Raft's invariants. */
+  readonly facts: readonly string[];
   /** Sentences that say what the trace or its checks leave out. */
   readonly remarks: readonly string[];
 }
 
 /** The output of a traced run is not read if it is larger than this. V8's limit is 512 MB. */
 const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
+
+/** Matches the failures of the checks that the tester makes once all of its clients have ended. */
+const WRONG_HISTORY = /not linearizable|Wrong number of puts|puts on server/;
 
 /** Traces runs of one solution. The caller must close it. */
 export class RunTracer {
@@ -78,10 +84,13 @@ export class RunTracer {
     const fields = isReadable ? inferred : undefined;
     const converted = convertTrace(records, { module: suite.module.name, fields, watch });
     // A truncated trace may lack the put that explains a get, so its history is not checked.
-    const isRejected = !isTruncated && outcome.reason?.includes('not linearizable') === true;
+    const isRejected = !isTruncated && WRONG_HISTORY.test(outcome.reason ?? '');
+    const { operations, service } = converted;
+    const finding = isRejected ? explainHistory(operations, service) : undefined;
     return {
       ...converted,
-      finding: isRejected ? explainHistory(converted.operations, suite.module.name) : undefined,
+      finding,
+      facts: finding?.lines ?? explainService(service, outcome, isTruncated),
       isChecked: fields !== undefined && note === undefined && !isTruncated,
       rejected: describeRejected(records, outcome.reason ?? '', suite.module.name),
       remarks: [

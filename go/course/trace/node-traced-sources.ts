@@ -8,6 +8,7 @@ import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';
 import { roleOf } from '../course-packages.ts';
 import { LOGGING_FUNCTION } from '../instrument.ts';
+import { serviceHooks } from './service-hooks.ts';
 
 const TRACER_PACKAGE = 'faultlab/tracer';
 
@@ -78,11 +79,13 @@ const APPLY = /(?<=(?:^|[{;])[ \t]*)[\w.]*appl\w* *<-/gim;
 /**
  * Returns the files to add or replace in order to trace or debug a run.
  * @param sources the text of every Go file, by its path relative to the root of the labs
+ * @param hasServiceHooks false to leave out the hooks of {@link serviceHooks}
  * @throws UserCodeError if labrpc differs too much from the course's
  */
 export function tracedSources(
   module: LabModule,
   sources: ReadonlyMap<string, string>,
+  hasServiceHooks: boolean,
 ): Map<string, string> {
   const tracer = packageFile('go/course/tracer');
   const files = new Map(
@@ -94,7 +97,7 @@ export function tracedSources(
   );
   if (!sources.has('labrpc/labrpc.go')) throw new UserCodeError('there is no labrpc/labrpc.go');
   for (const [file, source] of sources) {
-    const traced = traceFile(file, source, module);
+    const traced = traceFile(file, source, module, hasServiceHooks);
     if (traced === source) continue;
     const imports =
       `; import faultlabTracer "${module.name}/${TRACER_PACKAGE}"` +
@@ -105,10 +108,18 @@ export function tracedSources(
   return files;
 }
 
-function traceFile(file: string, source: string, { raft }: LabModule): string {
+function traceFile(
+  file: string,
+  source: string,
+  { raft }: LabModule,
+  hasServiceHooks: boolean,
+): string {
   const role = roleOf(file);
   const isRaft = file.startsWith(`${raft}/`);
-  if (role === 'solution') return withInsertions(source, solutionHooks(source, isRaft));
+  if (role === 'solution') {
+    const service = hasServiceHooks && !isRaft ? serviceHooks(file, source) : [];
+    return withInsertions(source, [...solutionHooks(source, isRaft), ...service]);
+  }
   if (file === 'kvtest1/porcupine.go') return edited(source, [HISTORY_EDIT]);
   if (file !== 'labrpc/labrpc.go') {
     return isRaft || file.startsWith('tester1/') ? edited(source, TESTER_EDITS) : source;

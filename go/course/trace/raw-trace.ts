@@ -39,11 +39,24 @@ interface RawKvOperation {
 /** The tester's name of a server: a number, or a string such as `server-100-0`. */
 type ServerName = string | number;
 
+/** An argument or result of a method. Null stands for a value of any other type. */
+export type Scalar = string | number | boolean | null;
+
+/** A place within a call of a method of a clerk or controller. */
+interface InInvocation {
+  /** The number of the outermost such call, or 0 if there is none. */
+  readonly invocation: number;
+  readonly stack: string[];
+}
+
 type Body =
-  | { kind: 'call'; cause: number; end: string; method: string; value: unknown; stack: string[] }
+  | ({ kind: 'call'; cause: number; end: string; method: string; value: unknown } & InInvocation)
+  | ({ kind: 'invoke'; values: Scalar[] } & InInvocation)
+  | ({ kind: 'result'; values: Scalar[]; isNested: boolean; line: number } & InInvocation)
+  | { kind: 'create'; stack: string[] }
   | { kind: 'route'; server: ServerName | null; ok: boolean }
   | { kind: 'handle'; method: string }
-  | { kind: 'reply'; value: unknown }
+  | { kind: 'reply'; value: unknown; origin: string[] }
   | { kind: 'return'; ok: boolean }
   | { kind: 'start'; server: ServerName }
   | { kind: 'crash'; name: ServerName }

@@ -4,7 +4,7 @@ import { describeRejected } from './rejected.ts';
 
 const records = ['AppendEntries', 'RequestVote'].map((name, i): RawRecord => {
   const stack = [`labs/raft.(*Raft).send${name} labs/raft/raft.go:${i + 1}`];
-  const common = { ns: i, owner: 1, cause: 0, end: '', value: {} };
+  const common = { ns: i, owner: 1, invocation: 0, cause: 0, end: '', value: {} };
   return { ...common, kind: 'call', method: `Raft.${name}`, stack };
 });
 

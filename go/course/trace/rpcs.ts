@@ -11,7 +11,12 @@ export interface Rpc {
   readonly args: unknown;
   /** The calls that have led to the RPC, innermost first. */
   readonly stack: readonly string[];
+  /** The number of the call of a clerk or controller that has made the RPC, or 0. */
+  readonly invocation: number;
+  readonly sentNs: number;
   reply?: unknown;
+  /** The incarnation that has replied, the time, and the calls that chose the reply's result. */
+  replier?: { readonly server: Actor; readonly ns: number; readonly origin: readonly string[] };
   to?: string;
   isReachable?: boolean;
   isHandled?: boolean;
@@ -41,7 +46,8 @@ export class RpcConverter {
         const method = record.method.slice(record.method.indexOf('.') + 1);
         const rpc = { caller: builder.actorOf(record), method, args: plain(record.value), n: 0 };
         const to = targets.get(record.end) ?? 'unknown';
-        this.rpcs.set(record.call, { ...rpc, to, stack: record.stack });
+        const { stack, invocation, ns: sentNs } = record;
+        this.rpcs.set(record.call, { ...rpc, to, stack, invocation, sentNs });
       }
       const rpc = this.rpcs.get(record.call);
       if (rpc === undefined) continue;
@@ -49,6 +55,11 @@ export class RpcConverter {
       if (record.kind === 'handle') rpc.isHandled = true;
       if (record.kind === 'return') rpc.isAnswered = record.ok;
     }
+  }
+
+  /** All RPCs, in the order in which they were sent. */
+  get all(): Rpc[] {
+    return [...this.rpcs.values()];
   }
 
   /** Returns the RPC that the goroutine of a record has last made or handled. */
@@ -71,7 +82,7 @@ export class RpcConverter {
     if (record.kind === 'call') this.send(rpc, record);
     else if (rpc.callerEvent === undefined) return undefined;
     else if (record.kind === 'return') this.receiveReply(rpc);
-    else if (record.kind === 'reply') this.sendReply(rpc, actor, plain(record.value));
+    else if (record.kind === 'reply') this.sendReply(rpc, actor, record);
     else {
       this.builder.startEvent(actor, { kind: 'message', ...requestOf(rpc) }, rpc.callerEvent);
       rpc.handlerEvent = this.builder.event;
@@ -95,10 +106,11 @@ export class RpcConverter {
     }
   }
 
-  private sendReply(rpc: Rpc, server: Actor, reply: unknown): void {
+  private sendReply(rpc: Rpc, server: Actor, { value, ns, origin }: RawRecord<'reply'>): void {
     const { builder } = this;
     builder.resume(server, rpc.method, rpc.handlerEvent);
-    rpc.reply = reply;
+    rpc.reply = plain(value);
+    rpc.replier = { server, ns, origin };
     rpc.handlerEvent = builder.event;
     builder.note({ kind: 'send', ...replyOf(rpc) });
     if (rpc.isAnswered === false)

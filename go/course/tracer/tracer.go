@@ -92,6 +92,7 @@ func Create(applyCh interface{}) (leave func()) {
 	if outer == 0 {
 		lastOwner++
 		context.Owner = lastOwner
+		emit("create", "stack", callers())
 	}
 	context.Created = context.Owner
 	if applyCh != nil {
@@ -106,7 +107,8 @@ func Call(end interface{}, method string, args, reply interface{}, ok *bool) (re
 	outer := context.Call
 	calls++
 	context.Call = process*1e9 + calls
-	emit("call", "cause", outer, "end", end, "method", method, "value", args, "stack", callers())
+	emit("call", "cause", outer, "end", end, "method", method, "value", args, "stack", callers(),
+		"invocation", context.Invocation)
 	return func() { emit("return", "ok", *ok) }
 }
 
@@ -133,7 +135,7 @@ func Handle(receiver reflect.Value, method string, reply reflect.Value) (handled
 	return func() {
 		sampleOwner(owner())
 		runtime.FaultlabCurrent().Call = call
-		emit("reply", "value", reply.Interface())
+		emit("reply", "value", reply.Interface(), "origin", originOf(reply, call))
 		leave()
 	}
 }

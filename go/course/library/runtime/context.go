@@ -12,6 +12,8 @@ type FaultlabContext struct {
 	Call int64
 	// The server that this goroutine has created last.
 	Created int64
+	// The outermost running call of a method of a clerk or controller, or 0.
+	Invocation int64
 }
 
 // FaultlabCurrent returns the context of the calling goroutine.
