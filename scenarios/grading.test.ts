@@ -109,7 +109,6 @@ const NOT_GRADED = [
   // These assert that the scenario reached the situation that it is meant to test.
   'a group that loses shards also keeps at least one',
   'both groups have taken snapshots',
-  'configuration changes finish while the gets are running',
 ];
 
 const labs = packs.filter(({ lab }) => lab !== undefined);

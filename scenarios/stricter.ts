@@ -30,7 +30,6 @@ export const stricter: readonly string[] = [
   'a change succeeds if no other controller competes with it',
   'the current configuration is the one that was requested',
   'a new controller finds the interrupted change',
-  'configuration changes finish while the gets are running',
   'a get blocks while its group is down',
   'gets for the other groups return',
   'a group serves requests again after it has restarted',

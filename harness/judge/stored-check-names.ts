@@ -148,7 +148,6 @@ export const RENAMED_CHECKS: Renames = {
     'a group that has missed configuration changes serves requests again',
   'groups that take part have shards that stay':
     'a group that loses shards also keeps at least one',
-  'groups come and go meanwhile': 'configuration changes finish while the gets are running',
   'a change ends when the group is back':
     'a configuration change finishes after the group has restarted',
   'a change comes to its end': 'a configuration change finishes in time',

@@ -29,6 +29,7 @@ import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
+import { runScenario } from '../../testing/run-scenario.ts';
 import type { Lab5Layers } from './cluster.ts';
 
 const registry = new Registry(packs);
@@ -271,20 +272,6 @@ const changes: readonly BrokenCase[] = [
     layers: making((config) => ({ ...config, groups: { ...config.groups, 9: ['g9.s0'] } })),
     check: 'the current configuration is the one that was requested',
     says: /of groups 1, 2, but query then returned configuration 2 of groups 1, 2, 9$/,
-  },
-  {
-    broken: 'a controller that is slow',
-    scenario: 'shardkv/progress-join',
-    layers: ctrlerOf(
-      {},
-      {
-        async moveAll(env, moves, moveOne) {
-          await env.sleep(1500);
-          await ctrlerPorts.moveAll(env, moves, moveOne);
-        },
-      },
-    ),
-    check: 'configuration changes finish while the gets are running',
   },
   {
     broken: 'a controller that does not wait',
@@ -664,6 +651,20 @@ describe.each([
   test.each(withTitles(cases))('%s', async (_title, guard) => {
     expect(await findDiscrepancies(registry.scenario(guard.scenario), guard)).toEqual([]);
   });
+});
+
+test('the course allows a controller that takes seconds for each change', async () => {
+  const layers = ctrlerOf(
+    {},
+    {
+      async moveAll(env, moves, moveOne) {
+        await env.sleep(1500);
+        await ctrlerPorts.moveAll(env, moves, moveOne);
+      },
+    },
+  );
+  const { result } = await runScenario(registry.scenario('shardkv/progress-join'), 1, { layers });
+  expect(result.verdict).toBe('pass');
 });
 
 test('every check of these scenarios has a case here or catches a known bug', () => {
