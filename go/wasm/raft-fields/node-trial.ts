@@ -175,7 +175,7 @@ export class Trial {
     if (failure === undefined) return;
     const problem =
       failure.kind === 'violation'
-        ? `${failure.rule} failed (${failure.message})`
+        ? `the check "${failure.rule}" failed (${failure.message})`
         : `a server crashed (${failure.message})`;
     // Without a guess of the fields, only the checks on what the servers apply can have failed.
     if (this.watch === undefined) throw new CertainFailure(problem);
