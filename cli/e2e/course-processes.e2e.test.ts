@@ -44,6 +44,12 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(code).toBe(1);
   });
 
+  test('the stacks of a failed run show no addresses, which differ between runs', async () => {
+    const { out } = await faultlab('test', processTests, '--lab', '3B', '--verbose');
+    expect(out).toMatch(/\(\*Raft\)\.Ask\(\.\.\.\)\n\t/);
+    expect(out).not.toMatch(/\(\{?0x/);
+  });
+
   test('a program that the student has added to the tests is built too', () => {
     const module = withFiles(processTests, {
       'main/store1d.go': 'package main',

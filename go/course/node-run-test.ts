@@ -7,6 +7,7 @@ import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { subfoldersOf } from '../build/node-sources.ts';
 import type { TestBinaries } from './node-build-tests.ts';
 import { inputTexts, type CourseTest, type TestSuite } from './node-test-suite.ts';
+import { withoutArguments } from './stacks.ts';
 import { parseTestOutput, type TestOutcome } from './test-output.ts';
 
 /** The default limit for the virtual time of a test, in ms. The course's testers allow 120 s. */
@@ -97,7 +98,7 @@ export async function runTest(
       return { status: 'inconclusive', reason, stack: [], blocked: [] };
     }
     const context = { test: test.name, module: suite.module.name, exit: code ?? signal };
-    return parseTestOutput(readEnd(output), context);
+    return parseTestOutput(cleanEnd(output), context);
   } finally {
     interrupted.removeEventListener('abort', kill);
     process.off('exit', kill);
@@ -185,9 +186,16 @@ function copyInputs({ files }: TestSuite, target: string): void {
     fs.copyFileSync(file, path.join(target, path.basename(file)));
 }
 
-function readEnd(descriptor: number): string {
+/** Removes the addresses from the stacks at the end of a run's output, and returns that end. */
+function cleanEnd(descriptor: number): string {
   const { size } = fs.fstatSync(descriptor);
   const end = Buffer.alloc(Math.min(size, PARSED_BYTES));
   fs.readSync(descriptor, end, 0, end.length, size - end.length);
-  return end.toString();
+  // Latin-1 preserves every byte of the user's output, even if it is not valid UTF-8.
+  const cleaned = Buffer.from(withoutArguments(end.toString('latin1')), 'latin1');
+  if (!cleaned.equals(end)) {
+    fs.ftruncateSync(descriptor, size - end.length);
+    fs.appendFileSync(descriptor, cleaned);
+  }
+  return cleaned.toString();
 }

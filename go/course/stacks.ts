@@ -27,6 +27,14 @@ export function framesIn(stack: string, module: string): Frame[] {
     }));
 }
 
+/**
+ * Replaces the arguments in Go's stacks with `...`, as Go itself does for inlined calls. They are
+ * raw words of memory, mostly addresses, and so differ between two runs of a seed.
+ */
+export function withoutArguments(output: string): string {
+  return output.replaceAll(/\([{}, ._?\da-fx]+\)(?=\n\t\S[^\n]*\.(?:go|s):\d)/g, '(...)');
+}
+
 /** Returns true if a frame is in code that the student has written. */
 export function isStudentFrame({ file }: Frame): boolean {
   return !isTesterFile(file);
