@@ -8,7 +8,7 @@ import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';
 import { roleOf } from '../course-packages.ts';
 import { LOGGING_FUNCTION } from '../instrument.ts';
-import { serviceHooks } from './service-hooks.ts';
+import { interfaceNamesIn, serviceHooks } from './service-hooks.ts';
 
 const TRACER_PACKAGE = 'faultlab/tracer';
 
@@ -96,8 +96,12 @@ export function tracedSources(
     ]),
   );
   if (!sources.has('labrpc/labrpc.go')) throw new UserCodeError('there is no labrpc/labrpc.go');
+  const solution = [...sources].filter(([file]) => roleOf(file) === 'solution');
+  const interfaceNames = interfaceNamesIn(solution.map(([, source]) => source));
   for (const [file, source] of sources) {
-    const traced = traceFile(file, source, module, hasServiceHooks);
+    const traced = traceFile(file, source, module, () =>
+      hasServiceHooks ? serviceHooks(file, source, interfaceNames) : [],
+    );
     if (traced === source) continue;
     const imports =
       `; import faultlabTracer "${module.name}/${TRACER_PACKAGE}"` +
@@ -112,12 +116,12 @@ function traceFile(
   file: string,
   source: string,
   { raft }: LabModule,
-  hasServiceHooks: boolean,
+  hooksOfService: () => Insertion[],
 ): string {
   const role = roleOf(file);
   const isRaft = file.startsWith(`${raft}/`);
   if (role === 'solution') {
-    const service = hasServiceHooks && !isRaft ? serviceHooks(file, source) : [];
+    const service = isRaft ? [] : hooksOfService();
     return withInsertions(source, [...solutionHooks(source, isRaft), ...service]);
   }
   if (file === 'kvtest1/porcupine.go') return edited(source, [HISTORY_EDIT]);

@@ -14,8 +14,11 @@ const ERR_TARGET = /\b(\w*[eE]rr\w*)(?:\s*=|:)\s*$/;
 /** The end of the code before an element of a reply's literal without field names. */
 const REPLY_ELEMENT = /Reply\{[^{}():]*$/;
 
-/** The header of a function literal, up to the brace that opens its body. */
-const FUNCTION_LITERAL = /\bfunc\s*\((?:(?:interface|struct)\{\}|[^{\n])*\{/g;
+/** The code between a function literal's parameters and its body, including the opening brace. */
+const LITERAL_RESULTS = /^(?:(?:interface|struct) *\{ *\}|[^{;\n])*\{/;
+
+/** The declaration of a variable or field that may hold a value of any type. */
+const UNTYPED_TARGET = /\b(\w+)[ \t]+(?:any|interface)\b/g;
 
 /** A parameter or result that has both a name and a type. */
 const NAMED = /^(?!(?:chan|func|interface|struct)\b)\w+\s+\S/;
@@ -29,12 +32,25 @@ interface ListItem {
   readonly offset: number;
 }
 
+/** Returns the names that are declared with an interface type in any of the given sources. */
+export function interfaceNamesIn(sources: readonly string[]): Set<string> {
+  const matches = sources.flatMap((one) => [
+    ...maskCommentsAndLiterals(one).matchAll(UNTYPED_TARGET),
+  ]);
+  return new Set(matches.map(([, name]) => name!));
+}
+
 /**
  * Returns the hooks that record the calls of clerks and controllers, and the origin of each Err.
  * They rely on the names of types, so they may not compile with an unusual solution.
  * @param file a path relative to the root of the labs
+ * @param interfaceNames the result of {@link interfaceNamesIn} for all files of the solution
  */
-export function serviceHooks(file: string, source: string): Insertion[] {
+export function serviceHooks(
+  file: string,
+  source: string,
+  interfaceNames: ReadonlySet<string>,
+): Insertion[] {
   const code = maskCommentsAndLiterals(source);
   return functionsIn(source)
     .filter(({ name }) => !LOGGING_FUNCTION.test(name))
@@ -44,12 +60,11 @@ export function serviceHooks(file: string, source: string): Insertion[] {
       const parameters = new RegExp(String.raw`\b${one.name}\s*\(`).exec(header);
       if (parameters === null) return [];
       const open = headerStart + parameters.index + parameters[0].length - 1;
-      const returnsErr = /\bErr\b/.test(code.slice(closingBracket(code, open), one.start));
       return [
         ...(isClientMethod(file, header)
           ? [...invocationHook(code, one, open), ...returnHooks(code, one)]
           : []),
-        ...choiceHooks(code, one, returnsErr),
+        ...choiceHooks(code, one, resultsOf(code, one, open), interfaceNames),
       ];
     });
 }
@@ -65,43 +80,61 @@ function isClientMethod(file: string, header: string): boolean {
  * Gives names to a method's results, so that a deferred call can read them.
  * @param open the offset of the parenthesis that opens the method's parameters
  */
-function invocationHook(code: string, { start }: GoFunction, open: number): Insertion[] {
+function invocationHook(code: string, method: GoFunction, open: number): Insertion[] {
+  const { start } = method;
   const close = closingBracket(code, open);
-  const resultText = code.slice(close + 1, start);
-  const first = close + 1 + resultText.search(/\S|$/);
-  const isList = code[first] === '(';
-  const results = isList
-    ? itemsIn(code, first + 1, closingBracket(code, first))
-    : itemsIn(code, first, start);
+  const results = resultsOf(code, method, open);
   const declared = namesOf(results);
   const names = declared ?? results.map((_, index) => `faultlabResult${index}`);
-  const pointers = [LINE, ...names].map((name) => `&${name}`).join(', ');
-  const parameters = (namesOf(itemsIn(code, open + 1, close)) ?? []).join(', ');
+  // A value without a name is recorded as unknown, so that the others keep their positions.
+  const pointers = [LINE, ...names].map((name) => (name === '_' ? 'nil' : `&${name}`)).join(', ');
+  const items = itemsIn(code, open + 1, close);
+  const parameters = (namesOf(items) ?? items.map(() => '_'))
+    .map((name) => (name === '_' ? 'nil' : name))
+    .join(', ');
   const hook: Insertion = [
     start + 1,
     `${LINE} := 0; defer faultlabTracer.Invoke(${parameters})(${pointers});`,
   ];
   if (declared !== undefined || results.length === 0) return [hook];
+  const first = results[0]!.offset;
+  const isList = code.slice(close, first).includes('(');
   if (!isList) return [[first, `(${names[0]} `], [start, ') '], hook];
   return [...results.map(({ offset }, index): Insertion => [offset, `${names[index]} `]), hook];
+}
+
+/** @param open the offset of the parenthesis that opens the function's parameters */
+function resultsOf(code: string, { start }: GoFunction, open: number): ListItem[] {
+  const close = closingBracket(code, open);
+  const first = close + 1 + code.slice(close + 1, start).search(/\S|$/);
+  return code[first] === '('
+    ? itemsIn(code, first + 1, closingBracket(code, first))
+    : itemsIn(code, first, start);
+}
+
+/** Returns the offsets of a function's return statements, except those of function literals. */
+function returnsIn(code: string, { start, end }: GoFunction): number[] {
+  const body = code.slice(start, end);
+  const literals = [...body.matchAll(/\bfunc\s*\(/g)].flatMap(({ 0: text, index }) => {
+    const close = closingBracket(body, index + text.length - 1);
+    const results = LITERAL_RESULTS.exec(body.slice(close))?.[0];
+    if (results === undefined) return [];
+    return [{ from: index, to: closingBracket(body, close + results.length - 1) }];
+  });
+  return [...body.matchAll(/\breturn\b/g)]
+    .filter(({ index }) => !literals.some(({ from, to }) => from < index && index < to))
+    .map(({ index }) => start + index);
 }
 
 /**
  * Stores the line before each return statement of a method. The stack of a deferred call cannot be
  * used for that, because Go may attribute the call to the method's closing brace.
  */
-function returnHooks(code: string, { start, end }: GoFunction): Insertion[] {
-  const body = code.slice(start, end);
-  const literals = [...body.matchAll(FUNCTION_LITERAL)].map(({ 0: header, index }) => ({
-    from: index,
-    to: closingBracket(body, index + header.length - 1),
-  }));
-  return [...body.matchAll(/\breturn\b/g)]
-    .filter(({ index }) => !literals.some(({ from, to }) => from < index && index < to))
-    .map(({ index }) => {
-      const line = code.slice(0, start + index).split('\n').length;
-      return [start + index, `${LINE} = ${line}; `];
-    });
+function returnHooks(code: string, method: GoFunction): Insertion[] {
+  return returnsIn(code, method).map((offset) => {
+    const line = code.slice(0, offset).split('\n').length;
+    return [offset, `${LINE} = ${line}; `];
+  });
 }
 
 /** Splits the code between two offsets at the commas that are not within brackets. */
@@ -121,21 +154,31 @@ function itemsIn(code: string, from: number, to: number): ListItem[] {
 /** Returns the names in a list of parameters or results, or undefined if it has only types. */
 function namesOf(items: readonly ListItem[]): string[] | undefined {
   if (!items.some(({ text }) => NAMED.test(text))) return undefined;
-  return items.map(({ text }) => text.split(/\s/)[0]!).filter((name) => name !== '_');
+  return items.map(({ text }) => text.split(/\s/)[0]!);
 }
 
 /**
  * Wraps the Err constants that a function assigns or returns. The wrapped value has the type Err,
  * while the constant is untyped, so a constant whose target may have another type is left alone.
  */
-function choiceHooks(code: string, { start, end }: GoFunction, returnsErr: boolean): Insertion[] {
+function choiceHooks(
+  code: string,
+  enclosing: GoFunction,
+  results: readonly ListItem[],
+  interfaceNames: ReadonlySet<string>,
+): Insertion[] {
+  const { start, end } = enclosing;
   const body = code.slice(start, end);
+  const returned = returnsIn(code, enclosing).flatMap((offset) =>
+    returnedValues(code, offset).filter((_, at) => /\bErr$/.test(results[at]?.text ?? '')),
+  );
   return [...body.matchAll(ERR_CONSTANT)].flatMap(({ 0: text, 1: prefix = '', index }) => {
     const before = body.slice(body.lastIndexOf('\n', index) + 1, index);
     const target = ERR_TARGET.exec(before)?.[1];
-    const isReturned = returnsErr && /\breturn\b[^{}]*$/.test(before) && !/\([^)]*$/.test(before);
     const isErr =
-      target === undefined ? isReturned || REPLY_ELEMENT.test(before) : !hasOtherType(code, target);
+      target === undefined
+        ? returned.some(({ offset }) => offset === start + index) || REPLY_ELEMENT.test(before)
+        : !interfaceNames.has(target) && !hasOtherType(code, target);
     if (!isErr || isField(prefix, code)) return [];
     return [
       [start + index, `${prefix}Err(faultlabTracer.Chosen(string(`],
@@ -144,9 +187,19 @@ function choiceHooks(code: string, { start, end }: GoFunction, returnsErr: boole
   });
 }
 
+/** Returns the values on the first line of the return statement at an offset. */
+function returnedValues(code: string, offset: number): ListItem[] {
+  const from = offset + 'return'.length;
+  let to = from;
+  for (; to < code.length && !';}\n'.includes(code[to]!); to++) {
+    if ('([{'.includes(code[to]!)) to = closingBracket(code, to);
+  }
+  return itemsIn(code, from, to);
+}
+
 /** Returns true if a file declares a variable or field of this name that is not an Err. */
 function hasOtherType(code: string, name: string): boolean {
-  const type = String.raw`(?:string|any|error|bool|interface)\b`;
+  const type = String.raw`(?:string|error|bool)\b`;
   const untyped = String.raw`(?:\w+\.)?(?:OK|Err[A-Z]\w*|" *")\s*$`;
   const typed = String.raw`(?<!\btype )\b${name}[ \t]+${type}`;
   const inferred = String.raw`(?:\b${name} *:=|\bvar ${name} *=) *${untyped}`;
