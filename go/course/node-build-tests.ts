@@ -25,6 +25,8 @@ export interface TestBinaries {
   readonly binary: string;
   /** The folder with the programs that the tests start. Undefined if they start none. */
   readonly programs?: string | undefined;
+  /** True if the tracer was built without the hooks in the service, which did not compile. */
+  readonly lacksServiceHooks?: boolean;
 }
 
 /** The binaries of a package, or the messages of the compiler or of vet. */
@@ -86,14 +88,15 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
     }
     return messages;
   };
-  let errors = await compile(true);
+  let errors = await compile(variant === 'trace');
   // The hooks in a service guess its types. If they are wrong, the rest of the tracer still works.
-  if (errors !== undefined && hasTracer(variant)) errors = await compile(false);
+  const lacksServiceHooks = errors !== undefined && variant === 'trace';
+  if (lacksServiceHooks) errors = await compile(false);
   if (errors === undefined && build.isVetted) {
     const messages = await go(sources, `./${test.folder}`, 'vet', ...vetFlags(toolchain));
     errors = vetFindings(messages ?? '');
   }
-  if (errors === undefined) return { binary, programs };
+  if (errors === undefined) return { binary, programs, lacksServiceHooks };
   if (PATCHED_PACKAGE.test(errors)) {
     throw new UnsupportedGoError(toolchain.version, "Faultlab's runtime patches do not compile");
   }
@@ -150,10 +153,6 @@ function sourcesOf({ module, files, testerName }: TestSuite): Sources {
   );
 }
 
-function hasTracer(variant: Variant): boolean {
-  return variant === 'trace' || variant === 'debug';
-}
-
 function instrumentedSources(
   { suite, test, variant }: TestBuild,
   sources: Sources,
@@ -165,10 +164,11 @@ function instrumentedSources(
       return [file, role === undefined ? text : instrument(text, role)];
     }),
   );
+  const hasTracer = variant === 'trace' || variant === 'debug';
   return new Map([
     ...scheduled,
     ...(test.lab === 1 ? linkedPlugins(suite, scheduled) : []),
-    ...(hasTracer(variant) ? tracedSources(suite.module, scheduled, hasServiceHooks) : []),
+    ...(hasTracer ? tracedSources(suite.module, scheduled, hasServiceHooks) : []),
   ]);
 }
 

@@ -9,7 +9,7 @@ import { describeChange } from './blame.ts';
 import type { ClerkOperation } from './history.ts';
 import { RaftChecks, type BrokenRule } from './raft-checks.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
-import { RpcConverter } from './rpcs.ts';
+import { RpcConverter, type Rpc } from './rpcs.ts';
 import { serviceTrace, type ServiceTrace } from './service/service-trace.ts';
 import { TraceBuilder, type Actor } from './trace-builder.ts';
 
@@ -20,6 +20,8 @@ export interface TraceContext {
   /** The meaning of Raft's fields. Undefined if it is unknown. */
   readonly fields: RaftFields | undefined;
   readonly watch: WatchInvariants;
+  /** The number of shards. Undefined if it is unknown how keys are mapped to shards. */
+  readonly shardCount?: number | undefined;
 }
 
 export interface ConvertedTrace {
@@ -38,7 +40,7 @@ export function convertTrace(records: readonly RawRecord[], context: TraceContex
   for (const record of records) converter.convert(record);
   const { trace, revealed } = converter.builder;
   const { checks, operations, rpcs, builder } = converter;
-  const service = serviceTrace(records, rpcs, builder, context.module);
+  const service = serviceTrace(records, rpcs, builder, context);
   return { trace, revealed, broken: checks.broken, operations, service };
 }
 
@@ -51,6 +53,8 @@ class Converter {
   private readonly network: NetworkFaults;
   /** The incarnation of each server that has started last. */
   private readonly started = new Map<string, Actor>();
+  /** The RPCs after which a clerk's later call has returned on the same goroutine. */
+  private readonly superseded = new Set<Rpc>();
 
   constructor(records: readonly RawRecord[], context: TraceContext) {
     this.context = context;
@@ -61,6 +65,7 @@ class Converter {
   }
 
   convert(record: RawRecord): void {
+    if (record.kind === 'result') this.noteResult(record);
     if (['invoke', 'result', 'create'].includes(record.kind)) return;
     const { builder, network } = this;
     const actor = builder.actorOf(record);
@@ -76,14 +81,21 @@ class Converter {
     }
   }
 
+  private noteResult(record: RawRecord<'result'>): void {
+    const rpc = this.rpcs.lastOf(record);
+    if (rpc === undefined || this.builder.actorOf(record).isServer) return;
+    if (rpc.invocation !== record.invocation) this.superseded.add(rpc);
+  }
+
   private convertStep(record: RawRecord, actor: Actor): void {
     const { builder, checks, rpcs } = this;
     const resume = (label: string): void =>
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
-    else if (record.kind === 'operation')
-      this.operations.push({ record, rpc: rpcs.lastOf(record) });
-    else if (record.kind === 'print') {
+    else if (record.kind === 'operation') {
+      const rpc = rpcs.lastOf(record);
+      this.operations.push({ record, rpc: rpc && !this.superseded.has(rpc) ? rpc : undefined });
+    } else if (record.kind === 'print') {
       const lines = record.text.split('\n').filter((line) => !/^(=== RUN|\s*$)/.test(line));
       if (lines.length > 0) resume('print');
       for (const line of lines) this.log(line);

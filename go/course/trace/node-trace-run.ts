@@ -17,6 +17,7 @@ import { explainHistory, type HistoryFinding } from './history.ts';
 import { parseRawTrace, type RawRecord } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 import { explainService } from './service/explain-service.ts';
+import { shardCountIn } from './service/shards.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
@@ -37,6 +38,10 @@ const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 
 /** Matches the failures of the checks that the tester makes once all of its clients have ended. */
 const WRONG_HISTORY = /not linearizable|Wrong number of puts|puts on server/;
+
+const NO_SERVICE_HOOKS =
+  "The trace lacks your clerks' returns and the lines that chose each Err, because Faultlab's " +
+  'hooks for them do not fit your types. This is not a bug in your code.';
 
 /** Traces runs of one solution. The caller must close it. */
 export class RunTracer {
@@ -82,7 +87,11 @@ export class RunTracer {
     // Without the snapshot's fields, a compacted log would look like one that has lost entries.
     const isReadable = inferred?.snapshot !== undefined || !hasSnapshots(settings.test, records);
     const fields = isReadable ? inferred : undefined;
-    const converted = convertTrace(records, { module: suite.module.name, fields, watch });
+    const shardcfg = suite.files.get('shardkv1/shardcfg/shardcfg.go');
+    const shardCount =
+      shardcfg === undefined ? undefined : shardCountIn(readFileSync(shardcfg, 'utf8'));
+    const context = { module: suite.module.name, fields, watch, shardCount };
+    const converted = convertTrace(records, context);
     // A truncated trace may lack the put that explains a get, so its history is not checked.
     const isRejected = !isTruncated && WRONG_HISTORY.test(outcome.reason ?? '');
     const { operations, service } = converted;
@@ -90,7 +99,10 @@ export class RunTracer {
     return {
       ...converted,
       finding,
-      facts: finding?.lines ?? explainService(service, outcome, isTruncated),
+      facts: [
+        ...(finding?.lines ?? explainService(service, outcome, isTruncated)),
+        ...(built.lacksServiceHooks === true ? [NO_SERVICE_HOOKS] : []),
+      ],
       isChecked: fields !== undefined && note === undefined && !isTruncated,
       rejected: describeRejected(records, outcome.reason ?? '', suite.module.name),
       remarks: [

@@ -43,7 +43,7 @@ export function describeStuckCall(invocation: Invocation, trace: ServiceTrace): 
   const recent = rpcs.filter((rpc) => rpc.isAnswered !== undefined && isRecent(rpc, endNs));
   if (recent.length === 0) {
     const last = rpcs.at(-1);
-    if (last === undefined) return [`${title}, and has made no RPC`];
+    if (last === undefined) return [title];
     const outcome = last.isAnswered === undefined ? 'is still in flight' : `got ${outcomeOf(last)}`;
     const sent = `${last.method} on ${last.to} at ${describeTime(last.sentNs)}`;
     return [`${title}. Its last RPC, ${sent}, ${outcome}`];
@@ -88,27 +88,34 @@ export function describeLeaderCycle({ rpcs, endNs, module }: ServiceTrace): stri
   });
   const first = repeated[0]?.[0];
   if (first === undefined) return [];
-  const shown = repeated.filter(([rpc]) => linkOf(rpc!) === linkOf(first));
-  const since = describeTime(first.sentNs);
+  const shown = repeated
+    .filter(([rpc]) => linkOf(rpc!) === linkOf(first))
+    .slice(0, MAX_LEADER_RPCS);
+  const since = describeTime(Math.min(...shown.map(([rpc]) => rpc!.sentNs)));
   return [
     `${first.caller.node} keeps repeating these RPCs to ${first.to}. From ${since} on:`,
-    ...shown.slice(0, MAX_LEADER_RPCS).map((same) => `  ${describeExchange(same, module)}`),
+    ...shown.map((same) => `  ${describeExchange(same, module)}`),
   ];
 }
 
 function describeExchange(same: readonly Rpc[], module: string): string {
   const rpc = same.at(-1)!;
-  const origin = originOf(rpc, module);
+  // Assignments are recorded by the field's name. A snapshot's reply has only a Term, which cannot
+  // be told from the Term of a log entry that the handler has assigned.
+  const origin = isRejection(rpc) ? originOf(rpc, module) : undefined;
   const request = `${same.length} x ${rpc.method} ${describeMessage(scalarFields(rpc.args))}`;
   const reply = `${describeMessage(rpc.reply)}${origin === undefined ? '' : `, set at ${origin}`}`;
   return `${request}, sent at ${describeSender(rpc, module)}, returned ${reply}`;
 }
 
-/** Returns true if a Raft's reply has flags and none is set, or if the request is a snapshot. */
 function isRejectionOrSnapshot(rpc: Rpc): boolean {
-  const values = Object.values(rpc.reply ?? {});
-  const isRejected = values.includes(false) && !values.includes(true);
-  return errOf(rpc) === undefined && (isRejected || /snapshot/i.test(rpc.method));
+  return errOf(rpc) === undefined && (isRejection(rpc) || /snapshot/i.test(rpc.method));
+}
+
+/** Returns true if a Raft's reply has flags and none is set. */
+function isRejection({ reply }: Rpc): boolean {
+  const values = Object.values(reply ?? {});
+  return values.includes(false) && !values.includes(true);
 }
 
 /** Returns the numbers in a request. The entries are left out, because a leader's log may grow. */

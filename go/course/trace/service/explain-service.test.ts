@@ -65,7 +65,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     expect(text).toMatch(/Clerk\.Get\("k0"\) has not returned since .*\n {2}\d+ x Get on g1\.s0/);
     expect(text).toContain(`ErrWrongGroup, chosen at ${at(SERVER, 'disowned')} `);
     expect(text).toMatch(/steps for shard 10: .*InstallShard number 3 on g1 \(shardctrler\.go:/);
-    expect(text).toContain('DeleteShard number 2, after it had accepted InstallShard with the');
+    expect(text).toContain('DeleteShard number 2, and earlier to InstallShard with the');
     expect(text).toContain(`It chose OK at ${at(SERVER, 'deleted')} `);
   });
 
@@ -89,15 +89,15 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
 
   test('names the missing call of labgob.Register and the start function', () => {
     expect(explanations.get('TestUnregistered5A')).toBe(
-      'labgob.Register(Op{}) is missing. Call it when the server starts, ' +
-        `at ${at(SERVER, 'start')} (StartServerShardGrp)`,
+      'Call labgob.Register with a value of type shardgrp.Op before one is encoded, ' +
+        `for example in ${at(SERVER, 'start')} (StartServerShardGrp)`,
     );
   });
 
-  test('is still traced if the hooks do not fit the types of the solution', async () => {
+  test('is still traced, with a note, if the hooks do not compile', async () => {
     const text =
       'package shardgrp\n\nfunc text() string {\n\terr := "" + ""\n\terr = OK\n\treturn err\n}\n';
     const reduced = await explain({ 'shardkv1/shardgrp/text.go': text }, 'Unregistered');
-    expect(reduced.get('TestUnregistered5A')).toContain('StartServerShardGrp');
+    expect(reduced.get('TestUnregistered5A')).toMatch(/StartServerShardGrp.*\nThe trace lacks/);
   });
 });

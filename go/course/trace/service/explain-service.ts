@@ -9,7 +9,7 @@ import { describeOrigin } from './phrases.ts';
 import { errOf, type Invocation, type ServiceTrace } from './service-trace.ts';
 import { describeShard, movedShard, shardOfKey } from './shards.ts';
 
-const UNREGISTERED = /gob: type not registered for interface: (\S+)/;
+const UNREGISTERED = /gob: type not registered for interface: (\S+(?: \{\})?)/;
 const HANG = /^(the test did not finish in time|test took longer than|deadlock)/;
 
 /** Matches the tester's complaint that a group has not deleted a shard. */
@@ -29,7 +29,7 @@ export function explainService(
 ): string[] {
   const { reason = '' } = outcome;
   const type = UNREGISTERED.exec(reason)?.[1];
-  if (type !== undefined) return [describeUnregistered(type, trace)];
+  if (type !== undefined) return [describeUnregistered(type, trace, outcome)];
   if (HANG.test(reason)) return explainHang(trace, outcome);
   if (isTruncated) return [];
   if (UNDELETED.test(reason)) return explainLastMove(trace);
@@ -40,7 +40,7 @@ export function explainService(
   if (change !== undefined && change.result === undefined) return describeStuckCall(change, trace);
   const call = change === undefined ? last : { invocation: change, returned: change.result! };
   const { rpc } = call.returned;
-  return [...describeLastCall(call, trace.module), ...(rpc ? explainReply(trace, rpc) : [])];
+  return [...describeLastCall(call, trace), ...(rpc ? explainReply(trace, rpc) : [])];
 }
 
 /** Returns what had happened to the key or the shard of an RPC before the RPC's reply. */
@@ -48,7 +48,7 @@ export function explainReply(trace: ServiceTrace, rpc: Rpc): string[] {
   const key = keyOf(rpc);
   // The controller's own keys are on a server that belongs to no group.
   const isSharded = key !== undefined && rpc.to?.startsWith('g') === true;
-  const shard = isSharded ? shardOfKey(key) : movedShard(rpc);
+  const shard = isSharded ? shardOfKey(key, trace) : movedShard(rpc);
   const untilNs = rpc.replier?.ns ?? trace.endNs;
   return [
     ...describeLostWrite(trace, rpc),
@@ -79,13 +79,21 @@ function lastRefusal({ rpcs }: Invocation): Rpc | undefined {
   return rpcs.findLast((rpc) => !['OK', 'ErrWrongLeader'].includes(errOf(rpc) ?? 'OK'));
 }
 
-/** @param type a type as Go prints it, such as `rsm.Op` */
-function describeUnregistered(type: string, { starts }: ServiceTrace): string {
+/**
+ * Names the function that starts a server only if it is clear which kind of server needs the type.
+ * @param type a type as Go prints it, such as `rsm.Op`
+ */
+function describeUnregistered(
+  type: string,
+  { starts }: ServiceTrace,
+  { stack }: TestOutcome,
+): string {
   const frames = [...starts.values()].map(({ frame }) => frame);
-  const [, owner, name] = /^(\w+)\.(\w+)$/.exec(type) ?? [];
+  const owner = /^(\w+)\.\w+$/.exec(type)?.[1];
   const own = frames.findLast(({ file }) => file.split('/').at(-2)?.replace(/1$/, '') === owner);
-  const frame = own ?? frames.at(-1);
-  const place = frame === undefined ? '' : `, at ${describeFrame(frame)}`;
-  const call = `labgob.Register(${own === undefined ? type : name}{})`;
-  return `${call} is missing. Call it when the server starts${place}`;
+  const frame = own ?? (new Set(frames.map(describeFrame)).size === 1 ? frames[0] : undefined);
+  // Since 2026 a clerk does not share a process with the servers, nor their registered types.
+  const isClerk = stack.some(({ function: name }) => name.startsWith('Clerk.'));
+  const place = frame === undefined || isClerk ? '' : `, for example in ${describeFrame(frame)}`;
+  return `Call labgob.Register with a value of type ${type} before one is encoded${place}`;
 }

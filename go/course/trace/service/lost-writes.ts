@@ -29,13 +29,15 @@ export function describeLostWrite(trace: ServiceTrace, later: Rpc): string[] {
   if (key === undefined || put === undefined) return [];
   const group = groupOf(put.to ?? '');
   // Any request to move the shard may have taken effect, even if it has no reply.
+  const shard = shardOfKey(key, trace);
   const isMove = (rpc: Rpc): boolean =>
-    movedShard(rpc) === shardOfKey(key) && rpc.isHandled === true;
+    shard !== undefined && movedShard(rpc) === shard && rpc.isHandled === true;
   const sincePut = trace.rpcs.filter(
     (rpc) => groupOf(rpc.to ?? '') === group && (rpc.replier?.ns ?? rpc.sentNs) > put.replier!.ns,
   );
   const hasMoved = sincePut.some(isMove);
-  const isDisowned = errOf(later) === 'ErrWrongGroup' && groupOf(later.to ?? '') === group;
+  const isDisowned =
+    shard !== undefined && errOf(later) === 'ErrWrongGroup' && groupOf(later.to ?? '') === group;
   if (!(isDisowned && !hasMoved) && !lacksWrite(later, put)) return [];
   const putTime = describeTime(put.replier!.ns);
   const accepted = `${put.to} accepted a put of ${JSON.stringify(key)} at ${putTime}`;

@@ -53,7 +53,8 @@ export function describeInnerReturns({ nested }: Invocation, outer: Return): str
 
 /** Describes an RPC as the last one of a call, with the unsuccessful RPCs just before it. */
 export function describeLastRpc(rpc: Rpc, invocation: Invocation | undefined): string {
-  const outcome = rpc.isAnswered === true ? `returned ${describeMessage(rpc.reply)}` : 'failed';
+  const unanswered = rpc.isAnswered === false ? 'failed' : 'is still in flight';
+  const outcome = rpc.isAnswered === true ? `returned ${describeMessage(rpc.reply)}` : unanswered;
   const last = `Its last RPC, ${rpc.method} on ${rpc.to}, ${outcome} (event ${rpc.callerEvent})`;
   const before = invocation?.rpcs.slice(0, invocation.rpcs.indexOf(rpc)) ?? [];
   const earlier = before

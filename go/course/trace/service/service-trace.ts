@@ -37,6 +37,8 @@ export interface ServerStart {
 export interface ServiceTrace {
   /** The import path of the labs. */
   readonly module: string;
+  /** The number of shards. Undefined if it is unknown how keys are mapped to shards. */
+  readonly shardCount?: number | undefined;
   /** The invocations by their number, in the order in which they started. */
   readonly invocations: ReadonlyMap<number, Invocation>;
   readonly rpcs: readonly Rpc[];
@@ -54,7 +56,7 @@ export function serviceTrace(
   records: readonly RawRecord[],
   converter: RpcConverter,
   builder: TraceBuilder,
-  module: string,
+  { module, shardCount }: Pick<ServiceTrace, 'module' | 'shardCount'>,
 ): ServiceTrace {
   const invocations = new Map<number, Invocation>();
   const starts = new Map<Actor, ServerStart>();
@@ -79,7 +81,8 @@ export function serviceTrace(
   }
   const rpcs = converter.all;
   for (const rpc of rpcs) invocations.get(rpc.invocation)?.rpcs.push(rpc);
-  return { module, invocations, rpcs, starts, downSinceNs, endNs: records.at(-1)?.ns ?? 0 };
+  const endNs = records.at(-1)?.ns ?? 0;
+  return { module, shardCount, invocations, rpcs, starts, downSinceNs, endNs };
 }
 
 function addReturn(

@@ -1,13 +1,12 @@
 /** Describes how a shard has moved between the groups of lab 5 (2025 and later). */
+import { shardOf } from '../../../../shardkv/index.ts';
+import { maskCommentsAndLiterals } from '../../../build/source-text.ts';
 import { describeFrame, type Frame } from '../../stacks.ts';
 import { groupOf, studentFrames } from '../raw-trace.ts';
 import type { Rpc } from '../rpcs.ts';
 import { groupBy, largestGroups } from './group-by.ts';
 import { describeTime, originOf } from './phrases.ts';
 import { errOf, fieldOf, type ServiceTrace } from './service-trace.ts';
-
-/** The course's shardcfg.NShards. */
-const SHARD_COUNT = 12;
 
 /** The number of steps that are listed. A move has three. */
 const MAX_STEPS = 3;
@@ -21,17 +20,23 @@ interface Step {
   readonly ns: number;
 }
 
-/** A step whose number is lower than that of a step which its group has accepted before. */
+/** A step whose number is lower than that of a step to which its group has replied OK. */
 interface OutdatedStep {
   readonly step: Step;
   readonly newer: Step;
 }
 
-/** Returns the shard of a key, as the course's Key2Shard computes it with FNV-1a. */
-export function shardOfKey(key: string): number {
-  const bytes = new TextEncoder().encode(key);
-  const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
-  return (hash >>> 0) % SHARD_COUNT;
+/** Returns NShards from the source of shardcfg.go, if its Key2Shard still uses FNV-1a. */
+export function shardCountIn(source: string): number | undefined {
+  const code = maskCommentsAndLiterals(source);
+  const count = /\bNShards\s*=\s*(\d+)\s*$/m.exec(code)?.[1];
+  const isUsual = /\bfunc Key2Shard\([^}]*\bfnv\.New32a\(\)/.test(code);
+  return isUsual && count !== undefined ? Number(count) : undefined;
+}
+
+/** Returns the shard of a key, or undefined if the solution's mapping is unknown. */
+export function shardOfKey(key: string, { shardCount }: ServiceTrace): number | undefined {
+  return shardCount === undefined ? undefined : shardOf(key, shardCount);
 }
 
 /** Returns the shard that an RPC freezes, installs or deletes. Undefined for any other RPC. */
@@ -68,7 +73,7 @@ function describeOutdated({ step, newer }: OutdatedStep, module: string): string
   const [origin, site] = [originOf(step.rpc, module), callSite(step, module)];
   return [
     `At ${describeTime(step.ns)} ${step.group} replied OK to ${step.rpc.method} ` +
-      `number ${step.num}, after it had accepted ${newer.rpc.method} with the higher number ` +
+      `number ${step.num}, and earlier to ${newer.rpc.method} with the higher number ` +
       `${newer.num} (event ${step.rpc.handlerEvent})`,
     ...(origin === undefined ? [] : [`It chose OK at ${origin}`]),
     ...(site === undefined ? [] : [`The request came from ${describeFrame(site)}`]),
@@ -83,6 +88,7 @@ function successfulSteps(rpcs: readonly Rpc[]): Step[] {
       const num = Number(fieldOf(rpc.args, 'num'));
       return { rpc, group: groupOf(rpc.to ?? ''), num, ns: rpc.replier!.ns };
     })
+    .filter(({ num }) => !Number.isNaN(num))
     .toSorted((a, b) => a.ns - b.ns);
 }
 
@@ -103,11 +109,12 @@ function findOutdated(
   usual: readonly Step[],
   module: string,
 ): OutdatedStep | undefined {
-  const usualOrigin = (method: string): string | undefined => {
-    const ofMethod = usual.filter(({ rpc }) => rpc.method === method);
-    const [commonest] = largestGroups(ofMethod, ({ rpc }) => originOf(rpc, module));
-    return originOf(commonest![0]!.rpc, module);
-  };
+  const usualOrigins = new Map(
+    groupBy(usual, ({ rpc }) => rpc.method).map((ofMethod) => {
+      const { rpc } = largestGroups(ofMethod, (step) => originOf(step.rpc, module))[0]![0]!;
+      return [rpc.method, originOf(rpc, module)];
+    }),
+  );
   const highest = new Map<string, Step>();
   const outdated = steps.flatMap((step) => {
     const newer = highest.get(step.group);
@@ -115,9 +122,10 @@ function findOutdated(
     if (newer?.num !== step.num) highest.set(step.group, step);
     return [];
   });
-  return outdated.findLast(
-    ({ step: { rpc } }) => originOf(rpc, module) === usualOrigin(rpc.method),
-  );
+  return outdated.findLast(({ step: { rpc } }) => {
+    const origin = originOf(rpc, module);
+    return origin !== undefined && origin === usualOrigins.get(rpc.method);
+  });
 }
 
 function describeStep({ rpc, num, group }: Step): string {

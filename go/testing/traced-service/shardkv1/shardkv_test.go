@@ -57,8 +57,8 @@ func TestRestart5A(t *testing.T) {
 }
 
 func TestUnregistered5A(t *testing.T) {
-	_, ck, _ := start()
-	ck.Send("Put", shardgrp.Args{Extra: shardgrp.Op{}})
+	start()
+	shardgrp.Persist(shardgrp.Op{})
 }
 
 func TestRecovery5B(t *testing.T) {

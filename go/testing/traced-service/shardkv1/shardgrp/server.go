@@ -2,6 +2,11 @@
 // nothing, and it deletes a shard regardless of the request's number.
 package shardgrp
 
+import (
+	"encoding/gob"
+	"io"
+)
+
 type Err string
 
 const (
@@ -13,7 +18,6 @@ const (
 type Args struct {
 	Key, Value string
 	Shard, Num int
-	Extra      any
 }
 
 type Reply struct {
@@ -44,6 +48,13 @@ func StartServerShardGrp() *KVServer { // start
 		}
 	}()
 	return kv
+}
+
+// Persist encodes a command as Raft does, and discards the bytes.
+func Persist(command any) {
+	if err := gob.NewEncoder(io.Discard).Encode(&command); err != nil {
+		panic(err)
+	}
 }
 
 func (kv *KVServer) lastError() Err { return ErrNoKey }
