@@ -88,8 +88,8 @@ export function failedRun(outcome: SeedOutcome): SeedOutcome | undefined {
 
 /** The sentence that follows the reason of a timeout whose seed passes with unpaced clients. */
 export const ONLY_IF_PACED: string =
-  'The hang is real, but it depends on timing: the seed passes when the clients run at their ' +
-  'real speed, so "go test" may find this bug only in some runs.';
+  'The seed passes when the clients run at their real speed instead of pausing, so "go test" ' +
+  'may fail only in some runs, or in none.';
 
 /** Saves, traces and explains the first failed run of each test. The caller must close it. */
 export class FailureRecorder {
