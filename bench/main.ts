@@ -76,7 +76,9 @@ addBenchmark(
   'shrink',
   'measure how well failures of each known bug are minimized',
   () => import('./shrink.ts'),
-).argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1);
+)
+  .argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1)
+  .option('--every <n>', 'take only every nth bug', parsePositiveInteger, 1);
 addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
   '[filter]',
   'measure only the pages whose name contains this word, such as "history" or "live"',

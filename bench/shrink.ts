@@ -75,11 +75,12 @@ function meetsGoal({ shrunk: { after }, wallMs }: Sample): boolean {
   return after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
 }
 
-/** Shrinks up to `count` failing seeds of each known bug. */
-export async function run(count: number): Promise<Table[]> {
+/** Shrinks up to `count` failing seeds of each known bug, or of every nth one. */
+export async function run(count: number, { every }: { every: number }): Promise<Table[]> {
   const rows = [];
   const all: Sample[] = [];
-  for (const { id, scenarios } of new Registry(packs).bugs) {
+  const bugs = new Registry(packs).bugs.filter((_, index) => index % every === 0);
+  for (const { id, scenarios } of bugs) {
     const scenario = scenarios[0]!;
     const samples = await shrinkFailures(id, scenario, count);
     rows.push(row(`${id} ${scenario}`, samples));
