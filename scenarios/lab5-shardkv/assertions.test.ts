@@ -653,17 +653,17 @@ describe.each([
   });
 });
 
-test('the course allows a controller that takes seconds for each change', async () => {
+test.each(['progress-join', 'late-requests'])('%s allows a slow controller', async (name) => {
   const layers = ctrlerOf(
     {},
     {
       async moveAll(env, moves, moveOne) {
-        await env.sleep(1500);
+        await env.sleep(2500);
         await ctrlerPorts.moveAll(env, moves, moveOne);
       },
     },
   );
-  const { result } = await runScenario(registry.scenario('shardkv/progress-join'), 1, { layers });
+  const { result } = await runScenario(registry.scenario(`shardkv/${name}`), 1, { layers });
   expect(result.verdict).toBe('pass');
 });
 

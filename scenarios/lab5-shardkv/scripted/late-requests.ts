@@ -36,7 +36,8 @@ export async function moveTwice(run: ScriptRun, isMovingBack: boolean): Promise<
   if (isMovingBack) await ctrler.leave(gid);
   const newer = keys.filter((key) => moving.includes(shardOf(key, cluster.shards)));
   for (const key of newer) await client.put(key, `newer ${key}`, 1);
-  await t.sleep(lastMs - t.world.now());
+  // With a slow solution, the duplicates have already arrived.
+  await t.sleep(Math.max(0, lastMs - t.world.now()));
   const got = new Map<string, GetReply>();
   const work = (async () => {
     for (const key of newer) got.set(key, await client.get(key));
