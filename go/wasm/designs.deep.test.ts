@@ -1,4 +1,5 @@
 /** Runs variants of the solution in FAULTLAB_GO_SOLUTIONS that have other designs. */
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { edited, hasGo, open, run, solutions, withFiles } from '../testing/node-solutions.ts';
@@ -33,13 +34,16 @@ describe.skipIf(solutions === undefined || !hasGo)('other designs', () => {
   test('a bug that a trial run finds is reported, and leaves the checks on', async () => {
     const module = edited(right, 'raft1/raft.go', '\trf.restore()\n', '\n');
     const remarks = (await open(module, 'raft/persist-1')).info.remarks!.join();
-    expect(remarks).toMatch(/trial run on a perfect network has found a bug: State Machine Safety/);
+    expect(remarks).toMatch(/has found a bug: the check "State Machine Safety" failed/);
     expect(remarks).not.toContain('are not checked');
   });
 
   test('a renamed labrpc is unsupported', async () => {
-    const raft = 'package raft\nimport "6.5840/simrpc"\nvar _ *simrpc.ClientEnd';
-    const module = withFiles(right, { 'raft1/raft.go': raft });
+    const files = readdirSync(right, { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.go'))
+      .map((file) => [file, readFileSync(path.join(right, file), 'utf8')] as const)
+      .map((texts) => texts.map((text) => text.replaceAll('labrpc', 'simrpc')));
+    const module = withFiles(right, Object.fromEntries(files) as Record<string, string>);
     await expect(run(module, 'raft/failovers')).rejects.toThrow("renamed the course's labrpc");
   });
 });
