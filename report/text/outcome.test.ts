@@ -43,6 +43,8 @@ test('a failure with too many faults to list counts them', () => {
 
   expect(text).toContain('1 fault and 3 dropped messages preceded the failure');
   expect(text).not.toContain('crash s0');
+  // The run has no folder, like that of a Go test.
+  expect(text).not.toContain('Shrink');
 });
 
 test('an expected violation says that it was expected, and why it is a violation', () => {

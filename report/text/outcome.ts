@@ -43,9 +43,11 @@ export function outcomeText(
     const timeline = [...causes, ...story].toSorted((a, b) => a.timeUs - b.timeUs);
     return failureBlock({ ...result, story: timeline }, folder, width, remarks);
   }
+  // Without a folder no command to shrink is printed, and a run of a Go test cannot be shrunk.
+  const advice = folder === undefined ? '' : ' Shrink the run to see which of them matter.';
   const note =
     `${counted(faults.length, 'fault')} and ${counted(dropped.length, 'dropped message')} ` +
-    'preceded the failure. Shrink the run to see which of them matter.';
+    `preceded the failure.${advice}`;
   return failureBlock(result, folder, width, [...remarks, note]);
 }
 
