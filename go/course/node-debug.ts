@@ -104,14 +104,18 @@ export async function attachDelve(
   throw new UserCodeError(`Delve could not attach to the test: ${errors.trim()}`);
 }
 
-/** Runs Delve's own client on the terminal until the user quits. */
+/** Runs Delve's own client on the terminal until the user quits or `ended` is aborted. */
 export async function runDelveClient(
   delve: string,
   address: string,
   folder: string,
+  ended: AbortSignal,
 ): Promise<void> {
   const script = path.join(folder, 'commands');
   writeFileSync(script, 'continue\n');
   const args = ['connect', address, '--init', script, '--allow-non-terminal-interactive'];
-  await once(spawn(delve, args, { stdio: 'inherit' }), 'exit');
+  if (ended.aborted) return;
+  const client = spawn(delve, args, { stdio: 'inherit' });
+  ended.addEventListener('abort', () => client.kill());
+  await once(client, 'exit');
 }

@@ -163,7 +163,7 @@ class DebugSession {
     print(`Stopped at ${where}. The clock stands still whenever the debugger stops.`);
     if (this.port === undefined) {
       this.hasClient = true;
-      await runDelveClient(this.delve, server.address, folder);
+      await runDelveClient(this.delve, server.address, folder, this.ended.signal);
       kill();
     } else print(`Delve is waiting for your editor at ${server.address}.`);
     await exited;
