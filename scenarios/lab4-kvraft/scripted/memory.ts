@@ -16,6 +16,8 @@ const ROUNDS = 3;
  * leaked map entry on a server takes several hundred.
  */
 const MAX_BYTES_PER_PUT = 250;
+/** Speed is not tested here, so a put may wait for two heartbeats. */
+const MAX_MS_PER_PUT = 250;
 
 /**
  * Detects per-request memory leaks on the servers, for example in a map of waiting requests.
@@ -27,7 +29,7 @@ export const kvMemory: Scenario = defineScenario({
   params: z.object({}),
   layers: replicatedKvLayers,
   once: true,
-  maxSimMs: 600_000,
+  maxSimMs: (ROUNDS + 1) * PUTS * MAX_MS_PER_PUT,
   probes: [{ name: 'the heap was measured', within: 1 }],
   plan: () => ({ profile: 'lab-reliable' }),
   setup(t) {
