@@ -62,6 +62,8 @@ export interface TestRun extends RunSettings, TestBinaries {
   readonly pace?: keyof typeof PACE_RATIO;
   /** Additional environment variables, for the debugger. */
   readonly variables?: NodeJS.ProcessEnv;
+  /** True if the output is read while it grows. Its stacks then keep their addresses. */
+  readonly isOutputFollowed?: boolean;
   /** An empty folder for the output and for any files that the test writes. */
   readonly folder: string;
 }
@@ -98,7 +100,8 @@ export async function runTest(
       return { status: 'inconclusive', reason, stack: [], blocked: [] };
     }
     const context = { test: test.name, module: suite.module.name, exit: code ?? signal };
-    return parseTestOutput(cleanEnd(output), context);
+    if (run.isOutputFollowed !== true) removeAddresses(output);
+    return parseTestOutput(readEnd(output).toString(), context);
   } finally {
     interrupted.removeEventListener('abort', kill);
     process.off('exit', kill);
@@ -186,16 +189,19 @@ function copyInputs({ files }: TestSuite, target: string): void {
     fs.copyFileSync(file, path.join(target, path.basename(file)));
 }
 
-/** Removes the addresses from the stacks at the end of a run's output, and returns that end. */
-function cleanEnd(descriptor: number): string {
+/** Removes the addresses from the stacks at the end of an output file, which becomes shorter. */
+function removeAddresses(descriptor: number): void {
+  const end = readEnd(descriptor);
+  // Latin-1 preserves every byte of the user's output, even if it is not valid UTF-8.
+  const cleaned = Buffer.from(withoutArguments(end.toString('latin1')), 'latin1');
+  if (cleaned.equals(end)) return;
+  fs.ftruncateSync(descriptor, fs.fstatSync(descriptor).size - end.length);
+  fs.appendFileSync(descriptor, cleaned);
+}
+
+function readEnd(descriptor: number): Buffer {
   const { size } = fs.fstatSync(descriptor);
   const end = Buffer.alloc(Math.min(size, PARSED_BYTES));
   fs.readSync(descriptor, end, 0, end.length, size - end.length);
-  // Latin-1 preserves every byte of the user's output, even if it is not valid UTF-8.
-  const cleaned = Buffer.from(withoutArguments(end.toString('latin1')), 'latin1');
-  if (!cleaned.equals(end)) {
-    fs.ftruncateSync(descriptor, size - end.length);
-    fs.appendFileSync(descriptor, cleaned);
-  }
-  return cleaned.toString();
+  return end;
 }

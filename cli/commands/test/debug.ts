@@ -126,7 +126,7 @@ class DebugSession {
 
   async run(run: TestRun): Promise<number> {
     const { folder } = run;
-    const running = runTest(run, this.ended.signal);
+    const running = runTest({ ...run, isOutputFollowed: true }, this.ended.signal);
     const copier = setInterval(() => this.copyOutput(folder), POLL_MS);
     const hasEnded = (): Promise<boolean> =>
       Promise.race([running.then(() => true), setTimeout(POLL_MS, false)]);
