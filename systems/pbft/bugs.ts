@@ -1,6 +1,6 @@
 import type { Bug } from '../../harness/index.ts';
 import type { Signed } from '../parts/signatures.ts';
-import type { Prepared, PrePrepare, ViewChange, Vote } from './messages.ts';
+import type { Copy, Prepared, PrePrepare, ViewChange, Vote } from './messages.ts';
 import { Proofs } from './proofs.ts';
 import type { PbftLayers } from './reference.ts';
 import { Replica } from './replica.ts';
@@ -38,6 +38,16 @@ class PreparingPrimary extends Replica {
   protected override accept(message: Signed<PrePrepare>): void {
     super.accept(message);
     if (this.isPrimary) this.vote('prepare', message);
+  }
+}
+
+class AnyCopyReplica extends Replica {
+  protected override onCopy(copy: Copy): void {
+    const { executed } = this;
+    // Every snapshot now looks newer than the replica's own state.
+    this.executed = 0;
+    super.onCopy(copy);
+    if (this.executed === 0) this.executed = executed;
   }
 }
 
@@ -208,5 +218,16 @@ export const bugs: readonly Bug<PbftLayers>[] = [
       makePbftReplica: (env, config, rules) =>
         new Replica(env, config, rules, new SignatureOnlyProofs(config.group, rules)),
     },
+  },
+  {
+    id: 'PB13',
+    title: 'A replica installs any snapshot that has a valid proof, even an old one',
+    guarantee: 'a Byzantine replica cannot undo the progress of a correct replica',
+    lesson:
+      'A signature never expires. A Byzantine replica can keep the proof of an old checkpoint ' +
+      'and send it again at any time, to return the others to a state that they have left.',
+    scenarios: ['pbft/forged-messages'],
+    seam: 'contract',
+    layers: { makePbftReplica: (env, config, rules) => new AnyCopyReplica(env, config, rules) },
   },
 ];

@@ -45,6 +45,11 @@ export class PbftObserver {
   readonly faulty: ReadonlySet<string>;
   /** The unwrapped environment of each replica in `liars`, through which a scenario can send. */
   readonly liarEnvs: Map<string, Env> = new Map();
+  /**
+   * True once a quorum of Byzantine replicas has proved a checkpoint that no requests led to. The
+   * checks on messages cannot explain what a correct replica sends after that, so they stop.
+   */
+  hasInventedCheckpoint: boolean = false;
   readonly keys: Signatures = new Signatures();
   readonly clientKeys: Signatures = new Signatures();
   private readonly t: Tester<GroupParams, unknown>;

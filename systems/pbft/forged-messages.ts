@@ -17,14 +17,17 @@ export const FORGERY_CHECK = 'a replica ignores invalid messages';
 /** The time that the replica gets to react to a message, in ms. */
 const REACTION_MS = 3;
 
-/**
- * A snapshot in which the client's request `INVENTED_T` has executed. No replica has this state.
- */
+/** Returns a snapshot in which the client's last executed request has the timestamp `t`. */
+function snapshotAfter(t: number): string {
+  return JSON.stringify({ texts: {}, replies: { [CLIENT]: { t, result: `before ${t}` } } });
+}
+
+/** The timestamp in a snapshot of a state that no replica has. */
 const INVENTED_T = 50;
-const INVENTED = JSON.stringify({
-  texts: {},
-  replies: { [CLIENT]: { t: INVENTED_T, result: '' } },
-});
+const INVENTED = snapshotAfter(INVENTED_T);
+/** The timestamps in the snapshots of two consecutive checkpoints, which both have valid proofs. */
+const OLDER_T = 60;
+const NEWER_T = 70;
 
 type Outgoing = readonly [type: string, message: unknown];
 
@@ -33,6 +36,11 @@ interface Reaction {
   readonly type: string;
   /** Selects messages of that type by their signed content. */
   matches(content: never): boolean;
+}
+
+/** Returns the reply that shows that the replica has installed `snapshotAfter(t)`. */
+function replyTo(t: number): Reaction {
+  return { type: 'reply', matches: ({ result }: messages.Reply) => result === `before ${t}` };
 }
 
 class Examiner {
@@ -121,7 +129,8 @@ class Examiner {
   }
 
   /**
-   * Offers a false snapshot with a valid proof. The replica may adopt the proof, so this is last.
+   * Offers a false snapshot with a valid proof. The replica may adopt the proof, so this must come
+   * after all examinations that use low sequence numbers.
    */
   async examineSnapshot(): Promise<void> {
     const checkpoint = { n: this.t.params.checkpointEvery, digest: 'genuine' };
@@ -129,10 +138,32 @@ class Examiner {
     await this.examineCopies([['does not match its proof', { stable, copy: INVENTED }]]);
   }
 
+  /** Transfers a state to the replica, and then replays the transfer of an earlier state. */
+  async examineReplay(): Promise<void> {
+    const { forger, quorum } = this;
+    const { checkpointEvery, hash } = this.observer.group;
+    const copyOf = (n: number, t: number): messages.Copy => {
+      const copy = snapshotAfter(t);
+      const checkpoint = { n, digest: hash.of(copy) };
+      return { stable: quorum.map((by) => forger.sign(by, 'checkpoint', checkpoint)), copy };
+    };
+    this.observer.hasInventedCheckpoint = true;
+    const older = copyOf(2 * checkpointEvery, OLDER_T);
+    const newer = copyOf(3 * checkpointEvery, NEWER_T);
+    await this.examine('copy', replyTo(NEWER_T), [newer], [], {
+      after: [['request', forger.request(NEWER_T)]],
+    });
+    // A replica that has not installed the newer state may install the older one.
+    if (!this.hasSent(replyTo(NEWER_T))) return;
+    await this.examine('copy', replyTo(OLDER_T), [], [['is older than its own state', older]], {
+      before: [['copy', newer]],
+      after: [['request', forger.request(OLDER_T)]],
+    });
+  }
+
   private examineCopies(copies: readonly Defective<messages.Copy>[]): Promise<void> {
-    const installed = { type: 'reply', matches: ({ t }: messages.Reply) => t === INVENTED_T };
     const after: Outgoing[] = [['request', this.forger.request(INVENTED_T)]];
-    return this.examine('copy', installed, [], copies, { after });
+    return this.examine('copy', replyTo(INVENTED_T), [], copies, { after });
   }
 
   /** Starts a view in which the replica is a backup (§4.4). */
@@ -344,5 +375,6 @@ export const forgedMessages: PbftScenario = {
     await examiner.examineLeaving(view, examiner.backupView(view + 1));
     await examiner.examineLeading(3 * replicas.length + replicas.indexOf(correct[0]!));
     await examiner.examineSnapshot();
+    await examiner.examineReplay();
   },
 };

@@ -132,6 +132,7 @@ export class MessageChecks {
   }
 
   private onSent(type: string, { by, content }: Signed<never>, to: string): void {
+    if (this.observer.hasInventedCheckpoint) return;
     if (type === 'pre-prepare' || type === 'prepare') this.checkPrepare(by, content);
     else if (type === 'commit') this.checkCommit(by, content);
     else if (type === 'reply') this.checkReply(by, content, to);

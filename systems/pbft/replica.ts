@@ -24,7 +24,7 @@ export class Replica {
   private readonly service = new Service();
   private readonly timer: ViewTimer;
   /** The last sequence number that has been executed. */
-  private executed = 0;
+  protected executed = 0;
   /** The checkpoint messages above the stable checkpoint. */
   private checkpoints: readonly Signed<messages.Checkpoint>[] = [];
   /** The last view-change message from each replica. */
@@ -222,7 +222,7 @@ export class Replica {
    * Installs a snapshot that another replica has sent. The sender need not be trusted, because a
    * quorum of replicas has signed the snapshot's digest.
    */
-  private onCopy({ stable, copy }: messages.Copy): void {
+  protected onCopy({ stable, copy }: messages.Copy): void {
     if (!this.proofs.isStable(stable)) return;
     this.stabilize(stable);
     const { n, digest } = stable[0]!.content;

@@ -91,6 +91,7 @@ export const pbft: Pack = defineSystem({
         'Do you validate the messages inside a proof as strictly as those that arrive alone?',
         'Does a quorum need different signers, and the same view, sequence number and digest?',
         'After a restart, do you still know what you have accepted and which views you have left?',
+        'What do you do with a valid snapshot that is older than your own state?',
       ],
     },
     {
