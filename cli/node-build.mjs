@@ -56,8 +56,6 @@ await build({
   // This halves the script's size. Identifiers are kept, so that stack traces stay readable.
   minifyWhitespace: true,
   lineLimit: 200,
-  sourcemap: true,
-  sourcesContent: false,
   logLevel: 'warning',
 });
 writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');

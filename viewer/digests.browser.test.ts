@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { Pack } from '../harness/define/pack.ts';
 import { Registry } from '../harness/define/registry.ts';
@@ -8,7 +6,7 @@ import { executeSpec } from '../harness/live/execute-spec.ts';
 import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
 import type { RunSpec } from '../harness/live/run-spec.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
-import { packageFile } from '../harness/files/node-package-file.ts';
+import { workerScript } from '../report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import type { WorkerReply, WorkerRequest } from './live/protocol.ts';
@@ -33,11 +31,6 @@ function specsOf(pack: Pack): RunSpec[] {
   const scenarios = isDeep ? pack.scenarios.filter(({ once }) => once !== true) : [chaos!];
   const seeded = scenarios.map(({ name }) => ({ scenario: name, seed: '2' }));
   return [playgroundSpec(pack), ...solutions, ...seeded];
-}
-
-function scriptOf(name: string): string {
-  const base64 = readFileSync(packageFile(`dist/viewer/scripts/${name}.base64`), 'latin1');
-  return gunzipSync(Buffer.from(base64, 'base64')).toString();
 }
 
 interface WorkerInput {
@@ -74,7 +67,7 @@ describePages("a page's worker computes the same runs as Node.js", (pages) => {
     }
     const page = await pages.open('<title>no policy</title>');
     const inBrowser = await page.evaluate<string[], WorkerInput>(digestsOf, {
-      scripts: [CORE_SCRIPT, pack.name].map(scriptOf),
+      scripts: [CORE_SCRIPT, pack.name].map(workerScript),
       requests: specs.map((spec) => ({ kind: 'verdict', spec }) as const),
     });
     const byScenario = (digests: readonly string[]): object =>

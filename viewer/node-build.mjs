@@ -10,7 +10,6 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
 import { build } from 'vite';
 
@@ -96,10 +95,10 @@ const omitUnusedCode = {
   },
 };
 
-function writeCompressed(name, code) {
-  const file = path.join(out, 'viewer', `${name}.base64`);
+function write(name, content) {
+  const file = path.join(out, 'viewer', name);
   fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(file, gzipSync(code, { level: 9 }).toString('base64'));
+  fs.writeFileSync(file, content);
 }
 
 const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
@@ -134,7 +133,7 @@ async function writePages() {
     ].join('; ');
     const parts = { policy, style, script, timeline };
     const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
-    fs.writeFileSync(path.join(out, 'viewer', `${name}.html`), page);
+    write(`${name}.html`, page);
   }
 }
 
@@ -178,6 +177,10 @@ async function exportOf(pack) {
   throw new Error(`pack ${pack.name}: "file" must name the file that exports it, got ${pack.file}`);
 }
 
+/**
+ * Writes each chunk of the workers once, although many scripts contain it, and a table of the
+ * chunks that each script consists of.
+ */
 async function writeWorkerScripts() {
   const { isPlayable } = await importBuilt('harness/live/playground-spec.ts');
   const packs = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
@@ -195,23 +198,23 @@ async function writeWorkerScripts() {
     for (const file of files) for (const other of byFile.get(file).imports) files.add(other);
     return [...files];
   };
-  const define = (file) => defineChunk(byFile.get(file));
+  for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
   // Put widely shared chunks, such as the checker, into the worker's core script. These are the
   // chunks that the labs and nearly every system need.
   const needed = packs.map(({ name }) => filesOf(name));
   const isCommon = (file) =>
     needed.filter((files) => files.includes(file)).length > packs.length * 0.9;
   const core = [...new Set([...filesOf(CORE_SCRIPT), ...needed.flat().filter(isCommon)])];
-  writeCompressed(`scripts/${CORE_SCRIPT}`, LOADER + core.map(define).join(''));
+  const scripts = { [CORE_SCRIPT]: { chunks: core, start: LOADER } };
   for (const [i, { name }] of packs.entries()) {
     const own = filesOf(name).filter((file) => !core.includes(file));
     const start = `load('./${CORE_SCRIPT}.js').serve(load('./${name}.js').${exportNames[i]});\n`;
-    writeCompressed(`scripts/${name}`, own.map(define).join('') + start);
+    scripts[name] = { chunks: own, start };
   }
-  const entries = JSON.stringify(packs.map(systemEntry));
-  fs.writeFileSync(path.join(out, 'viewer', 'systems.json'), entries);
+  write('scripts.json', JSON.stringify(scripts));
+  write('systems.json', JSON.stringify(packs.map(systemEntry)));
 }
 
 await writeWorkerScripts();
 await writePages();
-writeCompressed('checker', await bundleOne('live/check-worker.ts', 'iife'));
+write('checker.js', await bundleOne('live/check-worker.ts', 'iife'));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
@@ -21,8 +21,10 @@ const TEMPLATE = 'dist/viewer/page.html';
 const LIVE_TEMPLATE = 'dist/viewer/live-page.html';
 /** The list of the systems whose scripts were built for the browser. */
 const SYSTEMS = 'dist/viewer/systems.json';
-/** The web worker that checks histories in a page, compressed and in base64. */
-const CHECKER = 'dist/viewer/checker.base64';
+/** The table of the worker scripts. It has a {@link ScriptParts} for each script's name. */
+const SCRIPTS = 'dist/viewer/scripts.json';
+/** The web worker that checks histories in a page. */
+const CHECKER = 'dist/viewer/checker.js';
 
 /** Matches the element with the timeline's script in {@link LIVE_TEMPLATE}. */
 const TIMELINE_ELEMENT = new RegExp(
@@ -32,6 +34,12 @@ const TIMELINE_ELEMENT = new RegExp(
 
 const TITLE_MARK = '<!--faultlab:title-->';
 const DATA_MARK = '<!--faultlab:data-->';
+
+/** A worker script consists of chunks, which scripts may share, followed by its own code. */
+interface ScriptParts {
+  readonly chunks: readonly string[];
+  readonly start: string;
+}
 
 /** Optional content of a page. */
 export interface PageExtras {
@@ -45,7 +53,7 @@ export interface PageExtras {
  * @throws Error if Faultlab was built without its viewer
  */
 export function htmlPage(title: string, data: Uint8Array, { again }: PageExtras = {}): string {
-  const parts = [holder('faultlab-data', gzipSync(data, { level: 9 }).toString('base64'))];
+  const parts = [holder('faultlab-data', compressed(data))];
   if (again === undefined) return filled(TEMPLATE, title, parts);
   const prefix = prefixOfScenario(again.wish.scenario);
   const systems = builtSystems().filter(({ prefixes }) => prefixes.includes(prefix));
@@ -72,7 +80,7 @@ export function playgroundFiles(
 ): { page: string; scripts: Map<string, string> } {
   const systems = builtSystems();
   const workerScripts = scriptNames(systems).map((name) => {
-    const code = gunzipSync(Buffer.from(builtScript(name), 'base64')).toString();
+    const code = workerScript(name);
     return {
       name,
       content: `${SCRIPT_CALLBACK}(${JSON.stringify(name)}, ${JSON.stringify(code)});\n`,
@@ -106,9 +114,14 @@ function scriptNames(systems: readonly SystemEntry[]): string[] {
   return [CORE_SCRIPT, ...systems.map(({ name }) => name)];
 }
 
-/** Returns a worker script, compressed and in base64. */
-function builtScript(name: string): string {
-  return built(`dist/viewer/scripts/${name}.base64`);
+/** Returns the code of {@link CORE_SCRIPT}, or of a system's script. */
+export function workerScript(name: string): string {
+  const { chunks, start } = (JSON.parse(built(SCRIPTS)) as Record<string, ScriptParts>)[name]!;
+  return chunks.map((file) => built(`dist/viewer/chunks/${file}`)).join('') + start;
+}
+
+function compressed(content: Uint8Array | string): string {
+  return gzipSync(content, { level: 9 }).toString('base64');
 }
 
 function configHolder(config: PlaygroundConfig): string {
@@ -118,14 +131,14 @@ function configHolder(config: PlaygroundConfig): string {
 /** Returns the elements that hold a configuration and the scripts of its systems. */
 function embedded(config: PlaygroundConfig): string[] {
   const scripts = scriptNames(config.systems).map((name) =>
-    holder(scriptId(name), builtScript(name)),
+    holder(scriptId(name), compressed(workerScript(name))),
   );
   return [configHolder(config), ...scripts];
 }
 
 /** Returns a page in which the user can paste a history and check it. */
 export function checkerPage(title: string): string {
-  return filled(TEMPLATE, title, [holder('faultlab-checker', built(CHECKER))]);
+  return filled(TEMPLATE, title, [holder('faultlab-checker', compressed(built(CHECKER)))]);
 }
 
 function filled(template: string, title: string, parts: readonly string[]): string {
