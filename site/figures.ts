@@ -1,9 +1,9 @@
+import { groupBy } from '../harness/group-by.ts';
 import { describeKind, referenceLabel, type Figure } from '../harness/define/figure.ts';
 import { bugsOf, type Pack } from '../harness/define/pack.ts';
 import type { MeasuredCurve } from '../report/figure/measured.ts';
 import { figureChart, pointsTable, sourceSentence } from '../report/figure/page.ts';
 import { percent, signed } from '../report/figure/text.ts';
-import { groupBy } from '../report/lists.ts';
 import { html, type Markup } from '../report/page/document.ts';
 import { byTopic } from '../report/page/playground-config.ts';
 import { bugLink, layout } from './layout.ts';

@@ -12,6 +12,13 @@ export function maskCommentsAndLiterals(source: string): string {
   });
 }
 
+/** Returns the value of a constant, or undefined if it is not declared as a plain number. */
+export function integerConstantIn(source: string, name: string): number | undefined {
+  const declaration = new RegExp(String.raw`\b${name}(?:[ \t]+\w+)?\s*=\s*(\d+)\s*$`, 'm');
+  const digits = declaration.exec(maskCommentsAndLiterals(source))?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
 /** A top-level function or method of a Go file. */
 export interface GoFunction {
   readonly name: string;

@@ -3,7 +3,7 @@ import type { UserCode } from '../../harness/user-code/node-user-code.ts';
 import { editionName } from '../build/edition.ts';
 import type { LabModule } from '../build/node-module.ts';
 import { readPackage } from '../build/node-sources.ts';
-import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
+import { functionsIn, integerConstantIn } from '../build/source-text.ts';
 
 /** Sets the `edition` parameter, in scenarios that have one, to match the solution's year. */
 export function editionParam({ edition }: LabModule): UserCode['needs'] {
@@ -35,7 +35,6 @@ export function coordinatorAddress({ root }: Pick<LabModule, 'root'>): string {
 /** Returns the constant `NShards` of lab 5, or undefined if it is not a plain number. */
 export function shardCount({ root, edition }: LabModule): number | undefined {
   const folders = edition < 2025 ? ['shardctrler', 'shardmaster'] : ['shardkv1/shardcfg'];
-  const sources = folders.flatMap((each) => readPackage(root, each)).map(maskCommentsAndLiterals);
-  const count = /\bNShards(?: +\w+)? *= *(\d+)\s*$/m.exec(sources.join('\n'))?.[1];
-  return count === undefined ? undefined : Number(count);
+  const sources = folders.flatMap((each) => readPackage(root, each));
+  return integerConstantIn(sources.join('\n'), 'NShards');
 }

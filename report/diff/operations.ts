@@ -1,5 +1,5 @@
+import { groupBy } from '../../harness/group-by.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
-import { groupBy } from '../lists.ts';
 import { toJson } from '../export/json.ts';
 
 /** A client operation that differs between two runs. */

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { groupBy } from '../lists.ts';
+import { groupBy } from '../../harness/group-by.ts';
 import { compact } from '../../harness/define/compact.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../trace/messages.ts';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../harness/group-by.ts';
 import type { MessageOverride, OverrideFate, TraceRecord } from '../../sim/index.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import { groupBy } from '../lists.ts';
 import { messageOf } from '../trace/messages.ts';
 import { StepError } from './breakpoint.ts';
 

@@ -1,8 +1,8 @@
+import { groupBy } from '../../harness/group-by.ts';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { groupBy } from '../lists.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
 import { counted, failureBlock, runLine } from './run.ts';
 

@@ -1,5 +1,5 @@
+import { groupBy } from '../../harness/group-by.ts';
 import type { Trace, TraceRecord } from '../../sim/index.ts';
-import { groupBy } from '../lists.ts';
 import { MessageIndex } from './message-index.ts';
 
 /** A message is slow if it takes this many times the 25th percentile latency of its type. */

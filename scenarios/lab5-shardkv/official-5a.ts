@@ -278,7 +278,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       `${[...sources].join(', ')} keep none of their shards`,
   }));
   const until = t.world.now() + JOIN_MS;
-  const stage = { gets: 0 };
+  let gets = 0;
   // A change is in progress at all times. The course sets no limit on how long it may take.
   const changing = (async () => {
     while (t.world.now() < until) {
@@ -290,21 +290,21 @@ async function progressJoin(run: ScriptRun): Promise<void> {
   // The course's test reads `JOIN_ROUND` keys at a time, and checks its deadline only between such
   // rounds. So a round that is in progress at the deadline may finish, and its gets count. It is
   // allowed another `JOIN_MS` for that.
-  const needsRestOfRound = (): boolean => stage.gets < JOIN_GETS && stage.gets % JOIN_ROUND !== 0;
+  const needsRestOfRound = (): boolean => gets < JOIN_GETS && gets % JOIN_ROUND !== 0;
   const nextKey = (): string =>
     hasCourseRules(t.params)
-      ? staying[stage.gets % staying.length]!
+      ? staying[gets % staying.length]!
       : t.world.streams.stream('key').pick(staying);
   const getting = (async () => {
-    for (; t.world.now() < until || needsRestOfRound(); stage.gets++) await client.check(nextKey());
+    for (; t.world.now() < until || needsRestOfRound(); gets++) await client.check(nextKey());
   })();
   await t.inTime(JOIN_MS, Promise.all([changing, getting]));
-  const inTime = stage.gets;
+  const inTime = gets;
   if (inTime < JOIN_GETS) await t.inTime(JOIN_MS, getting);
-  t.expectInTime('shards that do not move are served', stage.gets >= JOIN_GETS, () => ({
-    kind: `${stage.gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
+  t.expectInTime('shards that do not move are served', gets >= JOIN_GETS, () => ({
+    kind: `${gets} gets in ${JOIN_MS} ms, ${JOIN_GETS} are asked for`,
     message:
-      `only ${inTime} gets finished within ${JOIN_MS} ms, and ${stage.gets} when the last ` +
+      `only ${inTime} gets finished within ${JOIN_MS} ms, and ${gets} when the last ` +
       `round of ${JOIN_ROUND} keys had extra time to finish; at least ${JOIN_GETS} are ` +
       'required',
   }));

@@ -1,6 +1,6 @@
 /** Computes where the nodes of the cluster view are drawn. All lengths are in px. */
+import { groupBy } from '../../harness/group-by.ts';
 import type { Layout } from '../../harness/define/cluster-view.ts';
-import { groupBy } from '../../report/lists.ts';
 
 export interface Point {
   readonly x: number;

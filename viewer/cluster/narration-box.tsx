@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
+import { groupBy } from '../../harness/group-by.ts';
 import { failureTitle } from '../../report/failed-check.ts';
-import { groupBy } from '../../report/lists.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import type { Cause } from '../model/failure.ts';
 import { roundNumbers } from '../model/operations.ts';

@@ -1,5 +1,5 @@
 /** Generates the sentences that describe a run's events during playback ("What just happened"). */
-import { groupBy } from '../../report/lists.ts';
+import { groupBy } from '../../harness/group-by.ts';
 import { operationPhrase, resultText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../report/lists.ts';
+import { groupBy } from '../../harness/group-by.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';

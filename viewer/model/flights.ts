@@ -1,4 +1,5 @@
-import { groupBy, lowerBound } from '../../report/lists.ts';
+import { groupBy } from '../../harness/group-by.ts';
+import { lowerBound } from '../../report/lists.ts';
 import { MessageIndex, type Incident } from '../../report/trace/message-index.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import type { RunData } from './run-data.ts';

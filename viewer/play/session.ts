@@ -1,8 +1,8 @@
+import { groupBy } from '../../harness/group-by.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { attemptSpec, gradeAttempt } from '../../harness/live/challenge.ts';
 import { isMessageMove, type Move } from '../../harness/live/moves.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
-import { groupBy } from '../../report/lists.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import {
   CORE_SCRIPT,

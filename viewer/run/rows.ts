@@ -1,4 +1,4 @@
-import { groupBy } from '../../report/lists.ts';
+import { groupBy } from '../../harness/group-by.ts';
 import { stacked, type PlacedRow } from '../canvas/frame.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import type { Span } from '../../harness/define/span.ts';

@@ -1,6 +1,6 @@
 /** Assigns the vertices of graphs and trees to columns and rows. */
+import { groupBy } from '../../../harness/group-by.ts';
 import type { Graph, GraphEdge, GraphVertex, Tree } from '../../../harness/define/panels.ts';
-import { groupBy } from '../../../report/lists.ts';
 
 export interface PlacedVertex extends GraphVertex {
   readonly column: number;

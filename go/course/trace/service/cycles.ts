@@ -1,8 +1,8 @@
 /** Describes the RPCs that a stuck clerk, controller or Raft leader keeps repeating. */
+import { largestGroups } from '../../../../harness/group-by.ts';
 import type { TestOutcome } from '../../test-output.ts';
 import { groupOf } from '../raw-trace.ts';
 import type { Rpc } from '../rpcs.ts';
-import { largestGroups } from './group-by.ts';
 import { describeInvocation, describeMessage, describeSender, describeTime } from './phrases.ts';
 import { originOf, outcomeOf } from './phrases.ts';
 import { errOf, type Invocation, type ServiceTrace } from './service-trace.ts';

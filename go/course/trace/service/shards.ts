@@ -1,10 +1,10 @@
 /** Describes how a shard has moved between the groups of lab 5 (2025 and later). */
+import { groupBy, largestGroups } from '../../../../harness/group-by.ts';
 import { shardOf } from '../../../../shardkv/index.ts';
-import { maskCommentsAndLiterals } from '../../../build/source-text.ts';
+import { integerConstantIn, maskCommentsAndLiterals } from '../../../build/source-text.ts';
 import { describeFrame, type Frame } from '../../stacks.ts';
 import { groupOf, studentFrames } from '../raw-trace.ts';
 import type { Rpc } from '../rpcs.ts';
-import { groupBy, largestGroups } from './group-by.ts';
 import { describeTime, originOf } from './phrases.ts';
 import { errOf, fieldOf, type ServiceTrace } from './service-trace.ts';
 
@@ -28,10 +28,8 @@ interface OutdatedStep {
 
 /** Returns NShards from the source of shardcfg.go, if its Key2Shard still uses FNV-1a. */
 export function shardCountIn(source: string): number | undefined {
-  const code = maskCommentsAndLiterals(source);
-  const count = /\bNShards\s*=\s*(\d+)\s*$/m.exec(code)?.[1];
-  const isUsual = /\bfunc Key2Shard\([^}]*\bfnv\.New32a\(\)/.test(code);
-  return isUsual && count !== undefined ? Number(count) : undefined;
+  const isUsual = /\bfunc Key2Shard\([^}]*\bfnv\.New32a\(\)/.test(maskCommentsAndLiterals(source));
+  return isUsual ? integerConstantIn(source, 'NShards') : undefined;
 }
 
 /** Returns the shard of a key, or undefined if the solution's mapping is unknown. */
@@ -95,7 +93,7 @@ function successfulSteps(rpcs: readonly Rpc[]): Step[] {
 /** Leaves out the steps that repeat an earlier step. */
 function firstSteps(steps: readonly Step[]): Step[] {
   const same = groupBy(steps, (step) => `${movedShard(step.rpc)} ${describeStep(step)}`);
-  return same.map(([first]) => first!);
+  return [...same.values()].map(([first]) => first!);
 }
 
 /**
@@ -110,7 +108,7 @@ function findOutdated(
   module: string,
 ): OutdatedStep | undefined {
   const usualOrigins = new Map(
-    groupBy(usual, ({ rpc }) => rpc.method).map((ofMethod) => {
+    [...groupBy(usual, ({ rpc }) => rpc.method).values()].map((ofMethod) => {
       const { rpc } = largestGroups(ofMethod, (step) => originOf(step.rpc, module))[0]![0]!;
       return [rpc.method, originOf(rpc, module)];
     }),
