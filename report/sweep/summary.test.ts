@@ -229,6 +229,18 @@ describe('minimum medians', () => {
     expect(summary).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });
 
+  test.each([
+    [6, ' (6 of 20 runs had enough; try more seeds)'],
+    [5, ''],
+  ])('suggest more seeds only if chance can explain that %i runs had enough', (enough, advice) => {
+    const results = [...runs(20 - enough, 9), ...runs(enough, 10)];
+
+    expect(summarise('s', results, [], false, { operations: 10 })).toMatchObject({
+      verdict: 'vacuous',
+      tooLow: [`the median run had 9 "operations", but at least 10 must occur${advice}`],
+    });
+  });
+
   test('are inclusive, and do not apply to small sweeps', () => {
     expect(summarise('s', runs(20, 10), [], false, { operations: 10 }).verdict).toBe('pass');
     expect(summarise('s', runs(19, 9), [], false, { operations: 10 }).verdict).toBe('pass');

@@ -100,11 +100,11 @@ export class SweepTally {
 
   /** Returns the summary of the results so far. */
   summary(isInterrupted: boolean): SweepSummary {
-    const { scenario, atLeast } = this.demands;
+    const { scenario } = this.demands;
     const probes = this.probeRows();
     const activity = this.activityRows();
     const hasEnoughRuns = !isInterrupted && this.seeds >= MIN_RUNS_FOR_MEDIANS;
-    const tooLow = hasEnoughRuns ? belowBounds(activity, atLeast) : [];
+    const tooLow = hasEnoughRuns ? this.describeLowActivity(activity) : [];
     // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
     const isVacuous =
       this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
@@ -171,6 +171,18 @@ export class SweepTally {
 
   private fillUp(distribution: Distribution, size: number = this.seeds): void {
     if (distribution.size < size) distribution.add(0, size - distribution.size);
+  }
+
+  /** Describes the counters whose medians are too low, and says if chance can explain that. */
+  private describeLowActivity(activity: readonly ActivityRow[]): string[] {
+    const { seeds, distributions } = this;
+    return Object.entries(this.demands.atLeast).flatMap(([name, least]) => {
+      const reached = distributions.get(name)?.countAtLeast(least) ?? 0;
+      // If half of all seeds reach the minimum, this allows for two standard deviations.
+      const isClose = reached >= seeds / 2 - Math.sqrt(seeds);
+      const advice = isClose ? ` (${reached} of ${seeds} runs had enough; try more seeds)` : '';
+      return belowBounds(activity, { [name]: least }).map((text) => text + advice);
+    });
   }
 
   private activityRows(): ActivityRow[] {
