@@ -55,13 +55,17 @@ class Script {
    * Moves the lease from the replica `old` to a successor, partitions the successor from the other
    * replicas, and makes `old` the Raft leader again. Returns the successor as `next`, and the third
    * replica, which elected `old`, as `voter`.
+   * @param mayPartition returns true once the successor, which has the lease, may be cut off
    */
-  async deposeAndReelect(old: string): Promise<{ next: string; voter: string }> {
+  async deposeAndReelect(
+    old: string,
+    mayPartition: () => boolean = () => true,
+  ): Promise<{ next: string; voter: string }> {
     const { observer } = this;
     const { world } = this.t;
     const others = this.replicas.filter((node) => node !== old);
     world.begin({ id: 'mute', kind: 'cut', from: old, to: others });
-    await this.waitUntil(() => observer.leaderOf('r0') !== old);
+    await this.waitUntil(() => observer.leaderOf('r0') !== old && mayPartition());
     const next = observer.leaderOf('r0') ?? others[0]!;
     const voter = others.find((node) => node !== next)!;
     world.begin({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
@@ -112,9 +116,9 @@ export async function prepareAtOldHolder(
 }
 
 /**
- * Makes a former lease holder the Raft leader again, and waits until it knows that its successor
- * has the lease. One client then sends transfers to the former holder, while another client reads
- * from the successor.
+ * Makes a former lease holder the Raft leader again, once it knows that its successor has the
+ * lease. One client then sends transfers to the former holder, while another client reads from the
+ * successor.
  */
 export async function transactAtFormerHolder(
   t: ScriptTester,
@@ -122,10 +126,10 @@ export async function transactAtFormerHolder(
 ): Promise<void> {
   const script = new Script(t, cluster.observer);
   const old = await script.firstHolder();
-  const { next } = await script.deposeAndReelect(old);
   const replica = () => cluster.observer.replicas.get(old)!;
   const knownHolder = (): string => nodeOfHolder(replica().loggedLease().holder);
-  await script.waitUntil(() => knownHolder() !== old);
+  // Until the successor's lease has reached its log, the former holder cannot win an election.
+  const { next } = await script.deposeAndReelect(old, () => knownHolder() !== old);
   if (replica().isRaftLeader() && knownHolder() === next) t.count(REELECTED_COUNTER);
   script.addClientAt(old, 'transfer', TRANSFER, 3);
   script.addClientAt(next, 'audit', READ_BOTH, 30);
