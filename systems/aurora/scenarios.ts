@@ -106,6 +106,8 @@ export const QUORUM_CHECK = 'nothing commits without a write quorum';
 export const scenarios: readonly AuroraScenario[] = [
   {
     name: 'aurora/chaos',
+    // A failed writer stalls every client, so few clients would have few operations under faults.
+    defaults: { clients: 5, operations: 15 },
     atLeast: { 'under faults': 5, recoveries: 2 },
     probes: [
       ...chaosProbes,

@@ -87,7 +87,7 @@ const contention: TableScenario = {
     const clients = tableWorkload.drawClients(stream, {
       ...params,
       clients: 8,
-      operations: 12,
+      operations: 16,
       keys: 3,
       thinkMs: 0,
     });

@@ -112,6 +112,8 @@ const cutOff: GroveScenario = {
 };
 
 export const scenarios: readonly GroveScenario[] = [
+  // A failed replica stalls every writer, so few clients would have few operations under faults.
+  { name: 'grove/chaos', defaults: { clients: 6 } },
   {
     name: 'grove/quiet',
     description: 'clients read and append without any faults',

@@ -71,7 +71,7 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     name: 'ray/random-graphs',
     basedOn: 'ray/chaos',
     description: 'random faults, while tasks call, get and return futures at random',
-    defaults: { program: 'random-graph', clients: 3, operations: 4, chaosMs: 5000 },
+    defaults: { program: 'random-graph', clients: 5, operations: 3, chaosMs: 5000 },
   },
   {
     name: 'ray/overtaking',

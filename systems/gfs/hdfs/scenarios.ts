@@ -53,7 +53,7 @@ export const hdfsScenarios: readonly GfsScenario[] = [
     name: 'hdfs/chaos',
     basedOn: 'gfs/chaos',
     description: 'random faults in the HDFS variant, which must store each record exactly once',
-    defaults: { clients: 3, operations: 6, leaseMs: 1500, convergeMs: 120_000 },
+    defaults: { clients: 5, operations: 4, leaseMs: 1500, convergeMs: 120_000 },
     ...hdfs,
   },
   {
