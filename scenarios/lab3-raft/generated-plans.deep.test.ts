@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { passing } from '../../testing/passing-plans.ts';
+import { loadBug } from '../testing/node-changed-example.ts';
 import { raftPlans } from './testing/raft-plans.ts';
 
 const registry = new Registry(packs);
@@ -24,7 +25,7 @@ test.each(bugs.map(({ id }) => id))(
   'finds %s and shrinks its plan',
   { timeout: 1_800_000 },
   async (id) => {
-    const code = { layers: registry.bug(id).layers, code: { specimen: id } };
+    const code = { implementation: await loadBug(registry.bug(id)), code: { specimen: id } };
     const details = await fc.check(passing(chaos, raftPlans(chaos), { code }), {
       seed: 2,
       numRuns: 3000,

@@ -2,9 +2,6 @@
  * Lists which scenarios catch each known bug of the labs, and provides a helper that verifies it.
  */
 import { expect } from 'vitest';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
-import { withBug } from '../../harness/define/implementation.ts';
 import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
@@ -12,6 +9,7 @@ import type { KnownBug } from '../../harness/define/known-bug.ts';
 import { findDiscrepancies } from '../../testing/broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../harness/run/node-target.ts';
+import { loadBug } from './node-changed-example.ts';
 
 export const registry: Registry = new Registry(packs);
 /** The known bugs of the labs. Other systems test their known bugs in their own folders. */
@@ -460,11 +458,7 @@ export const rows: readonly Row[] = bugs.flatMap((bug) =>
  */
 export async function expectCaught({ id, bug, scenario }: Row): Promise<void> {
   const [within, check, known = 1] = CAUGHT[id]![scenario]!;
-  const { edit } = bug;
-  const implementation =
-    edit === undefined
-      ? withBug(bug)
-      : await loadUserCode(packageFile(edit.file), userModules, edit);
+  const implementation = await loadBug(bug);
   // A change to the plan generator can invalidate the recorded seed, so try the other seeds too.
   const others = Array.from({ length: within }, (_, i) => i + 1).filter((seed) => seed !== known);
   const discrepancies = await findDiscrepancies(registry.scenario(scenario), {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { Implementation } from '../../harness/define/implementation.ts';
+import { type Implementation, withBug } from '../../harness/define/implementation.ts';
+import type { KnownBug } from '../../harness/define/known-bug.ts';
 import type { Pack } from '../../harness/define/pack.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
@@ -15,6 +16,13 @@ export function loadChanged(file: string, changes: readonly Change[]): Promise<I
   const original = readFileSync(packageFile(file), 'utf8');
   const edit = { file, find: original, replace: withChanges(original, changes) };
   return loadUserCode(packageFile(file), userModules, edit);
+}
+
+/** Returns the code with a known bug, which either replaces layers or edits an example. */
+export async function loadBug(bug: KnownBug): Promise<Implementation> {
+  const { edit } = bug;
+  if (edit === undefined) return withBug(bug);
+  return await loadUserCode(packageFile(edit.file), userModules, edit);
 }
 
 /** Runs the seeds that `grade` runs for a scenario, and returns the check that fails first. */
