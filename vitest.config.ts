@@ -24,6 +24,8 @@ const slow = [
   'scenarios/planted-bugs.test.ts',
   'scenarios/lab5-shardkv/{assertions,scripted/experiments}.test.ts',
 ];
+/** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
+const buildAndCleanUp = ['./cli/bootstrap.mjs', './go/testing/node-temporary.ts'];
 const isGitHub = process.env['GITHUB_ACTIONS'] === 'true';
 const deep = process.env['FAULTLAB_DEEP'] === '1';
 
@@ -36,10 +38,14 @@ const testTimeout = 600_000;
  */
 const isolate = false;
 
-/** The files that Node loads without Vite (see vitest.native.mjs). Examples need Vite's alias. */
+/**
+ * The files that Node loads without Vite (see vitest.native.mjs). Examples need Vite's alias, and a
+ * global setup runs in the main thread, which cannot load TypeScript by itself.
+ */
 const native = new RegExp(
   `^${root.replaceAll(/[^\w/]/g, String.raw`\$&`)}/` +
-    String.raw`(?!viewer/|examples/)(${folders().join('|')})/.*(?<!\.test)\.ts$`,
+    '(?!viewer/|examples/|go/testing/node-temporary)' +
+    String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
 const hooks = pathToFileURL(`${root}/vitest.native.mjs`).href;
 const register = `import { register } from 'node:module'; register('${hooks}');`;
@@ -118,7 +124,7 @@ export default defineConfig({
           exclude: ['**/*.{deep,browser}.test.ts'],
           isolate,
           testTimeout,
-          globalSetup: ['./cli/bootstrap.mjs'],
+          globalSetup: buildAndCleanUp,
         },
       })),
       {
@@ -139,7 +145,7 @@ export default defineConfig({
           name: 'deep',
           include: deep ? [...named('.deep.test.ts'), ...named('.prop.test.ts')] : [],
           testTimeout,
-          globalSetup: ['./cli/bootstrap.mjs'],
+          globalSetup: buildAndCleanUp,
         },
       },
     ],

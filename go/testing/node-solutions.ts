@@ -1,5 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { PlanOverrides } from '../../harness/run/make-plan.ts';
@@ -7,6 +6,7 @@ import { Registry } from '../../harness/define/registry.ts';
 import { Target } from '../../harness/run/node-target.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
 import { loaders, packs, userModules } from '../../scenarios/node-catalogue.ts';
+import { temporaryFolder } from './node-temporary.ts';
 
 /** True if a supported Go is installed. */
 export const hasGo: boolean = await findToolchain('.').then(
@@ -38,7 +38,7 @@ export function edited(module: string, file: string, from: string, to: string): 
 
 /** Returns a copy of a module with files added or replaced. */
 export function withFiles(module: string, files: Readonly<Record<string, string>>): string {
-  const copy = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const copy = temporaryFolder();
   cpSync(module, copy, { recursive: true });
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(copy, file)), { recursive: true });

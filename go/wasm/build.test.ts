@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { findModule } from '../build/node-module.ts';
 import { patchedLibrary } from './node-patches.ts';
 import { hashSources } from './node-source-hash.ts';
 import { edited, fixedLeader, hasGo, open, run, withFiles } from '../testing/node-solutions.ts';
+import { temporaryFolder } from '../testing/node-temporary.ts';
 
 const RAFT = 'raft1/raft.go';
 
@@ -35,7 +36,7 @@ test('loops are instrumented in code, but not in strings or comments', () => {
 });
 
 test('the hash covers imported packages next to src/', () => {
-  const above = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const above = temporaryFolder();
   const module = withFiles(edited(fixedLeader, RAFT, '"sync"', '"sync"; "6.5840/util"'), {
     'util/util.go': 'package util',
   });

@@ -3,14 +3,12 @@ import { randomUUID } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -31,6 +29,7 @@ import {
   unlockedServer,
   withFiles,
 } from '../testing/node-solutions.ts';
+import { temporaryFolder } from '../testing/node-temporary.ts';
 
 const raft = 'raft1/raft.go';
 const basic = 'raft/basic-agree';
@@ -236,7 +235,7 @@ describe.skipIf(!hasGo)(
         .replace('"sync"', '"sync"; "6.5840/util"')
         .replaceAll('"6.5840/', '"6.5840/src/');
       writeFileSync(path.join(module, raft), text);
-      const above = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+      const above = temporaryFolder();
       renameSync(module, path.join(above, 'src'));
       renameSync(path.join(above, 'src/go.mod'), path.join(above, 'go.mod'));
       expect(await run(above, basic)).toMatchObject({ verdict: 'pass' });
@@ -264,7 +263,7 @@ describe.skipIf(!hasGo)(
     });
 
     test('encodes like gob, also if the receiver has different fields', async () => {
-      const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+      const folder = temporaryFolder();
       cpSync(packageFile('go/shims/codec'), folder, { recursive: true });
       cpSync(path.join(import.meta.dirname, '../testing/codec'), folder, { recursive: true });
       cpSync(packageFile('go/shims/compare'), path.join(folder, 'faultlab/compare'), {
@@ -301,7 +300,7 @@ describe.skipIf(!hasGo)(
     });
 
     test('may use the 2020 layout without a go.mod', async () => {
-      const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+      const folder = temporaryFolder();
       mkdirSync(path.join(folder, 'raft'));
       mkdirSync(path.join(folder, 'labrpc'));
       const text = readFileSync(path.join(fixedLeader, raft), 'utf8')
@@ -383,7 +382,7 @@ describe.skipIf(!hasGo)(
 );
 
 describe('loading fails for', { timeout: TIMEOUT_MS }, () => {
-  const empty = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const empty = temporaryFolder();
 
   test('a folder without a module, and a module that is no lab', async () => {
     await expect(open(empty, 'raft/basic-agree')).rejects.toThrow(

@@ -1,11 +1,14 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { results } from '../testing/passing.ts';
 
 /** A lock that ignores its name, which the course's tests of 2025 allow. */
-const impl = path.join(mkdtempSync(path.join(tmpdir(), 'faultlab-lock-')), 'one-lock.ts');
+const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-lock-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const impl = path.join(folder, 'one-lock.ts');
 writeFileSync(
   impl,
   `import { makeLock as makeNamedLock } from 'faultlab/kvsrv';
