@@ -11,11 +11,11 @@ type Cause = (plan: Plan) => string | undefined;
 
 const runBy =
   (cause: Cause, log: string[] = []): RunPlan =>
-  async (plan, recordFates): Promise<TrialRun> => {
-    log.push(JSON.stringify(plan));
+  async (plan, how): Promise<TrialRun> => {
+    log.push(JSON.stringify({ plan, how }));
     const signature = cause(plan);
     const verdict = signature === undefined ? 'pass' : 'violation';
-    return { signature, verdict, events: 1, fates: recordFates ? FATES : [] };
+    return { signature, verdict, events: 1, fates: how.recordFates === true ? FATES : [] };
   };
 
 /** The delay or loss of each of the 60 messages in a fake failing run. */
@@ -121,8 +121,8 @@ describe('the shrinker', () => {
         expect(await shrunk(plan, runBy(causeIn(plan, pick), again))).toEqual(first);
         expect(again).toEqual(log);
         expect(log).toHaveLength(first.runs);
-        // One plan may be run a second time, to record the fates of its messages.
-        expect(new Set(log).size).toBeGreaterThanOrEqual(log.length - 1);
+        // A plan runs again only in another way: to record its messages' fates, or to its end.
+        expect(new Set(log).size).toBe(log.length);
       }),
       { numRuns: 200 },
     );
