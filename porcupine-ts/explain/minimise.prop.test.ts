@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
+import { casRegisterModel, type CasRegisterInput } from '../models/cas-register.ts';
 import { closedLoop, type LoopOptions } from '../testing/closed-loop.ts';
 import { isLinearizable } from '../testing/oracle.ts';
 import { randomSource } from '../testing/random-source.ts';
@@ -128,6 +129,26 @@ describe('the reported operations are illegal, are minimal, and contain the plan
   test('set', () => minimalCores(workloads.set(twoKeys)));
   test('queue', () => minimalCores(workloads.queue(twoKeys)));
   test('counter', () => minimalCores(workloads.counter(twoKeys)));
+});
+
+test.each([
+  ['is still running', 20],
+  ['has returned', 2],
+])('a write that %s can have enabled an earlier compare-and-set', (_, writeReturn) => {
+  const at = (call: number, end: number, input: CasRegisterInput, output: object) => {
+    return { clientId: call, call, return: end, input, output };
+  };
+  // The values repeat, so that the minimiser has to enumerate the earlier states.
+  const history = [
+    at(0, writeReturn, { op: 'write', value: 'a' }, {}),
+    at(1, writeReturn, { op: 'write', value: 'a' }, {}),
+    at(3, 4, { op: 'cas', from: 'a', to: 'b' }, { ok: false }),
+    at(5, 6, { op: 'cas', from: 'a', to: 'b' }, { ok: false }),
+    at(7, 8, { op: 'read' }, { value: 'b' }),
+  ];
+  const { violation } = checkOperations(casRegisterModel, history);
+
+  expectMinimal(casRegisterModel, history, minimise(casRegisterModel, history, violation!));
 });
 
 test('hundreds of operations are reduced to the few that matter', () => {

@@ -75,6 +75,11 @@ const WINDOW_FIRST = 4;
  * result of every dequeue.
  */
 const MAX_WINDOW = 10_000;
+/**
+ * The enumeration of the earlier states lets operations repeat, so it can miss a contradiction. Up
+ * to this many operations, a trial then also searches with the earlier operations pending.
+ */
+const MAX_SEARCHED_TWICE = 12;
 
 /**
  * Finds a minimal set of operations in an illegal history whose results contradict each other,
@@ -256,12 +261,14 @@ class Trials<I, O> {
     }
     const start = this.firstCall(kept);
     const rest = this.relaxation.keeping(kept, start);
-    const states = this.statesBefore.at(start, rest.operations);
-    const isIllegal =
-      states === undefined
-        ? this.search(this.model, relaxed)
-        : states.every((state) => this.search({ ...this.model, init: () => state }, rest));
-    if (isIllegal) this.hasStart = states !== undefined;
+    const states = this.statesBefore.at(start, relaxed.operations);
+    if (states?.every((state) => this.search({ ...this.model, init: () => state }, rest))) {
+      this.hasStart = true;
+      return true;
+    }
+    const maySearchAll = states === undefined || relaxed.operations.length <= MAX_SEARCHED_TWICE;
+    const isIllegal = maySearchAll && this.search(this.model, relaxed);
+    if (isIllegal) this.hasStart = false;
     return isIllegal;
   }
 

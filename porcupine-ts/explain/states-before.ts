@@ -13,7 +13,7 @@ const MAX_INPUTS = 64;
 
 /**
  * Enumerates the possible states of an object at a position in the timeline. Starting from the
- * initial state, each operation that returned before that position may be applied any number of
+ * initial state, each operation that was called before that position may be applied any number of
  * times, in any order.
  */
 export class StatesBefore<S, I, O> {
@@ -34,25 +34,33 @@ export class StatesBefore<S, I, O> {
   /**
    * Returns the states that the object can have at `position`, which is an index into the
    * time-ordered list of calls and returns. Returns undefined if there are too many states.
-   * @param after - the operations that will be checked starting from those states. The model may
-   * merge states that these operations cannot tell apart.
+   * @param relaxed - the history to check, in which the earlier operations are pending. The model
+   * may merge states that none of its operations can tell apart.
    */
-  at(position: number, after: readonly Operation<I, O>[]): S[] | undefined {
+  at(position: number, relaxed: readonly Operation<I, O>[]): S[] | undefined {
+    const { model } = this;
     const inputs = new Map<string, I>();
-    const simplify = this.model.simplifyPending?.(after) ?? ((input: I): I => input);
-    const { byReturn, returnAt } = this.part.timeline;
-    for (const operation of byReturn) {
-      if (returnAt[operation]! >= position) break;
+    const simplify = model.simplifyPending?.(relaxed) ?? ((input: I): I => input);
+    const add = (operation: number): boolean => {
       const { input } = this.part.operations[operation]!;
       const simpler = simplify(input);
-      if (simpler === undefined) continue;
+      if (simpler === undefined) return true;
       const text = simpler === input ? this.texts[operation] : contentKeyIfAny(simpler);
-      if (text === undefined) return undefined;
-      inputs.set(text, simpler);
-      if (inputs.size > MAX_INPUTS) return undefined;
+      return text !== undefined && inputs.set(text, simpler).size <= MAX_INPUTS;
+    };
+    const { byReturn, callAt, returnAt, operationCount } = this.part.timeline;
+    for (const operation of byReturn) {
+      if (returnAt[operation]! >= position) break;
+      if (!add(operation)) return undefined;
     }
-    const { model } = this;
     const states = [model.init()];
+    if (inputs.size === 0) return states;
+    // An operation that is still running may have enabled one that has returned. For example, a
+    // compare-and-set may have succeeded because of a slow write.
+    for (let operation = 0; operation < operationCount; operation++) {
+      const isRunning = callAt[operation]! < position && returnAt[operation]! >= position;
+      if (isRunning && !add(operation)) return undefined;
+    }
     const seen = new Set([this.keyOf(states[0]!)]);
     // This is a breadth-first search: the loop also visits the states that its body adds to
     // `states`.
