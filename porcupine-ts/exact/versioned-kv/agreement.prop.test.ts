@@ -41,7 +41,8 @@ function compare({ flavour, runs, options, maxSteps }: Comparison) {
   fc.assert(
     fc.property(fc.nat(2 ** 31), options, varieties, (seed, loop, variety) => {
       const history = harmedHistory(variety, loop, randomSource(seed));
-      const { verdict, steps, violation } = checkOperations(model, history);
+      // If the fast algorithm declines a history, the general search takes over and needs a limit.
+      const { verdict, steps, violation } = checkOperations(model, history, { maxSteps });
       if (violation?.attempt === undefined && violation !== undefined) {
         expectRightPlace(violation, history);
       }
