@@ -48,9 +48,10 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npm run build
       # The seeds contain the ID of the workflow run, so a repeated run gets the same seeds again.
+      # Each part needs about 1,000 seeds, or some median would often miss its minimum by chance.
       - run: >-
           node cli/faultlab.js sweep '*/*chaos*' '*/everything*'
-          --seeds "nightly-$GITHUB_RUN_ID/1..1000" --shard ${{ matrix.shard }}/4 --reporter github
+          --seeds "nightly-$GITHUB_RUN_ID/1..4000" --shard ${{ matrix.shard }}/4 --reporter github
       # `faultlab replay` and `faultlab shrink` accept each run's folder in this artifact.
       - name: Save the failing runs
         if: ${{ !success() }}
