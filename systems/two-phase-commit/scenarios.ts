@@ -44,7 +44,7 @@ const MIN_STARVED_MS = 10 * TIMEOUTS.repeatMs;
 const plain: readonly CommitScenario[] = [
   {
     name: '2pc/chaos',
-    // Leave time for transactions to start between the faults, so that more of them are interrupted.
+    // Leave time for transactions to start between the faults, so that more are interrupted.
     defaults: { chaosMs: 3000, thinkMs: 80 },
     atLeast: { commits: 100, aborts: 20, blocked: 2, crashes: 3 },
     probes: [
