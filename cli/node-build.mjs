@@ -56,6 +56,9 @@ await build({
   // This halves the script's size. Identifiers are kept, so that stack traces stay readable.
   minifyWhitespace: true,
   lineLimit: 200,
+  // Reports use the map to name Faultlab's source files in stack traces.
+  sourcemap: true,
+  sourcesContent: false,
   logLevel: 'warning',
 });
 writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
