@@ -16,12 +16,21 @@ const registry = new Registry(packs);
 /** Number of seeds to run for each course test and chaos scenario, by lab. */
 const SEEDS: Readonly<Record<number, number>> = { 1: 500, 2: 1000, 3: 200, 4: 200, 5: 100 };
 
-/** The independent implementations to test, with their labs and seed counts. */
-const OTHERS = [
+/** An independent implementation, and how to test it. */
+interface Other {
+  readonly lab: number;
+  readonly impl: string;
+  readonly seeds: number;
+  /** Parameters for its chaos scenarios. */
+  readonly chaos?: JsonObject;
+}
+
+const OTHERS: readonly Other[] = [
   { lab: 2, impl: 'examples/kv-async.ts', seeds: 100 },
   { lab: 3, impl: 'examples/raft-async.ts', seeds: 50 },
-  { lab: 5, impl: 'examples/shardkv-async.ts', seeds: 50 },
-] as const;
+  // It is slower than the reference, so it needs longer to reach the minimum number of operations.
+  { lab: 5, impl: 'examples/shardkv-async.ts', seeds: 50, chaos: { chaosMs: 8000 } },
+];
 
 function names(lab: number, isChaosToo: boolean): string[] {
   return registry.scenarios
@@ -64,9 +73,10 @@ function rowsOf(lab: number, seeds: number): Row[] {
 }
 
 const ours = Object.entries(SEEDS).flatMap(([lab, seeds]) => rowsOf(Number(lab), seeds));
-const others = OTHERS.flatMap(({ lab, impl, seeds }) =>
+const others = OTHERS.flatMap(({ lab, impl, seeds, chaos = {} }) =>
   names(lab, lab !== 3).map((scenario): Row => {
-    return { spec: { scenario, impl: packageFile(impl), overrides: {} }, seeds };
+    const params = registry.scenario(scenario).isChaos ? chaos : {};
+    return { spec: { scenario, impl: packageFile(impl), overrides: { params } }, seeds };
   }),
 );
 
