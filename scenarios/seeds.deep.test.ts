@@ -16,21 +16,19 @@ const registry = new Registry(packs);
 /** Number of seeds to run for each course test and chaos scenario, by lab. */
 const SEEDS: Readonly<Record<number, number>> = { 1: 500, 2: 1000, 3: 200, 4: 200, 5: 100 };
 
-/** An independent implementation, and how to test it. */
-interface Other {
-  readonly lab: number;
-  readonly impl: string;
-  readonly seeds: number;
-  /** Parameters for its chaos scenarios. */
-  readonly chaos?: JsonObject;
-}
-
-const OTHERS: readonly Other[] = [
+/** The independent implementations to test, with their labs and seed counts. */
+const OTHERS = [
   { lab: 2, impl: 'examples/kv-async.ts', seeds: 100 },
   { lab: 3, impl: 'examples/raft-async.ts', seeds: 50 },
-  // It is slower than the reference, so it needs longer to reach the minimum number of operations.
-  { lab: 5, impl: 'examples/shardkv-async.ts', seeds: 50, chaos: { chaosMs: 8000 } },
-];
+  { lab: 5, impl: 'examples/shardkv-async.ts', seeds: 50 },
+] as const;
+
+/** They are slower than the reference, so these runs must be longer to have enough operations. */
+const LONGER_FOR_OTHERS: Readonly<Record<string, JsonObject>> = {
+  'kv/put-concurrent-reliable': { forMs: 8000 },
+  'shardkv/chaos-3': { chaosMs: 8000 },
+  'shardkv/chaos-5': { chaosMs: 8000 },
+};
 
 function names(lab: number, isChaosToo: boolean): string[] {
   return registry.scenarios
@@ -73,9 +71,9 @@ function rowsOf(lab: number, seeds: number): Row[] {
 }
 
 const ours = Object.entries(SEEDS).flatMap(([lab, seeds]) => rowsOf(Number(lab), seeds));
-const others = OTHERS.flatMap(({ lab, impl, seeds, chaos = {} }) =>
+const others = OTHERS.flatMap(({ lab, impl, seeds }) =>
   names(lab, lab !== 3).map((scenario): Row => {
-    const params = registry.scenario(scenario).isChaos ? chaos : {};
+    const params = LONGER_FOR_OTHERS[scenario] ?? {};
     return { spec: { scenario, impl: packageFile(impl), overrides: { params } }, seeds };
   }),
 );
