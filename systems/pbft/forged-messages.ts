@@ -38,8 +38,11 @@ interface Reaction {
   matches(content: never): boolean;
 }
 
-/** Returns the reply that shows that the replica has installed `snapshotAfter(t)`. */
-function replyTo(t: number): Reaction {
+/**
+ * Returns the reply that shows that the replica has installed `snapshotAfter(t)`. It is recognised
+ * by its result, because a replica with a later state may also answer the request `t`.
+ */
+function replyFromSnapshot(t: number): Reaction {
   return { type: 'reply', matches: ({ result }: messages.Reply) => result === `before ${t}` };
 }
 
@@ -150,20 +153,27 @@ class Examiner {
     this.observer.hasInventedCheckpoint = true;
     const older = copyOf(2 * checkpointEvery, OLDER_T);
     const newer = copyOf(3 * checkpointEvery, NEWER_T);
-    await this.examine('copy', replyTo(NEWER_T), [newer], [], {
+    await this.examine('copy', replyFromSnapshot(NEWER_T), [newer], [], {
       after: [['request', forger.request(NEWER_T)]],
     });
     // A replica that has not installed the newer state may install the older one.
-    if (!this.hasSent(replyTo(NEWER_T))) return;
-    await this.examine('copy', replyTo(OLDER_T), [], [['is older than its own state', older]], {
-      before: [['copy', newer]],
-      after: [['request', forger.request(OLDER_T)]],
-    });
+    if (!this.hasSent(replyFromSnapshot(NEWER_T))) return;
+    await this.examine(
+      'copy',
+      replyFromSnapshot(OLDER_T),
+      [],
+      [['is older than its own state', older]],
+      {
+        before: [['copy', newer]],
+        after: [['request', forger.request(OLDER_T)]],
+      },
+    );
   }
 
   private examineCopies(copies: readonly Defective<messages.Copy>[]): Promise<void> {
+    const installed = { type: 'reply', matches: ({ t }: messages.Reply) => t === INVENTED_T };
     const after: Outgoing[] = [['request', this.forger.request(INVENTED_T)]];
-    return this.examine('copy', replyTo(INVENTED_T), [], copies, { after });
+    return this.examine('copy', installed, [], copies, { after });
   }
 
   /** Starts a view in which the replica is a backup (§4.4). */
