@@ -23,7 +23,10 @@ const OTHERS = [
   { lab: 5, impl: 'examples/shardkv-async.ts', seeds: 50 },
 ] as const;
 
-/** They are slower than the reference, so these runs must be longer to have enough operations. */
+/**
+ * Parameters that make a scenario run longer. The independent implementations are slower than the
+ * reference, and would otherwise miss the scenario's minimum number of operations.
+ */
 const LONGER_FOR_OTHERS: Readonly<Record<string, JsonObject>> = {
   'kv/put-concurrent-reliable': { forMs: 8000 },
   'shardkv/chaos-3': { chaosMs: 8000 },

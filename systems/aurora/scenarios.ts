@@ -106,7 +106,7 @@ export const QUORUM_CHECK = 'nothing commits without a write quorum';
 export const scenarios: readonly AuroraScenario[] = [
   {
     name: 'aurora/chaos',
-    // A failed writer stalls every client, so few clients would have few operations under faults.
+    // A failed writer stalls all clients, so more clients mean more operations under faults.
     defaults: { clients: 5, operations: 15 },
     atLeast: { 'under faults': 5, recoveries: 2 },
     probes: [

@@ -112,7 +112,7 @@ const cutOff: GroveScenario = {
 };
 
 export const scenarios: readonly GroveScenario[] = [
-  // A failed replica stalls every writer, so few clients would have few operations under faults.
+  // A failed replica stalls all writes, so more clients mean more operations under faults.
   { name: 'grove/chaos', defaults: { clients: 6 } },
   {
     name: 'grove/quiet',
