@@ -25,13 +25,13 @@ describePages('the timeline of a run that can be changed', (pages) => {
   const says = (page: Page, part: string, text: string): Promise<void> =>
     page.locator(part, { hasText: text }).waitFor();
 
-  test.each<[scenario: string, seed: string, specimen?: string]>([
+  test.each<[scenario: string, seed: string, bug?: string]>([
     ['raft/late-votes', '3', 'R9'],
     ['raft/chaos-3', '6'],
-  ])('a link shows its run: %s seed %s', async (scenario, seed, specimen) => {
-    const { result } = await runOf(scenario, seed, specimen);
+  ])('a link shows its run: %s seed %s', async (scenario, seed, bug) => {
+    const { result } = await runOf(scenario, seed, bug);
     const page = await opened('Run');
-    const link = await linkTo({ scenario, seed, specimen }, result.digest);
+    const link = await linkTo({ scenario, seed, bug }, result.digest);
     await page.goto(`${page.url().split('#')[0]}${link}`);
     await says(page, '[role=tabpanel]', result.digest);
     await says(page, 'header', `${scenario} seed ${seed}`);
@@ -121,7 +121,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
     for (const [notice, sent] of [
       [`no scenario "${markup}"`, { ...spec, scenario: markup }],
       ['seed: ', { ...spec, seed: 5 }],
-      [`Bug ${markup} is unknown`, { ...spec, specimen: markup }],
+      [`Bug ${markup} is unknown`, { ...spec, bug: markup }],
       [`fault ${markup}`, { ...spec, edits: { gone: [markup] } }],
       ['the run has already ended', { ...spec, edits: { faults: [crash] } }],
       [`unknown node "${markup}"`, { ...spec, edits: { faults: [{ ...crash, node: markup }] } }],

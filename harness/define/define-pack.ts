@@ -64,13 +64,13 @@ export function definePack({ bugs = [], checkTitles, ...definition }: PackDefini
     ...scenario,
     ...ofLab,
   }));
-  const specimens = bugs.map((bug): KnownBug => {
+  const known = bugs.map((bug): KnownBug => {
     const scenario = scenarios?.find(({ name }) => name === bug.scenarios?.[0]);
     const idle = scenario && layerProblem(bug, scenario);
     throwIfProblem(idle && `bug ${bug.id}: "layers": ${idle}`);
     return { ...ofLab, seam: 'rule', class: 'safety', ...bug, ...completeLayers(bug, scenario) };
   });
-  const pack: Pack = { title: definition.name, specimens, ...definition, scenarios };
+  const pack: Pack = { title: definition.name, specimens: known, ...definition, scenarios };
   checkPacks([pack]);
   return Object.freeze(pack);
 }

@@ -53,6 +53,7 @@ export interface PlanCode {
   /** Packs that were loaded with `--pack`; see {@link TargetSpec.packs}. */
   readonly packs?: readonly string[] | undefined;
   readonly impl?: string | undefined;
+  /** The ID of the known bug that was enabled. Plan files of all versions use this key. */
   readonly specimen?: string | undefined;
   /** Hash of the code under test. */
   readonly hash?: string | undefined;

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../define/cluster-state.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Move } from './moves.ts';
-import type { RunSpec } from './run-spec.ts';
+import { withCurrentNames, type RunSpec } from './run-spec.ts';
 
 /**
  * An exercise in which the user injects faults to expose a known bug. An attempt succeeds if the
@@ -96,7 +96,7 @@ type Outcome = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'reason'>;
 /** Returns the run of an attempt, with the bug enabled. */
 export function attemptSpec({ run, bug }: Challenge, moves: readonly Move[]): RunSpec {
   const all = [...(run.moves ?? []), ...moves];
-  return { ...run, specimen: bug, ...(all.length > 0 && { moves: all }) };
+  return { ...withCurrentNames(run), bug, ...(all.length > 0 && { moves: all }) };
 }
 
 /**
@@ -116,7 +116,7 @@ export async function gradeAttempt(
   const isGoal =
     [result.check, result.checkTitle].includes(check) && (result.reason ?? '').includes(reason);
   if (result.verdict !== 'violation' || !isGoal) return 'other-failure';
-  const { specimen: _bug, ...correct } = attemptSpec(challenge, moves);
+  const { bug: _bug, ...correct } = attemptSpec(challenge, moves);
   if ((await run(correct)).verdict !== 'pass') return 'not-the-bug';
   return moves.length > (challenge.maxMoves ?? Infinity) ? 'too-many-moves' : 'solved';
 }

@@ -56,7 +56,7 @@ export async function executeSpec(
     const changesMessages = spec.edits?.messages !== undefined || spec.moves?.some(isMessageMove);
     if (changesMessages && report.unmatchedOverrides > 0)
       remarks.push('A message that you changed is no longer sent in this run.');
-    const isBlamed = report.result.verdict !== 'pass' && spec.specimen === undefined;
+    const isBlamed = report.result.verdict !== 'pass' && spec.bug === undefined;
     if (scenario.test !== undefined && drawn !== asDrawn && isBlamed) {
       remarks.push(
         'This is an official test. Its assertions assume its own faults, so it may fail with ' +
@@ -124,11 +124,7 @@ export function isSwitch({ layers }: KnownBug): boolean {
   return layers !== undefined;
 }
 
-function bugOf(
-  registry: Registry,
-  { specimen: id }: RunSpec,
-  remarks: string[],
-): KnownBug | undefined {
+function bugOf(registry: Registry, { bug: id }: RunSpec, remarks: string[]): KnownBug | undefined {
   if (id === undefined) return undefined;
   const found = registry.bugs.find((bug) => bug.id === id.toUpperCase());
   if (found !== undefined && isSwitch(found)) return found;

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../define/cluster-state.ts';
 import type { Challenge } from './challenge.ts';
-import type { RunSpec } from './run-spec.ts';
+import { withCurrentNames, type RunSpec } from './run-spec.ts';
 
 /**
  * An interactive lesson. Each step plays a part of a run and explains the result. See docs/views.md
@@ -186,10 +186,11 @@ export interface Shown {
  * @param stop the index of the selected stop, if the step has a slider
  */
 export function stepSpec({ run, steps }: Lesson, step: number, stop?: number): RunSpec {
-  const { change, slider } = steps[step]!;
-  const spec = { ...run, ...change };
+  const { change = {}, slider } = steps[step]!;
+  const spec = { ...withCurrentNames(run), ...withCurrentNames(change) };
   if (slider === undefined) return spec;
-  const { params, world, ...others } = slider.stops[stop ?? slider.initial ?? 0]!.change;
+  const selected = slider.stops[stop ?? slider.initial ?? 0]!;
+  const { params, world, ...others } = withCurrentNames(selected.change);
   return {
     ...spec,
     ...others,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
 import { messageOverride, planFormat } from '../files/plan-file.ts';
-import { RunSpecError, type RunSpec } from './run-spec.ts';
+import { RunSpecError, withCurrentNames, type RunSpec } from './run-spec.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 
 const choice = z.string().optional();
@@ -41,6 +41,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   scenario: z.string(),
   seed: z.string().min(1),
   plan: planFormat.schema.optional(),
+  bug: z.string().optional(),
   specimen: z.string().optional(),
   params: z.record(z.string(), z.json()).optional(),
   world: z.strictObject(Object.fromEntries(worldChoices.map((name) => [name, choice]))).optional(),
@@ -62,7 +63,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
  */
 export function parseRunSpec(value: unknown): RunSpec {
   const read = schema.safeParse(value);
-  if (read.success) return read.data;
+  if (read.success) return withCurrentNames(read.data);
   const issue = read.error.issues[0]!;
   throw new RunSpecError(`${issue.path.join('.') || 'the run'}: ${describeIssue(issue, value)}`);
 }

@@ -1,5 +1,5 @@
 import type { Pack } from '../define/pack.ts';
-import type { RunSpec } from './run-spec.ts';
+import { withCurrentNames, type RunSpec } from './run-spec.ts';
 
 /** Returns true if a pack has a scenario that the playground can run. */
 export function isPlayable({ scenarios }: Pack): boolean {
@@ -10,5 +10,5 @@ export function isPlayable({ scenarios }: Pack): boolean {
 export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): RunSpec {
   const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));
   const first = scenarios.find(({ once }) => once !== true) ?? scenarios[0]!;
-  return own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' };
+  return withCurrentNames(own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' });
 }

@@ -10,6 +10,8 @@ export interface RunSpec {
   /** The plan, if the seed alone does not produce it, as after shrinking. */
   readonly plan?: Plan | undefined;
   /** The ID of a known bug to enable. */
+  readonly bug?: string | undefined;
+  /** @deprecated Use `bug`. */
   readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
   readonly world?: WorldChoices | undefined;
@@ -38,6 +40,16 @@ export class RunSpecError extends Error {
     super(message);
     this.name = 'RunSpecError';
   }
+}
+
+/**
+ * Renames the field `specimen` of older links and lessons to `bug`. Call it wherever a spec enters
+ * from outside, and before specs are merged.
+ */
+export function withCurrentNames<S extends Partial<RunSpec>>(spec: S): S {
+  if (!('specimen' in spec)) return spec;
+  const { specimen, ...others } = spec;
+  return { bug: specimen, ...others } as unknown as S;
 }
 
 /** Returns a copy of the plan with the edits applied. */

@@ -31,9 +31,9 @@ export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefin
   const scenario = registry.scenarios.find(({ name }) => name === plan.scenario);
   const isOther = [code.scenarioFile, code.impl, code.packs].some((part) => part !== undefined);
   if (scenario === undefined || scenario.once === true || isOther) return undefined;
-  const { specimen } = code;
-  if (specimen !== undefined && !isSwitch(registry.bug(specimen))) return undefined;
-  const base = { scenario: plan.scenario, seed: plan.seed, specimen };
+  const { specimen: bug } = code;
+  if (bug !== undefined && !isSwitch(registry.bug(bug))) return undefined;
+  const base = { scenario: plan.scenario, seed: plan.seed, bug };
   const drawn = makePlan(scenario, plan.seed, { params: plan.params });
   const changed = CHOSEN.filter((name) => plan[name] !== drawn[name]);
   const world: WorldChoices = Object.fromEntries(changed.map((name) => [name, plan[name]]));

@@ -28,12 +28,12 @@ export function planChanges(a: Plan, b: Plan): PlanChange[] {
 
 function worldOf(plan: Plan): Entry[] {
   const { scenario, streamSeed, profile, disk, clocks, hardware, ties, code = {} } = plan;
-  const { scenarioFile, impl, specimen, hash, runtime } = code;
+  const { scenarioFile, impl, specimen: bug, hash, runtime } = code;
   const named = { scenario, profile, disk, clocks, hardware, ties, streamSeed };
   const codeOf = {
     'scenario file': scenarioFile,
     implementation: impl,
-    specimen,
+    bug,
     'code hash': hash,
     toolchain: runtime?.version,
     'environment variables': runtime && JSON.stringify(runtime.variables),

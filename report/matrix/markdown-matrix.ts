@@ -23,8 +23,8 @@ export function markdownMatrix(rows: readonly MatrixRow[], maxSeeds: number): st
 }
 
 function rowsOf(row: MatrixRow, maxSeeds: number): string[][] {
-  const { specimen, title, kills, official, course } = row;
-  const name = course?.caught === 0 ? `**${specimen}**` : specimen;
+  const { specimen: bug, title, kills, official, course } = row;
+  const name = course?.caught === 0 ? `**${bug}**` : bug;
   const scenarios = [...new Set(kills.map(({ scenario }) => scenario))];
   return scenarios.map((scenario, i) => {
     const own = kills.filter((kill) => kill.scenario === scenario);

@@ -38,9 +38,9 @@ export class MatrixTable {
   }
 
   add(row: MatrixRow): string {
-    const { specimen, title, killed, kills, official, course } = row;
+    const { specimen: bug, title, killed, kills, official, course } = row;
     const verdict = killed ? pc.green('caught') : pc.red('MISSED');
-    const lines = [`${pc.bold(specimen.padEnd(5))} ${verdict}  ${title}`];
+    const lines = [`${pc.bold(bug.padEnd(5))} ${verdict}  ${title}`];
     for (const [i, kill] of kills.entries()) {
       lines.push(...this.killLines(kill, kills[i - 1]?.scenario === kill.scenario));
     }
@@ -115,11 +115,11 @@ function officialLine(official: OfficialKill): string {
 
 /** Returns the lines of the matrix's summary. */
 export function headline(summary: MatrixSummary): string[] {
-  const { specimens, killed, alive, seeds, wallMs, outside, official, elapsedMs } = summary;
+  const { specimens: bugs, killed, alive, seeds, wallMs, outside, official, elapsedMs } = summary;
   const worst = `worst ${seeds.worst ?? 'more than were tried'}`;
   const inSeconds = [wallMs.median, wallMs.worst].map((ms) => (ms / 1000).toFixed(2));
   const missed = alive.length === 0 ? '' : `; missed: ${alive.join(', ')}`;
-  const lines = [`${killed} of ${specimens} bugs caught${missed} (${seconds(elapsedMs)})`];
+  const lines = [`${killed} of ${bugs} bugs caught${missed} (${seconds(elapsedMs)})`];
   if (killed > 0) {
     lines.push(
       `seeds needed: median ${seeds.median ?? 'more than were tried'}, ${worst}; time ` +

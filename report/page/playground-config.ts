@@ -90,7 +90,7 @@ export function systemEntry({
   topic,
   summary,
   scenarios,
-  specimens,
+  specimens: bugs,
   lessons = [],
 }: Pack): SystemEntry {
   return {
@@ -99,7 +99,7 @@ export function systemEntry({
     topic,
     summary,
     prefixes: [...new Set(scenarios.map((scenario) => prefixOfScenario(scenario.name)))],
-    bugPrefixes: [...new Set(specimens.map(({ id }) => prefixOfBug(id)))],
+    bugPrefixes: [...new Set(bugs.map(({ id }) => prefixOfBug(id)))],
     lessons: lessons.map((lesson) => lesson.name),
   };
 }

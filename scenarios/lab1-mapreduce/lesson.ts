@@ -171,7 +171,7 @@ export const lastTask: Lesson = {
       name: 'exit',
       formerNumber: 3,
       act: 'Let idle workers exit early',
-      change: { specimen: 'MR5' },
+      change: { bug: 'MR5' },
       setup: 'This coordinator declares the job done as soon as it has assigned the last task.',
       panels: ['Tasks'],
       windowMs: [285, 360],

@@ -108,7 +108,7 @@ export const errMaybe: Lesson = {
     {
       name: 'no-versions',
       act: 'Do without versions',
-      change: { ...race, specimen: 'KV5' },
+      change: { ...race, bug: 'KV5' },
       setup:
         'This server never advances the version, so it accepts every put. Bob also believes ' +
         'that the seat is free, and books it just after Ann.',
@@ -177,7 +177,7 @@ export const errMaybe: Lesson = {
       name: 'pass-on',
       formerNumber: 3,
       act: 'Pass the error on to Ann',
-      change: { specimen: 'KV1', moves: [dropReply] },
+      change: { bug: 'KV1', moves: [dropReply] },
       setup: 'This client library has no ErrMaybe. It reports whatever the server replied last.',
       windowMs: [0, 400],
       say:

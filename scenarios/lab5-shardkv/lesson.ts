@@ -74,7 +74,7 @@ export const movingShard: Lesson = {
     {
       name: 'copy',
       act: 'Copy a shard that is still in use',
-      change: { specimen: 'S1', moves: putDuringMove },
+      change: { bug: 'S1', moves: putDuringMove },
       setup:
         'Group 2 joins, and is to get shards 2 and 3. In this design, group 1 keeps accepting ' +
         'writes after it has handed over a copy. Bob orders a dessert while that copy travels.',
@@ -189,7 +189,7 @@ export const movingShard: Lesson = {
       name: 'discard',
       formerNumber: 4,
       act: 'Save a step, and delete when freezing',
-      change: { specimen: 'S29' },
+      change: { bug: 'S29' },
       setup: "Here, group 1 discards a shard's keys as soon as it has sent them to the controller.",
       panels: ['Shards', 'Keys'],
       windowMs: [1005, 1007],

@@ -47,7 +47,7 @@ export const onlyTheLog: Lesson = {
     {
       name: 'pages',
       act: 'Send every changed page',
-      change: { specimen: 'AU14' },
+      change: { bug: 'AU14' },
       setup:
         'Try what a database does with an ordinary disk: after changing a row, write the page ' +
         'that contains it. Ann makes ten deposits.',
@@ -90,7 +90,7 @@ export const onlyTheLog: Lesson = {
     {
       name: 'replay',
       act: 'Replay the log after a crash',
-      change: { specimen: 'AU15' },
+      change: { bug: 'AU15' },
       panels: [TRAFFIC],
       setup:
         'The writer crashes and restarts with empty memory. An ordinary database now repeats ' +

@@ -124,7 +124,7 @@ export const zonePlusOne: Lesson = {
       act: 'Settle for three copies',
       panels,
       change: {
-        specimen: 'AU1',
+        bug: 'AU1',
         moves: [
           ...crash(290, 's3', 's4', 's5'),
           deposit(300),

@@ -65,7 +65,7 @@ export const longestChain: Lesson = {
       act: 'Accept a payment as soon as it arrives',
       names: { c0: 'Eve' },
       panels: [TRANSACTIONS],
-      change: { ...conflict, specimen: 'BC7', params: { chaosMs: 1000, confirmations: 1 } },
+      change: { ...conflict, bug: 'BC7', params: { chaosMs: 1000, confirmations: 1 } },
       setup:
         'Suppose that the shop hands over the goods once it sees a valid signature. Eve pays the ' +
         'shop. At the same moment, she sends another miner a refund: the same coin, paid to ' +

@@ -129,7 +129,7 @@ export const namesOnAChain: Lesson = {
     {
       name: 'first-wins',
       act: 'Let the first registration win',
-      change: { specimen: 'BS1' },
+      change: { bug: 'BS1' },
       setup:
         "Suppose that the rules ignore preorders. Ann's registration passes through Eve, who " +
         'reads the name in it, and likes it.',

@@ -120,7 +120,7 @@ export const splitView: Lesson = {
     {
       name: 'trust',
       act: "Take the log's word",
-      change: { specimen: 'CT4', moves: brokenPromise },
+      change: { bug: 'CT4', moves: brokenPromise },
       names: withLie,
       panels: [MONITOR],
       setup:

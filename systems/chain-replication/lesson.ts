@@ -71,7 +71,7 @@ export const cutOffTail: Lesson = {
       setup:
         'A reply from the head would reach Bob sooner. Try that while the link from s1 to s2 is ' +
         'slow. Bob is told "done", and then Cleo reads the cart.',
-      change: { specimen: 'CR1', moves: slowLink },
+      change: { bug: 'CR1', moves: slowLink },
       ask: multipleChoice('What does Cleo read?', {
         'A cart with milk':
           'Two servers have the milk, but Cleo reads from the tail, which does not.',
@@ -157,7 +157,7 @@ export const cutOffTail: Lesson = {
       change: {
         scenario: 'chain/cut-off',
         params: { clients: 2, operations: 20 },
-        specimen: 'CR3',
+        bug: 'CR3',
       },
       names: { 'c1.1': 'milk', 'c1.5': 'eggs', 'c1.6': 'rice' },
       ask: multipleChoice('What does Ann get when she reads the cart?', {

@@ -132,7 +132,7 @@ export const wholeEpochs: Lesson = {
       setup:
         'Neither account is in memory, and a disk read takes 20 ms. In the obvious design, Ann ' +
         'locks each account, and its server then fetches it.',
-      change: { ...slowDisks, specimen: 'CD10' },
+      change: { ...slowDisks, bug: 'CD10' },
       panels: ['Locks'],
       windowMs: [199, 250],
       say:
@@ -206,7 +206,7 @@ export const wholeEpochs: Lesson = {
         "Ann's commit message to East is delayed. Bob reads both accounts as of epoch 23, which " +
         'is over. Suppose that each server replies at once with what it has. The accounts hold ' +
         '$200 in total.',
-      change: { moves: [sendTransfer, delayDecision, readBoth], specimen: 'CD2' },
+      change: { moves: [sendTransfer, delayDecision, readBoth], bug: 'CD2' },
       panels: ['Latest transaction', 'Latest snapshot'],
       ask: multipleChoice('Which total does Bob see?', {
         $199: CORRECT,

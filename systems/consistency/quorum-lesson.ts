@@ -167,7 +167,7 @@ export const quorums: Lesson = {
       setup:
         'Quorums are two out of three, and each client uses its own counter as the timestamp. ' +
         'Ann writes "park" and then "cafe". Much later, Bob writes "beach".',
-      change: { specimen: 'CN8', edits: secondWriter },
+      change: { bug: 'CN8', edits: secondWriter },
       ask: multipleChoice('What does Cleo then read?', {
         "Ann's cafe": CORRECT,
         "Bob's beach": "Bob's first write has timestamp 1, and Ann's second has timestamp 2.",

@@ -94,7 +94,7 @@ export const photoAndAlbum: Lesson = {
       setup:
         "Bob sees Ann's photo, and adds it to an album. The photo is delayed on its way to " +
         'Europe, but the album entry is not. Cleo opens the album, and then the photo.',
-      change: { specimen: 'CO1' },
+      change: { bug: 'CO1' },
       windowMs: [0, 230],
       say:
         'The effect has overtaken its cause. One ordered log for all writes would prevent that, ' +
@@ -223,7 +223,7 @@ export const photoAndAlbum: Lesson = {
       setup:
         "Ann changes her album's access from public to friends, and then adds private photos. " +
         'Bob reads the access and the album with two requests, of which the second is slow.',
-      change: { scenario: 'cops/access-list', specimen: 'CO5' },
+      change: { scenario: 'cops/access-list', bug: 'CO5' },
       panels: ['Operations'],
       ask: multipleChoice('Can Bob get "public" together with the private photos?', {
         'No, the photos depend on "friends"':

@@ -170,7 +170,7 @@ export const oldRequest: Lesson = {
       setup:
         "A second after Ann's transfer, the network delivers copies of its prepare and commit to " +
         'p1. Suppose that a partition checks only that the item is not pending.',
-      change: { specimen: 'DD1' },
+      change: { bug: 'DD1' },
       panels: ['Items'],
       ask: multipleChoice('The savings held $99. What do they hold afterwards?', {
         $98: CORRECT,

@@ -121,7 +121,7 @@ export const oneSided: Lesson = {
         "Ann reads the savings. Her read of the wallet is held up by a broken link, and Bob's " +
         'transfer commits in the meantime. She writes nothing, so she locks nothing. The ' +
         'accounts hold $200 in total.',
-      change: { moves: slowAudit, specimen: 'FA9' },
+      change: { moves: slowAudit, bug: 'FA9' },
       panels: ['Requests'],
       windowMs: [109, 260],
       say:
@@ -187,7 +187,7 @@ export const oneSided: Lesson = {
       setup:
         'Ann lowers the savings to $99 at the new primary. Then Bob, who runs on s2, reads the ' +
         'savings.',
-      change: { moves: [cutOffS2, transferRequest(400), readK0], specimen: 'FA7' },
+      change: { moves: [cutOffS2, transferRequest(400), readK0], bug: 'FA7' },
       panels: ['Requests'],
       ask: multipleChoice('Does validation protect Bob?', {
         'No, it sees the same old version': CORRECT,

@@ -74,7 +74,7 @@ export const cachesAndLogs: Lesson = {
       name: 'hand-over',
       act: 'Hand over the lock at once',
       panels,
-      change: { specimen: 'FR1', moves: [create, list] },
+      change: { bug: 'FR1', moves: [create, list] },
       setup:
         'Bob lists the directory on s1, which needs a read lock. The lock service asks s0 to ' +
         'give its write lock back. Suppose that s0 does so at once, and saves its cache ' +

@@ -109,7 +109,7 @@ export const tableOne: Lesson = {
     {
       name: 'own-end',
       act: 'Let each replica append at its own end',
-      change: { specimen: 'GF5', moves: [...failedAppend, readThirdReplica(520)] },
+      change: { bug: 'GF5', moves: [...failedAppend, readThirdReplica(520)] },
       setup:
         "Try a simpler design, in which each replica just adds records to its end. Bob's first " +
         'attempt to append jam does not reach s2, so he retries. The primary replies that jam is ' +

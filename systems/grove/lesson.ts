@@ -80,7 +80,7 @@ export const readsWithoutARound: Lesson = {
       setup:
         "Ann's milk has reached s0 and s2, but not s1. Try the obvious design, in which a " +
         'replica returns whatever it has. Bob reads from s2, and then Cleo reads from s1.',
-      change: { ...quiet, moves: slowBackup, specimen: 'GK1' },
+      change: { ...quiet, moves: slowBackup, bug: 'GK1' },
       names: quietNames,
       panels: ['Writes', 'Requests'],
       windowMs: [299, 330],
@@ -153,7 +153,7 @@ export const readsWithoutARound: Lesson = {
       setup:
         'Writes are blocked, so an administrator starts epoch 2 with only s0 and s1. Suppose ' +
         'that config allows this immediately. Bob then adds eggs.',
-      change: { specimen: 'GK3' },
+      change: { bug: 'GK3' },
       panels: ['Read leases'],
       ask: multipleChoice('What does Ann read from s2?', {
         'Milk and eggs': 'Epoch 2 commits writes without s2.',

@@ -111,7 +111,7 @@ export const collection: Lesson = {
       name: 'unused',
       act: 'Use an origin that forgets to continue',
       panels,
-      change: { specimen: 'LB8', moves: crashWhileCopying },
+      change: { bug: 'LB8', moves: crashWhileCopying },
       setup:
         'Suppose that a bug keeps the origin from continuing after the crash. No function uses ' +
         'the image for a while.',
@@ -131,7 +131,7 @@ export const collection: Lesson = {
       act: 'Repeat the bug, and start the function',
       panels,
       change: {
-        specimen: 'LB8',
+        bug: 'LB8',
         moves: crashWhileCopying,
         edits: runOf(publish(0), start(0, 0, 1000)).edits,
       },

@@ -34,10 +34,10 @@ const largeImage: Partial<RunSpec> = {
 
 const imageSize: Slider = {
   label: "Chunks loaded, of the image's total",
-  stops: ['LB9', undefined].flatMap((specimen) =>
+  stops: ['LB9', undefined].flatMap((bug) =>
     [10, 25, 50].map((chunks) => ({
-      label: `${specimen === undefined ? 6 : 'all'} of ${chunks}`,
-      change: { specimen, params: { dataChunks: dataChunksOf(chunks) } },
+      label: `${bug === undefined ? 6 : 'all'} of ${chunks}`,
+      change: { bug, params: { dataChunks: dataChunksOf(chunks) } },
     })),
   ),
   initial: 5,
@@ -113,7 +113,7 @@ export const coldStart: Lesson = {
       name: 'download',
       act: 'Download a large image, and then start it',
       panels: [CHUNKS],
-      change: { ...largeImage, specimen: 'LB9' },
+      change: { ...largeImage, bug: 'LB9' },
       setup:
         'Try the obvious design on a larger image. It has 50 chunks, and the function will read ' +
         'six of them.',
@@ -195,7 +195,7 @@ export const coldStart: Lesson = {
       act: 'Wait for every cache server',
       panels: [SOURCES],
       names: chunkNames,
-      change: { specimen: 'LB3', moves: pauseCache },
+      change: { bug: 'LB3', moves: pauseCache },
       setup:
         'Now w1 starts the same image, while the cache server z1 hangs. Suppose that w1 waits ' +
         'for all five replies, or for a timeout.',

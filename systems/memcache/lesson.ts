@@ -66,7 +66,7 @@ export const staleForever: Lesson = {
       setup:
         'web2 misses and reads "Ann" from the database, but the reply is slow. Meanwhile, web1 ' +
         'writes "Bob" and deletes the key. This cache stores whatever it is sent.',
-      change: { specimen: 'MC1' },
+      change: { bug: 'MC1' },
       panels: ['Copies'],
       ask: multipleChoice('What is in the cache in the end?', {
         Nothing: 'The deletes came first, and found nothing to delete.',
@@ -168,7 +168,7 @@ export const staleForever: Lesson = {
         'Europe has its own cache, and a replica of the database that lags behind. web1 writes ' +
         '"Ann" in the US, and the US daemon at once deletes the key in Europe. Then web2 misses ' +
         'in Europe.',
-      change: { ...laggingReplica, specimen: 'MC3' },
+      change: { ...laggingReplica, bug: 'MC3' },
       panels: ['Copies'],
       ask: multipleChoice("Does the lease keep the old value out of Europe's cache?", {
         'Yes, the delete cancels the token':

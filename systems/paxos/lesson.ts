@@ -83,7 +83,7 @@ export const chosenValue: Lesson = {
         'request to s2 is lost, and s0 crashes. Then Bob asks s2 for sushi, and s2 uses a higher ' +
         'number.',
       change: {
-        specimen: 'PX7',
+        bug: 'PX7',
         moves: [dropAcceptTo('s2'), { do: 'crash', node: 's0', atMs: 1.2 }, proposeAtS2(3)],
       },
       ask: multipleChoice('What happens to the proposal of s2?', {
@@ -165,7 +165,7 @@ export const chosenValue: Lesson = {
         's0 and s1 accept pizza, but s1 restarts before it has saved that. s0 crashes, and Bob ' +
         'asks s2 for sushi.',
       change: {
-        specimen: 'PX1',
+        bug: 'PX1',
         moves: [dropAcceptTo('s2'), crashS0, proposeAtS2(3)],
         edits: {
           faults: [

@@ -103,7 +103,7 @@ export const twoFacedPrimary: Lesson = {
     {
       name: 'first-reply',
       act: 'Believe the first reply',
-      change: { ...lyingReply, specimen: 'PB1' },
+      change: { ...lyingReply, bug: 'PB1' },
       panels: [REPLIES],
       setup:
         'Start again with an empty list. r3 has been hacked. Ann reads the list, and believes ' +
@@ -193,7 +193,7 @@ export const twoFacedPrimary: Lesson = {
       name: 'two-votes',
       formerNumber: 4,
       act: 'Let a backup follow every proposal',
-      change: { specimen: 'PB5' },
+      change: { bug: 'PB5' },
       panels: [NUMBERS, VOTES],
       setup:
         'Go back to the conflicting proposals, and drop one rule: a backup now also accepts a ' +

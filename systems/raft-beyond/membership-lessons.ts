@@ -35,7 +35,7 @@ export const jointConsensus: Lesson = {
     {
       name: 'switch',
       act: 'Switch directly from three voters to five',
-      change: { specimen: 'RB13', edits: { withoutFaults: true } },
+      change: { bug: 'RB13', edits: { withoutFaults: true } },
       setup:
         'An administrator asks for five voters. The obvious design appends the new ' +
         'configuration to the log. Each server uses it as soon as it stores that entry.',
@@ -48,7 +48,7 @@ export const jointConsensus: Lesson = {
     {
       name: 'partition',
       act: 'Switch during a partition',
-      change: { specimen: 'RB13' },
+      change: { bug: 'RB13' },
       setup: 'This time, the new configuration reaches S4 and S5, but not S2 and S3.',
       ask: {
         question: 'Which side believes that it has a majority?',
@@ -164,7 +164,7 @@ export const lostWrite: Lesson = {
       formerNumber: 2,
       act: 'Let the next leader remove S1',
       // The crash, which follows this step's window, leaves the violation to the next step.
-      change: { specimen: 'RB1', moves: [{ do: 'crash', node: 's0', atMs: 1595 }] },
+      change: { bug: 'RB1', moves: [{ do: 'crash', node: 's0', atMs: 1595 }] },
       setup:
         'S2 is elected, and knows nothing of S5. It removes S1 from its four voters. Then Ann ' +
         'adds milk to the list. The network drops all entries for S4.',
@@ -192,7 +192,7 @@ export const lostWrite: Lesson = {
       name: 'reconnect',
       formerNumber: 3,
       act: 'Reconnect S1 with S4',
-      change: { specimen: 'RB1' },
+      change: { bug: 'RB1' },
       setup: 'S1, S4 and S5 can now communicate. None of them has the confirmed write.',
       ask: {
         question: 'Can S1 be elected?',

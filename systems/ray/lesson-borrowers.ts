@@ -40,7 +40,7 @@ export const borrowers: Lesson = {
     {
       name: 'by-value',
       act: 'Pass the video itself',
-      change: { specimen: 'RY10' },
+      change: { bug: 'RY10' },
       panels: [FUTURES, STORES],
       setup:
         'Try an ordinary function call, in which "route" starts only once it has its argument.',

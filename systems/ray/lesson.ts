@@ -70,7 +70,7 @@ export const ownership: Lesson = {
     {
       name: 'central',
       act: 'Track all futures in one table',
-      change: { specimen: 'RY7' },
+      change: { bug: 'RY7' },
       panels: [FUTURES],
       setup:
         'Tasks call other tasks: "prepare", on w0, now calls "decode". Try the obvious design, ' +
@@ -156,7 +156,7 @@ export const ownership: Lesson = {
       act: 'Crash an owner, and wait for its future',
       panels: [FUTURES],
       change: {
-        specimen: 'RY3',
+        bug: 'RY3',
         params: { ...run.params, convergeMs: 2000 },
         moves: [{ do: 'crash', node: 'w0', atMs: 80 }],
       },

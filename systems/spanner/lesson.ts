@@ -106,7 +106,7 @@ export const commitWait: Lesson = {
       setup:
         'West tells Ann at once that the wallet has gone from $157 to $158. Then Bob reads the ' +
         'wallet. His clock is slow, but within its interval.',
-      change: { moves: [sendTransfer, readK1(505)], specimen: 'SP1' },
+      change: { moves: [sendTransfer, readK1(505)], bug: 'SP1' },
       panels: ['TrueTime'],
       ask: multipleChoice('What does Bob get?', {
         'The old balance, $157': CORRECT,

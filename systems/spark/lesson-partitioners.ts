@@ -101,7 +101,7 @@ export const partitioners: Lesson = {
       name: 'map',
       act: 'Assume that the votes stay partitioned too',
       panels,
-      change: { ...withProgram('pagerank-partitioned'), specimen: 'SK10' },
+      change: { ...withProgram('pagerank-partitioned'), bug: 'SK10' },
       setup:
         'Could Spark skip the remaining shuffle as well? Suppose that it assumes that the result ' +
         'of a map, here the votes, keeps the partitioner of its input.',

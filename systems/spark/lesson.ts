@@ -54,7 +54,7 @@ export const lineage: Lesson = {
     {
       name: 'no-memory',
       act: 'Keep nothing between passes',
-      change: { specimen: 'SK7' },
+      change: { bug: 'SK7' },
       setup:
         'First try what MapReduce does: a worker forgets its data after each task. Reading a ' +
         'partition takes 60 ms, and computing on it takes 20 ms.',

@@ -108,7 +108,7 @@ export const forkForever: Lesson = {
     {
       name: 'only-writes',
       act: 'Rely on signed files alone',
-      change: { specimen: 'SU2' },
+      change: { bug: 'SU2' },
       panels: [USERS],
       setup:
         'Suppose that users sign only what they write. Ann fixes the bug. The server gives Bob ' +

@@ -120,7 +120,7 @@ export const preparedMustWait: Lesson = {
         'Try a cheaper design, in which a worker votes yes without waiting for its disk. North ' +
         'votes, and restarts before the decision arrives.',
       change: {
-        specimen: 'TP1',
+        bug: 'TP1',
         world: { disk: 'lossy' },
         moves: [sendTransfer, ...restartW0(103.2)],
       },
@@ -189,7 +189,7 @@ export const preparedMustWait: Lesson = {
       formerNumber: 3,
       act: 'Let North give up after five seconds',
       setup: 'To free the wallet, North now aborts if it hears nothing for five seconds.',
-      change: { moves: [sendTransfer, dropCommit, crashCoordinator], specimen: 'TP3' },
+      change: { moves: [sendTransfer, dropCommit, crashCoordinator], bug: 'TP3' },
       panels: ['Transactions', 'Accounts'],
       windowMs: [4900, 5110],
       say:

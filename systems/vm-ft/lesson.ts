@@ -59,7 +59,7 @@ export const twoAlive: Lesson = {
       setup:
         'The guest reads the clock while it handles a request. To shorten the log, let each host ' +
         'supply its own time.',
-      change: { specimen: 'VM5' },
+      change: { bug: 'VM5' },
       panels: ['Logging channel'],
       ask: multipleChoice('Does the backup remain an exact copy?', {
         'Yes, if the clocks are synchronized':
@@ -88,7 +88,7 @@ export const twoAlive: Lesson = {
       setup:
         'The log stops reaching h1. Bob opens a new cart, and h0 sends him its order number ' +
         'without waiting. Then h0 crashes, h1 takes over, and Cleo opens the same cart.',
-      change: { specimen: 'VM1', ...newCart, moves: takeover },
+      change: { bug: 'VM1', ...newCart, moves: takeover },
       panels: ['Requests'],
       ask: multipleChoice('Which order number does Cleo get?', {
         "Bob's number, by replay": 'The log entry with that random number never reached h1.',
@@ -170,7 +170,7 @@ export const twoAlive: Lesson = {
         'its peer, a host goes live, which means that it serves clients alone. Bob can reach ' +
         'only h0, and Cleo only h1.',
       change: {
-        specimen: 'VM4',
+        bug: 'VM4',
         ...newCart,
         moves: [
           {

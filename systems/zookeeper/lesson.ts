@@ -82,7 +82,7 @@ export const neverBack: Lesson = {
       setup:
         's1 crashes, so Ann connects to another server, and happens to pick s0. Try the obvious ' +
         'design, in which a server accepts every client.',
-      change: { moves: [cutOffS0, crashS1], specimen: 'ZK1' },
+      change: { moves: [cutOffS0, crashS1], bug: 'ZK1' },
       panels: ['Positions in the log'],
       ask: multipleChoice('Which list of hosts would Ann now read?', {
         'One without her latest additions': CORRECT,

@@ -207,7 +207,7 @@ test('a failure lists the partition, but no message that was only far away', asy
   const { run, bug, solution } = packs
     .flatMap(({ lessons = [] }) => lessons)
     .find(({ name }) => name === 'photo-and-album')!.challenge!;
-  const { model } = await sceneOf(run.scenario, { ...run, specimen: bug, moves: solution });
+  const { model } = await sceneOf(run.scenario, { ...run, bug, moves: solution });
   const faults = model.failure!.causes.filter(({ kind }) => kind === 'fault');
   expect(faults.map(({ text }) => text)).toEqual(['partition us0 | eu0']);
 });

@@ -1,6 +1,6 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
 import { VERSION } from '../../harness/define/version.ts';
-import type { RunSpec } from '../../harness/live/run-spec.ts';
+import { withCurrentNames, type RunSpec } from '../../harness/live/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 
 /**
@@ -93,7 +93,7 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
-  return { faultlab, wish, digest };
+  return { faultlab, wish: withCurrentNames(wish), digest };
 }
 
 /** Returns a warning if the recomputed run's `digest` differs from the digest in a shared link. */

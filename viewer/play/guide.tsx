@@ -25,7 +25,7 @@ export function Guide({ session }: { readonly session: Session }): VNode {
 
 function Introduction({ session }: { readonly session: Session }): VNode {
   const { spec, system } = session.state;
-  const bug = system?.bugs.find(({ id }) => id === spec.specimen);
+  const bug = system?.bugs.find(({ id }) => id === spec.bug);
   const entry = session.config.systems.find(({ name }) => name === system?.name);
   return (
     <div class="guide-text" tabIndex={0} role="group" aria-label="Introduction">

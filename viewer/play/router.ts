@@ -197,7 +197,7 @@ export class Router {
       if (!bugPrefixes.includes(prefixOfBug(id))) continue;
       const bug = (await session.loadSystem(name))?.bugs.find((one) => one.id === id.toUpperCase());
       if (bug === undefined) continue;
-      const spec = { scenario: bug.scenarios[0]!, seed: '1', specimen: bug.id };
+      const spec = { scenario: bug.scenarios[0]!, seed: '1', bug: bug.id };
       const isOpen = await begin(session, spec, FREE_PLAY);
       // Do not wait for the search for a seed that exposes the bug, because it can take a while.
       if (isOpen) void findFailure(session);

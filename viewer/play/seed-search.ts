@@ -42,14 +42,14 @@ export async function trySeeds(
  * switches back to the correct code.
  */
 export async function chooseBug(session: Session, bug: BugInfo | undefined): Promise<void> {
-  const { specimen: _before, ...spec } = session.state.spec;
+  const { bug: _before, ...spec } = session.state.spec;
   session.store.set({ seeds: [] });
   if (bug === undefined) return void (await session.change(spec, FREE_PLAY));
-  const { id: specimen, scenarios } = bug;
+  const { id, scenarios } = bug;
   const base = scenarios.includes(spec.scenario)
     ? spec
     : { scenario: scenarios[0] ?? spec.scenario, seed: '1' };
-  if (await session.change({ ...base, specimen }, FREE_PLAY)) await findFailure(session);
+  if (await session.change({ ...base, bug: id }, FREE_PLAY)) await findFailure(session);
 }
 
 /** Jumps to the current run's failure. If the run passes, it first searches for a failing seed. */

@@ -55,7 +55,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
       <label>
         Known bug
         <select
-          value={spec.specimen ?? ''}
+          value={spec.bug ?? ''}
           onChange={({ currentTarget: { value } }) =>
             void chooseBug(
               session,
@@ -71,7 +71,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
           ))}
         </select>
       </label>
-      <p class="fine-print">{bugs.find(({ id }) => id === spec.specimen)?.lesson}</p>
+      <p class="fine-print">{bugs.find(({ id }) => id === spec.bug)?.lesson}</p>
       <Seeds session={session} />
     </div>
   );

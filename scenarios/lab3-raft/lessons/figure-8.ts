@@ -230,7 +230,7 @@ export const figure8: Lesson = {
     {
       name: 'count-copies',
       act: 'Commit old entries by counting copies',
-      change: { ...d, specimen: 'R13' },
+      change: { ...d, bug: 'R13' },
       setup:
         'Replay (c) and (d) with the obvious rule: a leader commits any entry that a majority ' +
         'stores, whatever its term.',

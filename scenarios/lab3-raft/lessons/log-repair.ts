@@ -127,7 +127,7 @@ export const logRepair: Lesson = {
       act: 'Let the longer log win',
       // The run ends with the violation, before S3 would time out.
       change: {
-        specimen: 'R6',
+        bug: 'R6',
         moves: run.moves!.filter((move) => 'atMs' in move && move.atMs < 2400),
       },
       setup:
@@ -255,7 +255,7 @@ export const logRepair: Lesson = {
     {
       name: 'unchecked',
       act: 'Skip the check for heartbeats',
-      change: { specimen: 'R8' },
+      change: { bug: 'R8' },
       setup:
         'A heartbeat has no entries, so checking it may seem pointless. Go back to the first ' +
         'heartbeat of S3, and let the followers accept it unchecked.',

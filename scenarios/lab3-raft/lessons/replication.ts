@@ -129,7 +129,7 @@ export const replication: Lesson = {
     {
       name: 'two-copies',
       act: 'Settle for two copies',
-      change: { ...split, specimen: 'R51' },
+      change: { ...split, bug: 'R51' },
       setup:
         'Why wait for three servers? In this Raft, two are enough. The network now splits, and ' +
         'S3 is elected on the larger side, unknown to S1. Bob withdraws $40 at S3, and Ann ' +

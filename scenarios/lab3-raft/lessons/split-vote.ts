@@ -203,7 +203,7 @@ export const splitVote: Lesson = {
       name: 'equal-timeouts',
       formerNumber: 4,
       act: 'Give all servers the same timeout',
-      change: { specimen: 'R3' },
+      change: { bug: 'R3' },
       setup: 'Suppose that every timeout is exactly 500 ms, and the servers start together.',
       ask: {
         question: 'When is a leader elected?',

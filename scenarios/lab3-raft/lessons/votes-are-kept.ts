@@ -60,7 +60,7 @@ export const votesAreKept: Lesson = {
     {
       name: 'log-in-memory',
       act: 'Keep the logs only in memory',
-      change: { ...powerFailure, specimen: 'R4' },
+      change: { ...powerFailure, bug: 'R4' },
       setup:
         'Three copies may seem safe enough without a disk. But now the power fails, and all ' +
         'three servers restart.',
@@ -135,7 +135,7 @@ export const votesAreKept: Lesson = {
       name: 'vote-in-memory',
       formerNumber: 3,
       act: 'Keep the vote only in memory',
-      change: { specimen: 'R2', moves: [cut, ...reboot] },
+      change: { bug: 'R2', moves: [cut, ...reboot] },
       setup:
         'This Raft does not save votes. S2 crashes and restarts. Then S3 times out, and asks S2 ' +
         'for its vote, also in term 1.',

@@ -71,7 +71,7 @@ export const readsAreLogged: Lesson = {
       name: 'local-read',
       formerNumber: 3,
       act: 'Let a leader reply from its own copy',
-      change: { specimen: 'K11' },
+      change: { bug: 'K11' },
       setup:
         'In this service, a leader replies to a get at once. Bob raises the price to $8 on the ' +
         'majority side, and gets his confirmation. After that, Ann asks S1.',

@@ -83,7 +83,7 @@ export const oneWriter: Lesson = {
     {
       name: 'read-all',
       act: 'Let readers see whatever a replica has',
-      change: { specimen: 'GF12' },
+      change: { bug: 'GF12' },
       setup:
         'Try the obvious rule for reads. This time the packets get no further than s0. Bob reads ' +
         'all eight words from s0. Then Ann crashes, and the NameNode makes the replicas equal ' +
