@@ -399,6 +399,7 @@ export class World implements FaultWorld {
       disk: machine.disk,
       // Use an uncached random stream, because only this incarnation ever draws from it.
       random: this.streams.once(`node/${life.id}/${life.incarnation}`),
+      stream: (name) => this.streams.stream(`node/${life.id}/${life.incarnation}/${name}`),
       board: this.board,
       buggify: (name) => !machine.isImmune && this.buggify.fires(name, life.id),
       probed: (name) => this.probe(name),

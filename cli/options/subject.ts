@@ -89,7 +89,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
     // A regression holds its own expected failure, so ignore any result.json next to it.
     recorded:
       expected === undefined && existsSync(resultFile)
-        ? recordingOf(resultFile, plan, planHash(JSON.parse(text)))
+        ? recordingOf(resultFile, plan, planHash(parseJson(text, file)))
         : undefined,
     expected,
   };

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Env, NodeOptions, Problem, Program, World } from '../../sim/index.ts';
+import type { Env, FaultNow, NodeOptions, Problem, Program, World } from '../../sim/index.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { History } from './history.ts';
 import type { ClientPlan, Plan } from './plan.ts';
@@ -7,6 +7,12 @@ import type { Span } from './span.ts';
 
 /** The parts of a run that fault-target selectors and coverage probes may inspect. */
 export type RunState = Pick<Tester<unknown, unknown>, 'plan' | 'clients' | 'world' | 'history'>;
+
+/** A fault for {@link Tester.inject}. It has the fields of a plan's fault, without the times. */
+export type InjectedFault = WithOptionalId<FaultNow>;
+type WithOptionalId<F> = F extends unknown
+  ? Omit<F, 'id' | 'untilMs'> & { readonly id?: string }
+  : never;
 
 /** The API that a scenario uses to build a cluster, drive its clients and make assertions. */
 export interface Tester<P, L> {
@@ -42,6 +48,34 @@ export interface Tester<P, L> {
   /** Returns a client's settings, validated by `schema`. */
   settingsOf<S extends z.ZodType>(client: ClientPlan, schema: S): z.output<S>;
 
+  /** Crashes nodes, and keeps them down until {@link restart} or {@link heal} is called. */
+  crash(nodes: string | readonly string[]): void;
+  /**
+   * Starts new incarnations of nodes. Those that are running are crashed first. A node that one of
+   * the plan's faults is keeping down starts when that fault ends.
+   */
+  restart(nodes: string | readonly string[]): void;
+  /**
+   * Partitions the network, so that nodes in different groups cannot communicate. A node that is in
+   * no group keeps all its links. A single group is separated from all other nodes that exist now.
+   * @returns the fault's ID, for {@link heal}
+   * @throws PlanError if a node does not exist
+   */
+  partition(...groups: readonly (readonly string[])[]): string;
+  /**
+   * Starts a fault of any kind now, such as `{ kind: 'pause', node: 's0' }`.
+   * @returns the fault's ID, for {@link heal}
+   * @throws PlanError if the fault is invalid
+   */
+  inject(fault: InjectedFault): string;
+  /**
+   * Ends the fault with this ID. Without an ID, ends all faults, cancels those that the plan has
+   * scheduled, and restarts the nodes that {@link crash} has stopped.
+   */
+  heal(faultId?: string): void;
+
+  /** Returns the true virtual time in ms, which clock faults do not affect. */
+  now(): number;
   /** Waits for `ms` of virtual time. */
   sleep(ms: number): Promise<void>;
   /** Resolves when the programs of all clients have returned. */

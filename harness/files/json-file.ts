@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { FileError } from './file-error.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
 import { describeField } from '../define/schema-problem.ts';
-import { lineOfField, lineOfSyntaxError } from './json-position.ts';
+import { lineOfField, lineOfSyntaxError, withoutComments } from './json-position.ts';
 
 /** Describes one of Faultlab's JSON file formats. */
 export interface JsonFormat<T> {
@@ -44,10 +44,18 @@ export function kindOf(value: unknown): unknown {
   return ((value ?? {}) as { kind?: unknown }).kind;
 }
 
-/** @throws FileError if the text is not valid JSON */
+/**
+ * Parses JSON. Comments and trailing commas are allowed, because people type some of these files.
+ * @throws FileError if the text is not valid JSON
+ */
 export function parseJson(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
+  } catch {
+    // Look for comments only now, because that is slow for the many lines of a trace.
+  }
+  try {
+    return JSON.parse(withoutComments(text));
   } catch (error) {
     const place = linePrefix(text, lineOfSyntaxError(text));
     throw new FileError(file, `${place}expected JSON: ${(error as Error).message}`);

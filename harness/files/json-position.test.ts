@@ -15,7 +15,7 @@ test.each<[field: PropertyKey[], line: number | undefined]>([
 });
 
 test.each([
-  ['a trailing comma', '{\n"a": 1,\n}\n\n', 3],
+  ['a doubled comma', '{\n"a": 1, // one\n,}\n\n', 3],
   ['a missing comma', '[\n1\n2\n]', 3],
   ['an unquoted name', '{\na: 1\n}', 2],
   ['an unclosed string', '[\n"a,\n"b"]', 2],
@@ -33,4 +33,14 @@ test('an error in a file names the line, the field and the value', () => {
 
   expect(() => parseFaults(text, 'f.json')).toThrow(message);
   expect(() => parseFaults('[\n1,,\n]', 'f.json')).toThrow('f.json: line 2: expected JSON');
+});
+
+test('a typed file may have comments and trailing commas', () => {
+  const typed = (atMs: number): string =>
+    `// why\n[\n  { "id": "a//b", /* when */ "kind": "crash", "node": "s",\n "atMs": ${atMs}, },\n]`;
+
+  expect(parseFaults(typed(5), 'f.json')).toEqual([
+    { id: 'a//b', kind: 'crash', node: 's', atMs: 5 },
+  ]);
+  expect(() => parseFaults(typed(-5), 'f.json')).toThrow('f.json: line 4: [0].atMs');
 });

@@ -1,10 +1,16 @@
 /** Finds the lines of fields and syntax errors in JSON, which `JSON.parse` does not report. */
+import stripJsonComments from 'strip-json-comments';
 
 /** Matches a string, a run of the characters of numbers and keywords, or any other character. */
 const TOKEN = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|[\w.+-]+|[^ \t\r\n]/g;
 
 /** The kind of token that the grammar allows next. */
 type Expected = 'value' | 'name' | 'colon' | 'separator';
+
+/** Replaces comments and trailing commas with spaces, so that all positions stay the same. */
+export function withoutComments(text: string): string {
+  return stripJsonComments(text, { trailingCommas: true });
+}
 
 /** Returns the line of the first syntax error in a text that `JSON.parse` has rejected. */
 export function lineOfSyntaxError(text: string): number {
@@ -32,7 +38,7 @@ function scan(
   const path: (string | number)[] = [];
   let expected: Expected = 'value';
   let previous = '';
-  for (const { 0: token, index: offset } of text.matchAll(TOKEN)) {
+  for (const { 0: token, index: offset } of withoutComments(text).matchAll(TOKEN)) {
     const position = path.at(-1);
     const closing = position === undefined ? '' : typeof position === 'number' ? ']' : '}';
     if (token === closing && (expected === 'separator' || previous === '[' || previous === '{')) {

@@ -16,7 +16,7 @@ import { eventLimit, type Implementation } from '../define/implementation.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
-import type { Tester } from '../define/tester.ts';
+import type { InjectedFault, Tester } from '../define/tester.ts';
 import type { Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
@@ -77,6 +77,10 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   private declared: Layers | undefined = undefined;
   private readonly programs: Machine[] = [];
   private env: Env | undefined = undefined;
+  /** The nodes that {@link crash} is keeping down. */
+  private readonly crashed = new Set<string>();
+  /** Number of injected faults that were given a generated ID. */
+  private unnamedFaults = 0;
 
   constructor(
     scenario: Scenario,
@@ -166,6 +170,46 @@ export class ScenarioTester implements Tester<unknown, Layers> {
       throw new PlanError(`clients[${i}].id: another node is called "${id}"`);
     }
     this.programs.push(this.world.addNode(id, tracked(program, this), options));
+  }
+
+  crash(nodes: string | readonly string[]): void {
+    for (const id of [nodes].flat()) {
+      if (this.crashed.has(id)) continue;
+      this.crashed.add(id);
+      this.world.holdDown(id);
+    }
+  }
+
+  restart(nodes: string | readonly string[]): void {
+    this.crash(nodes);
+    for (const id of [nodes].flat()) if (this.crashed.delete(id)) this.world.letUp(id);
+  }
+
+  partition(...groups: readonly (readonly string[])[]): string {
+    if (groups.length === 0 || !groups.every((group) => Array.isArray(group))) {
+      throw new PlanError("partition: expected lists of nodes, as in partition(['a'], ['b', 'c'])");
+    }
+    const rest = this.world.targets().filter((id) => !groups[0]!.includes(id));
+    return this.inject({
+      kind: 'partition',
+      groups: groups.length > 1 ? groups : [...groups, rest],
+    });
+  }
+
+  inject(fault: InjectedFault): string {
+    const { id = `${fault.kind} ${++this.unnamedFaults}` } = fault;
+    this.world.begin({ ...fault, id });
+    return id;
+  }
+
+  heal(faultId?: string): void {
+    if (faultId !== undefined) return this.world.lift(faultId);
+    this.world.heal();
+    this.restart([...this.crashed]);
+  }
+
+  now(): number {
+    return this.world.now();
   }
 
   sleep(ms: number): Promise<void> {

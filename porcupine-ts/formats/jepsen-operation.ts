@@ -109,6 +109,8 @@ function microOperationsOf(value: unknown, model: AnyModel): unknown {
   for (const step of value) {
     if (!Array.isArray(step)) continue;
     step[0] = MICRO_OPERATIONS.get(step[0]) ?? step[0];
+    // Some tests write a read whose result is not known yet as `[:r k]`, without `nil`.
+    if (step.length === 2 && step[0] === 'r') step.push(null);
     if (step.length !== 3) continue;
     step[1] = scalar(step[1]);
     const datum: unknown = step[2];

@@ -88,6 +88,13 @@ export interface Env {
   readonly disk: Disk;
 
   /**
+   * Returns this incarnation's random stream with the given name, such as `env.stream('backoff')`.
+   * Streams are independent, so a draw that is added to one does not change the values of another.
+   * With one stream per purpose, saved plans keep their meaning after such a change.
+   */
+  stream(name: string): Random;
+
+  /**
    * Returns the time on this node's clock, in ms. This is the virtual time since the start of the
    * run, plus any error from the clock profile or from faults.
    */

@@ -31,6 +31,8 @@ export interface Surroundings {
   readonly disk: DiskStore;
   readonly random: Random;
   readonly board: StateBoard;
+  /** Implements {@link Env.stream} for this incarnation. */
+  stream(name: string): Random;
   /** Implements {@link Env.buggify} for this node. */
   buggify(name: string): boolean;
   /** Called whenever the node program hits a probe. */
@@ -57,6 +59,11 @@ export class NodeEnv implements Env {
     this.labels = self.labels;
     this.random = around.random;
     this.disk = new Disk(self, around.disk);
+  }
+
+  // Like `random`, this does not count as an env call, so it does not renumber crash points.
+  stream(name: string): Random {
+    return this.around.stream(name);
   }
 
   now(): number {

@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { defineScenario } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import { makePlan } from './make-plan.ts';
+import { nodeHost } from './node-host.ts';
+import { runPlan } from './run-plan.ts';
+
+type Script = (t: Tester<unknown, object>, ask: (to: string) => Promise<unknown>) => Promise<void>;
+
+/** Runs a script, and returns the incarnations of the nodes that replied to node `a`. */
+async function repliesOf(script: Script): Promise<unknown[]> {
+  const replies: unknown[] = [];
+  const scenario = defineScenario({
+    name: 'faults',
+    description: 'a script injects faults',
+    setup: (t) =>
+      t.addNodes(['a', 'b', 'c'], (env) =>
+        env.serve({ life: () => env.incarnation, ask: (to: string) => env.call(to, 'life', null) }),
+      ),
+    run: (t) => script(t, async (to) => replies.push(await t.call('a', 'ask', to))),
+  });
+  const { result } = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
+  expect(result.reason).toBeUndefined();
+  return replies;
+}
+
+test('a crashed node stays down until it is restarted or the world is healed', async () => {
+  const replies = await repliesOf(async (t, ask) => {
+    for (const step of ['crash', 'crash', 'restart', 'restart', 'crash'] as const) {
+      t[step]('b');
+      await ask('b');
+    }
+    t.heal();
+    await ask('b');
+  });
+  expect(replies).toEqual([undefined, undefined, 2, 3, undefined, 4]);
+});
+
+test('faults can be healed one at a time', async () => {
+  const replies = await repliesOf(async (t, ask) => {
+    const alone = t.partition(['b']);
+    t.partition(['a'], ['c']);
+    await ask('b');
+    t.heal(alone);
+    await ask('b');
+    await ask('c');
+    t.heal();
+    await ask('c');
+  });
+  expect(replies).toEqual([undefined, 1, undefined, 1]);
+});
+
+test('a draw from one named stream does not change the others', async () => {
+  const drawsAfter = async (unrelated: number): Promise<number[]> => {
+    const draws: number[] = [];
+    await repliesOf(async (t) => {
+      t.addClient('d', (env) => {
+        for (let i = 0; i < unrelated; i++) env.stream('other').uint32();
+        draws.push(env.stream('own').uint32(), env.stream('own').uint32(), env.random.uint32());
+      });
+      await t.clientsDone();
+    });
+    return draws;
+  };
+  const draws = await drawsAfter(0);
+  expect(new Set(draws).size).toBe(3);
+  expect(await drawsAfter(5)).toEqual(draws);
+});
