@@ -37,7 +37,7 @@ test('an error in a file names the line, the field and the value', () => {
 
 test('a typed file may have comments and trailing commas', () => {
   const typed = (atMs: number): string =>
-    `// why\n[\n  { "id": "a//b", /* when */ "kind": "crash", "node": "s",\n "atMs": ${atMs}, },\n]`;
+    `// why\n[\n{ "id": "a//b", /* when */ "kind": "crash", "node": "s",\n "atMs": ${atMs}, },\n]`;
 
   expect(parseFaults(typed(5), 'f.json')).toEqual([
     { id: 'a//b', kind: 'crash', node: 's', atMs: 5 },
