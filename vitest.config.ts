@@ -57,6 +57,7 @@ export default defineConfig({
   // The examples import the package by name. Resolve that name to the sources.
   resolve: {
     alias: [
+      { find: /^faultlab$/, replacement: `${root}/harness/core.ts` },
       { find: /^faultlab\/([^/]+)$/, replacement: `${root}/$1/index.ts` },
       { find: /^faultlab\/(systems\/[^/]+)$/, replacement: `${root}/$1/contract.ts` },
       { find: /^faultlab\/(.+\/.+)$/, replacement: `${root}/$1.ts` },

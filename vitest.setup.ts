@@ -6,7 +6,10 @@ const numRuns = { fast: 50, deep: 2000 };
 // The fast tests use a fixed seed, so that only a code change can make them fail. The deep tests
 // use a new seed each time, and print it on failure.
 if (process.env['FAULTLAB_DEEP'] === '1') fc.configureGlobal({ numRuns: numRuns.deep });
-else fc.configureGlobal({ numRuns: numRuns.fast, seed: 65_840 });
+else {
+  fc.configureGlobal({ numRuns: numRuns.fast, seed: 65_840 });
+  process.env['FAULTLAB_SEED'] = '1';
+}
 
 // Many tests record what a scenario does in their own variables, and others check determinism.
 process.env['FAULTLAB_REPEAT'] = '0';

@@ -12,6 +12,8 @@ export {
 } from './define/chaos.ts';
 export { type Bug, definePack, type PackDefinition } from './define/define-pack.ts';
 export type * from './earlier-names.ts';
+export type { AutoFaults } from './define/auto-faults.ts';
+export { type Script, withScript } from './define/script.ts';
 export { experiments } from './define/experiments.ts';
 export type { BugDiff, Challenge, Goal, Milestone } from './live/challenge.ts';
 export type {

@@ -22,6 +22,7 @@ export const userModules: UserModules = {
   'faultlab/systems': () => import('../systems/index.ts'),
   ...Object.fromEntries(systemNames().map(contractModule)),
   'faultlab/scenarios': () => import('./index.ts'),
+  faultlab: () => import('../harness/core.ts'),
 };
 
 function contractModule(system: string): [string, () => Promise<unknown>] {

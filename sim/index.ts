@@ -6,7 +6,7 @@
 export { World } from './world.ts';
 export type { RunLimits, Selectors, WorldOptions } from './world-options.ts';
 export { YIELD_EVERY, type Host, type PromiseCount } from './kernel/host.ts';
-export { guarded } from './guard/guard.ts';
+export { guarded, leaveAllGuards } from './guard/guard.ts';
 export {
   describeFailure,
   invariant,

@@ -47,6 +47,8 @@ export class World implements FaultWorld {
   /** How often each probe was hit. */
   readonly probes: Map<string, number> = new Map();
   crashes = 0;
+  /** The time of the first {@link heal} in ms, after which no fault of the plan starts. */
+  healedMs: number | undefined = undefined;
   private readonly host: Host;
   private readonly watch: Watch;
   private readonly faults: Faults;
@@ -312,6 +314,7 @@ export class World implements FaultWorld {
    * forever
    */
   heal(core?: readonly string[]): void {
+    this.healedMs ??= this.now();
     this.faults.heal();
     if (core === undefined) return;
     for (const id of this.targets()) {

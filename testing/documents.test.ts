@@ -5,16 +5,22 @@ import * as testing from './index.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
 
-test('the property test in docs/testing.md matches examples/property.test.ts', () => {
-  const example = read('examples/property.test.ts');
-  expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${example}\`\`\``);
-});
+test.each(['deposits.ts', 'deposits.scenario.ts', 'deposits.test.ts'])(
+  'docs/testing.md shows examples/%s',
+  (name) =>
+    expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${read(`examples/${name}`)}\`\`\``),
+);
 
-test('the primary-backup register has fewer than 60 lines, as docs/testing.md says', () => {
-  const lines = read('examples/primary-backup.test.ts').trimEnd().split('\n').length;
+test.each([
+  ['Env', 'sim/machine/env.ts'],
+  ['Tester', 'harness/define/tester.ts'],
+])('docs/scenarios.md lists every member of %s', (name, file) => {
+  const body = read(file).split(new RegExp(`^export interface ${name}\\b`, 'm'))[1]!;
+  const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)/gm), (match) => match[1]!);
+  const text = read('docs/scenarios.md');
 
-  expect(lines).toBeLessThan(60);
-  expect(read('docs/testing.md')).toContain(`in ${lines} lines`);
+  expect(members.length).toBeGreaterThan(20);
+  expect(members.filter((member) => !new RegExp(`\`${member}\\b`).test(text))).toEqual([]);
 });
 
 test('docs/testing.md mentions every exported function', () => {

@@ -22,10 +22,15 @@ export { overSeeds, SeedsFailed, type OverSeedsOptions } from './over-seeds.ts';
 export { proveBug, type CaughtBug } from './prove-bug.ts';
 export { paramsOf } from './params-of.ts';
 export { plans, type PlansOptions } from './plans.ts';
+export { runScenario, type RunScenarioOptions, type ScenarioRun } from './run-scenario.ts';
+export { aimedPlans, type AimedPlansOptions } from './aimed-plans.ts';
+export type { PropertyReport } from './coverage.ts';
 export {
-  runScenario,
-  type CodeUnderTest,
-  type RunScenarioOptions,
-  type ScenarioRun,
-} from './run-scenario.ts';
+  PropertyFailed,
+  testRegressions,
+  type RegressionOptions,
+  type RegressionReport,
+} from './node-regressions.ts';
+export type { CodeUnderTest } from './node-run-plan.ts';
+export { testProperty, type PropertyOptions } from './node-property.ts';
 export { thinned } from './thinned.ts';

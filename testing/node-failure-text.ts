@@ -6,6 +6,8 @@ import { replayLine } from '../report/repro.ts';
 import { failureBlock, runLine, sweepBlock } from '../report/text/run.ts';
 import type { SweepSummary } from '../report/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
+import { failureKey } from '../harness/shrink/trials.ts';
+import { familyOf } from './failure-keeping.ts';
 import { keepPlan } from './node-kept-plan.ts';
 import type { ScenarioRun } from './run-scenario.ts';
 
@@ -17,8 +19,8 @@ export function resultOf(judged: Judged): RunResult {
 }
 
 /**
- * Describes a failure and how to reproduce it. If no command can reproduce it from a seed, the plan
- * is saved to a file. The text has no colours, because it may end up in a log or report.
+ * Describes a failure and how to reproduce it. The plan is saved to a file, to which
+ * `.faultlab/latest` then points. The text has no colours, because it may end up in a log.
  */
 export function failureText(judged: Judged): string {
   const result = resultOf(judged);
@@ -26,7 +28,17 @@ export function failureText(judged: Judged): string {
   // If the report shows the check's title, also print the check's stored name before the reason.
   // Users' tests match the message against that name.
   const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
-  return text.replace('\n', () => `${name}\n`);
+  return withRelatives(
+    judged,
+    text.replace('\n', () => `${name}\n`),
+  );
+}
+
+/** Appends the other failures that a property has met while it shrank the same plan. */
+function withRelatives(judged: Judged, text: string): string {
+  const texts = familyOf(judged)?.texts.set(failureKey(resultOf(judged)), text) ?? [];
+  const others = [...texts.values()].filter((other) => other !== text);
+  return [text, ...others].join('\n\nShrinking also met this failure:\n');
 }
 
 /** Summarizes a run that passed. */
@@ -41,10 +53,10 @@ export function sweepText(summary: SweepSummary): string {
 
 function againLine(judged: Judged): string {
   const { repro } = resultOf(judged);
-  if (repro !== '' || !('plan' in judged))
-    return repro || '(not available: the result does not include its plan)';
+  if (!('plan' in judged)) return repro || '(not available: the result does not include its plan)';
   try {
     const file = keepPlan(judged.plan, judged.result);
+    if (repro !== '') return repro;
     const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
     // The command needs no `--impl` or `--bug`, because the plan records which code it was run
     // with.
@@ -52,11 +64,12 @@ function againLine(judged: Judged): string {
     return `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))`;
   } catch (error) {
     // Do not throw, because a full disk must not hide the test's real failure.
-    if (error instanceof FileError) return `(could not save the plan: ${error.message})`;
+    if (error instanceof FileError) return repro || `(could not save the plan: ${error.message})`;
     throw error;
   }
 }
 
-function plain(text: string): string {
+/** Removes colours. */
+export function plain(text: string): string {
   return stripVTControlCharacters(text);
 }

@@ -1,35 +1,46 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FileError } from '../harness/files/file-error.ts';
 import { readText } from '../harness/files/node-read-text.ts';
-import { parsePlan } from '../harness/files/plan-file.ts';
+import { parsePlanOrRegression } from '../harness/files/regression-file.ts';
+import { failureKey } from '../harness/shrink/trials.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
-import { prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
+import { pointTo, prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
+
+/** The distinct failures that have been saved for each scenario and seed. */
+const saved = new Map<string, string[]>();
 
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
- * shrinks, each smaller plan overwrites the previous one.
+ * shrinks, each smaller plan overwrites the previous one with the same failure.
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
 export function keepPlan(plan: Plan, result: RunResult): string {
-  const folder = runFolder(plan.scenario, `test-${plan.seed}`);
+  const first = runFolder(plan.scenario, `test-${plan.seed}`);
+  const keys = [...new Set([...(saved.get(first) ?? []), failureKey(result)])];
+  saved.set(first, keys);
+  const index = keys.indexOf(failureKey(result));
+  const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
   const file = join(folder, 'plan.json');
   prepareFolder(folder);
   try {
+    // An earlier replay may have left the trace of another plan.
+    rmSync(join(folder, 'trace.ndjson'), { force: true });
     writeFileSync(join(folder, 'result.json'), `${JSON.stringify(result, undefined, 2)}\n`);
     writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`);
   } catch (error) {
     throw new FileError(file, `cannot be written: ${(error as Error).message}`);
   }
+  pointTo(folder);
   return file;
 }
 
 /**
- * Reads a plan file, such as one that a failing test saved.
+ * Reads a plan file that a failing test saved, or the plan of a regression.
  * @throws FileError that names the file and the invalid field
  */
 export function readPlan(file: string): Plan {
-  return parsePlan(readText(file), file);
+  return parsePlanOrRegression(readText(file), file).plan;
 }

@@ -66,6 +66,7 @@ export async function runRepeatably(
   const first = await execute(false);
   const { check, digest, seed } = first.result;
   if (check === 'leak') return withAdvice(first);
+  if (check === 'hang') return first;
   const own = countsOf([scenario, ...code]);
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.

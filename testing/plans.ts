@@ -4,6 +4,7 @@ import type { ClientPlan, JsonObject, Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
 import { drawn } from './drawn.ts';
+import { keepingFailure } from './failure-keeping.ts';
 import { thinned } from './thinned.ts';
 
 /** Arbitraries for parts of a plan. The scenario draws the parts that are not given. */
@@ -32,19 +33,27 @@ const STREAM_SEEDS: readonly string[] = Array.from({ length: 10 }, (_, i) => Str
  */
 export function plans(scenario: Scenario, options: PlansOptions = {}): fc.Arbitrary<Plan> {
   const number = fc.noShrink(fc.noBias(fc.nat(999_999_999)));
-  return fc.tuple(number, options.params ?? fc.constant({})).chain(([n, params]) => {
-    const plan = makePlan(scenario, `generated-${n}`, { params });
-    const { steady } = profileByName(plan.profile);
-    return fc
-      .record({
-        faults: options.faults ?? thinned(plan.faults),
-        clients: options.clients ?? fc.tuple(...plan.clients.map(fewerIntents)),
-        ties: options.ties ?? drawn<Ties>(plan.ties, 'fifo'),
-        profile: options.profile ?? drawn(plan.profile, steady),
-        streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
-      })
-      .map((made) => ({ ...plan, ...made, clients: withoutIdle(made, plan) }));
-  });
+  return keepingFailure(
+    fc
+      .tuple(number, options.params ?? fc.constant({}))
+      .chain(([n, params]) =>
+        simplifying(makePlan(scenario, `generated-${n}`, { params }), options),
+      ),
+  );
+}
+
+/** Generates `plan` with the parts that `options` replaces, and shrinks it to simpler plans. */
+export function simplifying(plan: Plan, options: PlansOptions): fc.Arbitrary<Plan> {
+  const { steady } = profileByName(plan.profile);
+  return fc
+    .record({
+      faults: options.faults ?? thinned(plan.faults),
+      clients: options.clients ?? fc.tuple(...plan.clients.map(fewerIntents)),
+      ties: options.ties ?? drawn<Ties>(plan.ties, 'fifo'),
+      profile: options.profile ?? drawn(plan.profile, steady),
+      streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
+    })
+    .map((made) => ({ ...plan, ...made, clients: withoutIdle(made, plan) }));
 }
 
 function fewerIntents(client: ClientPlan): fc.Arbitrary<ClientPlan> {

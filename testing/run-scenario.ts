@@ -1,27 +1,14 @@
 import type { TraceSink } from '../sim/index.ts';
-import { ours, type Implementation } from '../harness/define/implementation.ts';
-import type { Plan, PlanCode } from '../harness/define/plan.ts';
-import type { Layers, Scenario } from '../harness/define/scenario.ts';
+import type { Plan } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
 import { reproLine } from '../report/repro.ts';
 import { worldChoicesOf } from '../harness/define/world-choices.ts';
+import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
-import { runPlan, type Run } from '../harness/run/run-plan.ts';
-import { mapLoadedStack } from './node-loader.ts';
-import { runRepeatably } from './node-repeat.ts';
-
-/** Selects the code to test. Default: the scenario's reference implementation. */
-export interface CodeUnderTest {
-  /** Your replacements for some of the scenario's layers, such as `{ makeKvServer }`. */
-  readonly layers?: Layers | undefined;
-  /** Like `layers`, but evaluated afresh for each incarnation of each node. Overrides `layers`. */
-  readonly implementation?: Implementation | undefined;
-  /**
-   * The files in which the command line can find this scenario and code. If set, a failure prints a
-   * shell command that reproduces it.
-   */
-  readonly code?: PlanCode | undefined;
-}
+import type { Run } from '../harness/run/run-plan.ts';
+import { recordOutcome } from './failure-keeping.ts';
+import { locateCode } from './node-locate-code.ts';
+import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 /**
  * Options of {@link runScenario}. Parameters, profiles and faults are used only when you pass a
@@ -29,12 +16,6 @@ export interface CodeUnderTest {
  */
 export interface RunScenarioOptions extends CodeUnderTest, PlanOverrides {
   readonly trace?: TraceSink | undefined;
-  /**
-   * Whether to run the plan twice, and to report a leak if the runs differ. By default, the first
-   * run of a scenario and every 25th run after it are repeated. Set this to false if the scenario
-   * has side effects, such as collecting values in a variable of the test.
-   */
-  readonly repeat?: boolean | undefined;
 }
 
 /** The run that {@link runScenario} returns. */
@@ -53,46 +34,53 @@ export async function runScenario(
   from: Plan | string | number,
   options: RunScenarioOptions = {},
 ): Promise<ScenarioRun> {
-  const { code, layers, implementation = implementationOf(layers) } = options;
   const plan = typeof from === 'object' ? from : makePlan(scenario, String(from), options);
-  const startedAt = performance.now();
-  const execute = (isRepetition: boolean): Promise<Run> =>
-    runPlan(scenario, plan, {
-      host: nodeHost(),
-      implementation,
-      trace: isRepetition ? undefined : options.trace,
-    });
-  const isReference = scenario.lab !== undefined && implementation === ours;
-  const run = await runRepeatably(execute, {
-    scenario,
-    code: partsOf(options),
-    repeat: options.repeat ?? (isReference ? false : undefined),
-  });
-  const { stack } = run.result;
-  const mapped = stack && { stack: mapLoadedStack(stack, [scenario, implementation]) };
-  const wallMs = Math.round(performance.now() - startedAt);
-  const isKnownToCommand =
-    (scenario.lab !== undefined || code?.scenarioFile !== undefined) &&
-    (implementation === ours || code?.impl !== undefined || code?.specimen !== undefined);
-  const known = isKnownToCommand && typeof from !== 'object';
-  const repro = known ? lineFor(scenario, plan.seed, options) : '';
-  return {
-    ...run,
-    plan: code === undefined ? run.plan : { ...run.plan, code },
-    result: { ...run.result, ...mapped, wallMs, repro },
-    isKnownToCommand,
-  };
+  const done = await runInTest(scenario, plan, options, { trace: options.trace });
+  warnIfIdle(scenario, done);
+  const run = await withCommand(scenario, done, options, typeof from !== 'object');
+  recordOutcome(plan, run);
+  return run;
 }
 
-/** Identifies the code under test. Tests often put the same layers into a new object. */
-function partsOf({ implementation, layers = {} }: CodeUnderTest): object[] {
-  if (implementation !== undefined) return [implementation];
-  return (Object.values(layers) as unknown[]).filter((layer) => layer instanceof Object);
+/**
+ * Adds to a run what the command line needs to reproduce it.
+ * @param isFromSeed true if the plan was drawn from its seed with `options`
+ */
+export async function withCommand(
+  scenario: Scenario,
+  run: Run,
+  options: RunScenarioOptions,
+  isFromSeed: boolean = false,
+): Promise<ScenarioRun> {
+  const { code: given } = options;
+  const isGiven =
+    (scenario.lab !== undefined || given?.scenarioFile !== undefined) &&
+    (partsOf(options).length === 0 || (given?.impl ?? given?.specimen) !== undefined);
+  // Inferring the files takes as long as many runs, so it is done only for a failure.
+  const isInferred = !isGiven && !isAsExpected(run.result);
+  const located = isInferred ? await locateCode(scenario, options, run) : undefined;
+  const code = located ?? given;
+  const isKnownToCommand = isGiven || located !== undefined;
+  // A file may export several scenarios, of which only a plan can name one.
+  const hasLine = isKnownToCommand && isFromSeed && (isGiven || !located?.scenarioFile);
+  const repro = hasLine ? lineFor(scenario, run.plan.seed, { ...options, code }) : '';
+  const plan = code === undefined ? run.plan : { ...run.plan, code };
+  return { ...run, plan, result: { ...run.result, repro }, isKnownToCommand };
 }
 
-function implementationOf(layers: Layers | undefined): Implementation {
-  if (layers === undefined) return ours;
-  return { name: 'layers of the test', evaluate: () => layers };
+/** The number of idle runs after which a warning is printed. */
+const IDLE_RUNS = 20;
+
+/** The number of runs of each scenario, while all of them have been idle. */
+const idleRuns = new WeakMap<Scenario, number>();
+
+/** Warns once if a scenario's first runs pass without an operation, as in a property. */
+function warnIfIdle(scenario: Scenario, { isIdle }: Run): void {
+  const count = isIdle ? (idleRuns.get(scenario) ?? 0) + 1 : Infinity;
+  idleRuns.set(scenario, count);
+  if (count !== IDLE_RUNS) return;
+  const warning = `no operation ran in the first ${count} runs of ${scenario.name}`;
+  process.emitWarning(`${warning}, so they prove nothing. Does the plan have clients?`, 'Faultlab');
 }
 
 function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions): string {
@@ -105,6 +93,7 @@ function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions):
     set: Object.entries(params).map(([name, value]) => `${name}=${JSON.stringify(value)}`),
     ...worldChoicesOf(options),
     faults: faults === undefined ? undefined : 'none',
+    pack: code.packs,
     impl: code.impl,
     bug: code.specimen,
   };

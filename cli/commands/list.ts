@@ -1,4 +1,6 @@
 import pc from 'picocolors';
+import { compact } from '../../harness/define/compact.ts';
+import { exampleOperations } from '../../harness/define/script.ts';
 import { bugsOf } from '../../harness/define/pack.ts';
 import { alignColumns } from '../../report/text/table.ts';
 import { listedPacks, ownPacks, packs, packsNamed, scenarioPrefixes } from '../packs.ts';
@@ -102,6 +104,9 @@ function listText(scenarios: readonly Scenario[], withParams: boolean): void {
 function printParams(scenario: Scenario): void {
   for (const { name, text } of describeParams(scenario)) {
     print(wrap(`--set ${name}=${text}`, ' '.repeat(INDENT), pageWidth()).join('\n'));
+  }
+  for (const intent of exampleOperations(scenario)) {
+    print(pc.dim(`${' '.repeat(INDENT)}operation ${compact(intent)}`));
   }
 }
 

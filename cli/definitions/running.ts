@@ -8,7 +8,7 @@ export function addRun(root: Command): void {
   const command = root
     .command('run')
     .description('run a scenario once and save its history and trace')
-    .argument('<scenario>', `${SCENARIO}; or a plan file`)
+    .argument('<scenario>', `${SCENARIO}; or a plan file, a regression or a folder of regressions`)
     .option('--seed <seed>', 'any string or number, or "random" for a new seed (default: 1)')
     .option('--seeds <from..to>', 'run and save each seed of a range (sweep is faster)')
     .option('--count <n>', 'run and save seeds 1 to n')
@@ -18,6 +18,8 @@ export function addRun(root: Command): void {
         .default('full'),
     )
     .option('--metrics', 'also print message, latency and event metrics (with --json: on line 2)')
+    .option('--nearby <n>', 'number of nearby plans to try if a regression passes (default: 200)')
+    .option('--update', "replace a regression's plan with a nearby plan that still fails")
     .option('--input <files>', 'input files of a MapReduce job: names or quoted patterns', collect)
     .option('--out <folder>', 'write the output files of the job to this new or empty folder')
     .option('--json', 'print the result as one line of JSON');
@@ -90,7 +92,7 @@ export function addList(root: Command): void {
     .argument('[filter]', 'list the scenarios of a system (raft), or those whose name matches')
     .option('--all', 'list every scenario')
     .option('--lab <n>', 'list the scenarios of this lab')
-    .option('--params', 'also show the parameters that --set can change')
+    .option('--params', 'also show the parameters that --set can change, and example operations')
     .option('--profiles', 'list the network, disk, clock and hardware profiles instead')
     .option('--json', 'print one line of JSON per scenario or profile');
   withPacks(command).action(async (filter, options) => {

@@ -82,7 +82,13 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const code = { impl: impl && foundHere(impl), bug };
   return {
     scenario: scenarioFile === undefined ? plan.scenario : foundHere(scenarioFile),
-    choices: { pack: packs?.map(foundHere), ...options, ...(!isOtherCode && code), planFile: file },
+    choices: {
+      pack: packs?.map(foundHere),
+      ...options,
+      ...(!isOtherCode && code),
+      planFile: file,
+      scenarioName: plan.scenario,
+    },
     isOtherCode,
     job: { from: { plan, file }, isTraced: true },
     file,

@@ -19,6 +19,8 @@ export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
   readonly input?: readonly string[] | undefined;
   /** The plan file that names the scenario and the code, if any. Only error messages use it. */
   readonly planFile?: string | undefined;
+  /** The name of a plan's scenario, which chooses among the exports of its scenario file. */
+  readonly scenarioName?: string | undefined;
 }
 
 /** The option that loads the user's own packs. */
@@ -69,7 +71,11 @@ export function withTargetOptions(command: Command): Command {
     .option('--clocks <name>', "override the scenario's clock profile")
     .option('--hardware <name>', "override the scenario's hardware profile")
     .option('--schedule <name>', `choose how events are ordered: ${schedules.join(', ')}`)
-    .option('--faults <file|none>', 'replace the random faults with those in a JSON file, or none');
+    .option(
+      '--faults <file|none|auto>',
+      'replace the random faults with those in a JSON file, or none; ' +
+        'auto adds faults that are aimed at the messages of the run',
+    );
 }
 
 /** Parses the command-line arguments that a sweep header stores. */

@@ -27,10 +27,12 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
     impl,
     bug,
     isStrict: strict,
+    hasAutoFaults: faults === 'auto',
+    scenarioName: options.scenarioName,
     overrides: {
       ...worldChoicesOf(options),
       params,
-      faults: faults === undefined ? undefined : faultsOf(faults),
+      faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults),
     },
   };
 }

@@ -8,6 +8,8 @@ import type {
   StateChange,
 } from '../../sim/index.ts';
 import type { Check, Probe } from '../judge/check.ts';
+import type { AutoFaults } from './auto-faults.ts';
+import { recordOrigin } from './origin.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
 import type { ClientPlan, Decisions } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
@@ -108,6 +110,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    * plan that exceeds this budget is rejected.
    */
   budget?(params: P): FaultBudget | undefined;
+  /** Limits the faults that `testProperty` and `--faults auto` aim at this scenario. */
+  readonly autoFaults?: AutoFaults | undefined;
   /**
    * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
    */
@@ -189,7 +193,7 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   // The registry and the runner erase these types. That is safe because the parameters are
   // validated by the schema, layers are merged over the scenario's own, and the cluster comes from
   // this scenario's `setup`.
-  return Object.freeze({
+  const scenario: TypedScenario<S, L, C> = Object.freeze({
     // The course gives each official test 120 s.
     maxSimMs: definition.test === undefined ? DEFAULT_LIMIT_MS : 120_000,
     expect: 'pass',
@@ -209,6 +213,8 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
       return { ...NO_DECISIONS, ...world, ...decisions, clients: drawnClients };
     },
   });
+  recordOrigin(scenario.plan);
+  return scenario;
 }
 
 /** Default limit of virtual time per run, in ms. */

@@ -25,6 +25,10 @@ export interface TargetSpec {
   /** The name of a scenario or an official test, or the path of a scenario file. */
   readonly scenario: string;
   readonly overrides: PlanOverrides;
+  /** Whether to aim faults at the plan of each seed; see `aimedRuns`. Default: false. */
+  readonly hasAutoFaults?: boolean | undefined;
+  /** Chooses among the scenarios that a scenario file exports. Default: the default export. */
+  readonly scenarioName?: string | undefined;
   /** Files or packages that define the user's own packs. */
   readonly packs?: readonly string[] | undefined;
   /** Path of the implementation under test. */
@@ -48,6 +52,8 @@ export interface TargetInfo {
   readonly expect: Verdict;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
+  /** The longest fault that the scenario tolerates, in ms. Undefined if it sets no limit. */
+  readonly maxFaultMs?: number | undefined;
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
   /** The Go toolchain version and environment variables. Set only for code in Go. */
@@ -110,6 +116,8 @@ export interface JobReport {
   readonly unmatchedOverrides: number;
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
+  /** The names of all nodes at the end of the run. */
+  readonly nodeIds?: readonly string[];
   /** The client operations of the run. Empty unless the job set `isTraced`. */
   readonly history: readonly HistoryLine[];
   /** Name of the model that the history was checked against, if any. */
@@ -190,6 +198,7 @@ export async function runJob(
     result: { ...run.result, wallMs: Math.round(clockMs() - startedAt) },
     unmatchedOverrides,
     idleFaults,
+    nodeIds: run.nodeIds,
     history: isTraced ? run.history : [],
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
     trace: trace.toColumns(),

@@ -13,8 +13,6 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describeThrown, PlanError, type Monitor } from '../../sim/index.ts';
 import { withBug, type Implementation } from '../define/implementation.ts';
-import { partProblem } from '../define/needed.ts';
-import type { Pack } from '../define/pack.ts';
 import { ParamsError, parseParams } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import { Registry } from '../define/registry.ts';
@@ -24,6 +22,9 @@ import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
 import { builtins } from '../user-code/builtins.ts';
 import { completing, withOurRules } from '../user-code/complete-layers.ts';
+import { aimedRuns } from '../search/aimed-plans.ts';
+import { scenarioOf } from '../user-code/node-exported-scenario.ts';
+import { runPlan } from './run-plan.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
@@ -94,7 +95,11 @@ export class Target {
     const codeHash =
       code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
-    const identity = { codeHash, ...(runtime && { runtime }) };
+    const identity = {
+      codeHash,
+      maxFaultMs: scenario.autoFaults?.maxMs,
+      ...(runtime && { runtime }),
+    };
     this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };
   }
 
@@ -118,7 +123,7 @@ export class Target {
       ? await loadUserCode(spec.scenario, modules, undefined, spec.isStrict)
       : undefined;
     const scenario =
-      own === undefined ? registry.scenario(spec.scenario) : scenarioOf(own, spec.scenario);
+      own === undefined ? registry.scenario(spec.scenario) : scenarioOf(own, spec.scenarioName);
     const code = await codeUnderTest(registry, spec, modules, loaders, scenario);
     const { needs } = code ?? {};
     const { params = {} } = spec.overrides;
@@ -148,7 +153,7 @@ export class Target {
   async run(job: Job, watch?: JobWatch): Promise<JobReport & { readonly plan: Plan }> {
     const { from, sharesModules = false, seeksGlobals = false } = job;
     watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
-    const plan = 'plan' in from ? from.plan : this.draw(from.seed);
+    const plan = 'plan' in from ? from.plan : await this.planOf(from.seed, watch);
     if (!('plan' in from)) watch?.planned(plan);
     const { scenario, spec } = this;
     const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
@@ -176,6 +181,20 @@ export class Target {
     } finally {
       this.checkBuiltins();
     }
+  }
+
+  /** Returns a seed's plan. With aimed faults, that is the first that fails, or else the last. */
+  private async planOf(seed: string, watch: JobWatch | undefined): Promise<Plan> {
+    const { scenario, implementation, spec } = this;
+    let last = this.draw(seed);
+    if (spec.hasAutoFaults !== true) return last;
+    const options = { ...PLATFORM, ...watch, implementation, isStrict: spec.isStrict };
+    const runs = aimedRuns(scenario, last, scenario.autoFaults ?? {}, (plan, recorders) => {
+      watch?.planned(plan);
+      return runPlan(scenario, plan, { ...options, ...recorders, host: nodeHost() });
+    });
+    for await (const { plan } of runs) last = plan;
+    return last;
   }
 
   private draw(seed: string): Plan {
@@ -250,27 +269,6 @@ async function codeUnderTest(
   if (bug === undefined) return undefined;
   const { edit } = registry.bug(bug);
   return edit === undefined ? undefined : await loadUserCode(packageFile(edit.file), modules, edit);
-}
-
-function scenarioOf(code: UserCode, path: string): Scenario {
-  const { default: scenario } = code.load() as { default?: Partial<Scenario & Pack> };
-  if (Array.isArray(scenario?.specimens)) {
-    const [{ name } = { name: 'NAME' }] = scenario.scenarios ?? [];
-    throw new UserCodeError(
-      `${path} exports a pack, not a single scenario. Name a scenario and load the pack: ` +
-        `${name} --pack ${path}`,
-    );
-  }
-  const isScenario =
-    typeof scenario?.name === 'string' &&
-    typeof scenario.setup === 'function' &&
-    typeof scenario.plan === 'function';
-  if (!isScenario) {
-    throw new UserCodeError(`${path}: expected a default export made by defineScenario({...})`);
-  }
-  const problem = partProblem(scenario as Scenario);
-  if (problem !== undefined) throw new UserCodeError(`${path}: ${problem}`);
-  return scenario as Scenario;
 }
 
 /**

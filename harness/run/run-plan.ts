@@ -14,6 +14,7 @@ import {
 } from '../../sim/index.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { CheckedHistory, Probe } from '../judge/check.ts';
+import type { PlannedNode } from '../define/auto-faults.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import { latencyOf } from '../define/latency.ts';
@@ -97,6 +98,14 @@ export interface Run {
   readonly spans: readonly Span[];
   /** The extra data that the viewer needs. Set only if `isPictured` was set. */
   readonly picture: Picture | undefined;
+  /** The nodes that the plan's faults can name. */
+  readonly nodes: readonly PlannedNode[];
+  /** The names of all nodes at the end of the run. */
+  readonly nodeIds: readonly string[];
+  /** The time at which the scenario first healed the world, in ms. */
+  readonly healedMs: number | undefined;
+  /** True if no operation ran, so that a pass proves nothing. */
+  readonly isIdle: boolean;
 }
 
 /**
@@ -139,6 +148,10 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     outputs: [...tester.outputs],
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
+    nodes: tester.plannedNodes,
+    nodeIds: world.nodeIds(),
+    healedMs: world.healedMs,
+    isIdle: tester.isIdle(),
   };
   endRun(tester);
   return run;

@@ -10,6 +10,7 @@ import {
   type World,
 } from '../../sim/index.ts';
 import { tracked } from '../../nodejs/running-node.ts';
+import type { PlannedNode } from '../define/auto-faults.ts';
 import { History } from '../define/history.ts';
 import { hasCourseRules } from '../define/params.ts';
 import { eventLimit, type Implementation } from '../define/implementation.ts';
@@ -81,6 +82,11 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   private readonly crashed = new Set<string>();
   /** Number of injected faults that were given a generated ID. */
   private unnamedFaults = 0;
+  /** The nodes that the plan's faults can name. */
+  plannedNodes: readonly PlannedNode[] = [];
+  /** True once the scenario has asked for the plan's clients. */
+  private readsClients = false;
+  private ownCalls = 0;
 
   constructor(
     scenario: Scenario,
@@ -109,6 +115,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.cluster = this.scenario.setup(this);
     // The cluster must exist before virtual time starts, so `setup` cannot be asynchronous.
     if (this.cluster instanceof Promise) throw new Error('setup() must not return a promise');
+    const clients = new Set(this.programs.map(({ id }) => id));
+    this.plannedNodes = this.world.targets().map((id) => ({ id, isClient: clients.has(id) }));
     const program: Program = async (env) => {
       this.env = env;
       await this.scenario.run(this, this.cluster);
@@ -138,7 +146,22 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   }
 
   get clients(): readonly ClientPlan[] {
+    this.readsClients = true;
     return this.plan.clients;
+  }
+
+  /**
+   * Returns true if no operation has run. If the scenario records no operations, this requires
+   * evidence: clients that the plan does not have, or nodes that did nothing but start.
+   */
+  isIdle(): boolean {
+    const { history, world, plan, scenario } = this;
+    if (history.completed > 0) return false;
+    if (history.lines.length > 0 || scenario.checks.some(({ model }) => model)) return true;
+    const { messages } = world.network.counters;
+    if (messages > this.ownCalls) return false;
+    const lacksClients = this.readsClients && plan.clients.every((c) => c.intents.length === 0);
+    return lacksClients || world.events <= world.nodeIds().length + 1;
   }
 
   layers(env: Env): Layers {
@@ -165,7 +188,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   }
 
   addClient(id: string, program: Program, options?: NodeOptions): void {
-    const i = this.clients.findLastIndex((client) => client.id === id);
+    const i = this.plan.clients.findLastIndex((client) => client.id === id);
     if (i >= 0 && (id === TESTER || this.world.nodeIds().includes(id))) {
       throw new PlanError(`clients[${i}].id: another node is called "${id}"`);
     }
@@ -226,6 +249,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   }
 
   call(to: string, method: string, args: unknown): Promise<unknown> {
+    this.ownCalls++;
     return this.own().call(to, method, args);
   }
 

@@ -31,6 +31,11 @@ export type RunPlan = (
  */
 const REFUSALS: ReadonlySet<string> = new Set(['PlanError', 'ParamsError', 'UserCodeError']);
 
+/** Returns true if an error means that a plan is invalid. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof Error && REFUSALS.has(error.name);
+}
+
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
   readonly run: RunPlan;
@@ -57,7 +62,16 @@ function outlineOf(signature: string): string {
   return signature
     .replace(/\{(?:[^{}]|\{[^{}]*\})*\}/g, '{}')
     .replaceAll('-#', '#')
-    .replace(/([#…]|"…")(, \1)+/g, '$1');
+    .replace(/([#…]|"…")(, \1)+/g, '$1')
+    .replace(/([#…][./:#…-]+)(, ?\1)+/g, '$1');
+}
+
+/** Returns a string that is equal for failures that shrinking treats as the same. */
+export function failureKey({
+  verdict,
+  signature = '',
+}: Omit<TrialRun, 'events' | 'fates'>): string {
+  return `${verdict} ${outlineOf(signature)}`;
 }
 
 /** The run of a plan that reproduces the failure. */
@@ -146,7 +160,7 @@ export class Trials {
       return isSame && events <= maxEvents ? { signature, events } : undefined;
     } catch (error) {
       // An invalid plan does not reproduce the failure.
-      if (error instanceof Error && REFUSALS.has(error.name)) return undefined;
+      if (isRefusal(error)) return undefined;
       throw error;
     }
   }

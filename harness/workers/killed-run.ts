@@ -6,7 +6,11 @@ import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
  * Builds the report of a run whose code killed its worker. It contains only the finding, because
  * the history, trace and digest were lost with the worker.
  */
-export function killedRun(info: TargetInfo, seed: string, killed: Killed): JobReport {
+export function killedRun(
+  info: Pick<TargetInfo, 'name' | 'expect'>,
+  seed: string,
+  killed: Killed,
+): JobReport {
   const { finding, plan, wallMs } = killed;
   const { verdict, check, message: reason, where, stack, event } = finding;
   return {

@@ -37,6 +37,18 @@ export interface Excess {
   readonly kind: string;
 }
 
+/** The default of {@link Limits.hangMs}. */
+export const HANG_MS = 10_000;
+
+/** Describes code that has not returned within the limit. */
+export function hangExcess(limitMs: number): Excess {
+  return {
+    check: 'hang',
+    what: `ran for ${limitMs} ms without returning, which suggests an infinite loop`,
+    kind: `did not come back for ${limitMs} ms: a loop without end`,
+  };
+}
+
 /**
  * Enforces the memory limit and the hang limit on a worker while it handles a request.
  * @param threadId Node's ID of the worker thread
@@ -46,7 +58,7 @@ export interface Excess {
 export function watchLimits(
   threadId: number,
   watchdog: WatchdogReader,
-  { hangMs: limitMs = 10_000, memoryMb = 2048 }: Limits,
+  { hangMs: limitMs = HANG_MS, memoryMb = 2048 }: Limits,
   exceeded: (excess: Excess) => void,
 ): () => void {
   const time = new ThreadTime(() => clocksOf(watchdog.systemThreadId));
@@ -72,11 +84,7 @@ export function watchLimits(
     if (!isLate) return undefined;
     // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
     if (takenMb < largestMb + GROWTH_MB) {
-      return {
-        check: 'hang',
-        what: `ran for ${limitMs} ms without returning, which suggests an infinite loop`,
-        kind: `did not come back for ${limitMs} ms: a loop without end`,
-      };
+      return hangExcess(limitMs);
     }
     largestMb = takenMb;
     nextHeldMs = Math.max(heldMs, nextHeldMs) + 0.1 * limitMs;

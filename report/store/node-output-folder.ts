@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { threadId } from 'node:worker_threads';
 import { writePieces } from './node-export-file.ts';
 import { orFileError } from './node-file-errors.ts';
 import { makeFolder } from './node-make-folder.ts';
@@ -110,11 +111,12 @@ function* jsonLines(header: object, lines: Iterable<object>): Generator<string, 
   for (const line of lines) yield `${toJson(line)}\n`;
 }
 
-function pointTo(folder: string, root: string): void {
+/** Points the `latest` link to a run's folder. */
+export function pointTo(folder: string, root: string = OUTPUT): void {
   const latest = join(root, 'latest');
   orFileError(latest, () => {
     // Replace the link atomically, because two commands may run in the same folder at once.
-    const next = `${latest}-${process.pid}`;
+    const next = `${latest}-${process.pid}-${threadId}`;
     try {
       // On Windows, creating a junction needs no privileges. Other systems ignore the type.
       symlinkSync(relative(dirname(latest), folder), next, 'junction');

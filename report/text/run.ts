@@ -151,7 +151,9 @@ export function sweepBlock(
       : wrap(`median per run: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
     ...latencyLines(summary.latency, 'median latency', width),
     ...probeLines(summary, width),
-    ...(summary.isFaultless === true ? [pc.yellow('  no fault was injected in any seed')] : []),
+    ...(summary.isFaultless === true
+      ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
+      : []),
     ...uncheckedLines(summary.unchecked),
     ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
     `  digest ${digest}`,

@@ -21,8 +21,6 @@ const ROWS: readonly (readonly [name: string, count: keyof PlanSize])[] = [
 
 /** Formats the sizes of a plan before and after shrinking, and everything that remains in it. */
 export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: number): string {
-  const clients = plan.clients.flatMap(clientLines);
-  const hidden = clients.splice(MAX_CLIENT_LINES).length;
   const rows = ROWS.map(([name, count]) => [`  ${name}`, `${before[count]}`, `${after[count]}`]);
   const table = [['', 'before', 'after'], ...rows];
   const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });
@@ -30,13 +28,22 @@ export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: numb
     `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
     pc.dim(heading),
     ...sizes,
+    ...planLines(plan),
+  ];
+  return lines.join('\n');
+}
+
+/** Lists the network profile, the faults and the operations of a shrunk plan. */
+export function planLines(plan: Plan): string[] {
+  const clients = plan.clients.flatMap(clientLines);
+  const hidden = clients.splice(MAX_CLIENT_LINES).length;
+  return [
     `  network profile: ${plan.profile}`,
     ...section('Remaining faults:', plan.faults.map(faultLine)),
     ...section('Remaining message faults:', plan.overrides.map(overrideLine)),
     ...section('Remaining operations:', clients),
     ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
   ];
-  return lines.join('\n');
 }
 
 /** Formats a fault, for example `crash1  405-509 ms  crash server`. */

@@ -161,6 +161,11 @@ export class Guard {
   }
 }
 
+/** Restores the host's globals after a run that was interrupted and will never end. */
+export function leaveAllGuards(): void {
+  for (const guard of [...entered].reverse()) guard.leave();
+}
+
 function leakErrorFactory(who: string): LeakErrorFactory {
   return (globalName, alternative) =>
     new LeakError(`${who} used ${globalName}, which differs from run to run; use ${alternative}`);

@@ -7,9 +7,11 @@ import { exitCodeOf, ExitCode } from '../../../report/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
+import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
+import { checkFixed, regressionsIn, runEach, type NearbyOptions } from './regressions.ts';
 import { printMetrics } from './metrics-view.ts';
 import { checkOutFolder, writeOutFolder } from './out-folder.ts';
 import { Runs } from '../../runs.ts';
@@ -17,7 +19,7 @@ import { forEachSeed, randomSeed } from '../../options/seeds.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 
-export interface RunCommandOptions extends SubjectOptions {
+export interface RunCommandOptions extends SubjectOptions, NearbyOptions {
   readonly trace: TraceLevel;
   readonly metrics?: boolean;
   readonly json?: boolean;
@@ -29,6 +31,12 @@ export interface RunCommandOptions extends SubjectOptions {
 export async function runCommand(what: string, options: RunCommandOptions): Promise<number> {
   if (options.out !== undefined && (options.seeds ?? options.count) !== undefined) {
     throw new UsageError('--out holds the output of one run. Use --seed, not --seeds or --count.');
+  }
+  const files = regressionsIn(what);
+  if (files !== undefined) {
+    return await runEach(files, options, (file, interrupted) =>
+      runOnce(file, options, interrupted),
+    );
   }
   return await forEachSeed(options, (ofSeed, interrupted) => runOnce(what, ofSeed, interrupted));
 }
@@ -60,8 +68,13 @@ async function runOnce(
       writeOutFolder(options.out, report.outputs);
     // Warn about faults that had no effect only if the user specified the faults. It is normal for
     // a randomly generated fault to have no effect.
-    const isWritten = file !== undefined || options.faults !== undefined;
+    const isWritten = file !== undefined || ![undefined, 'auto'].includes(options.faults);
     const remarks = isWritten ? unmatchedTexts(report) : [];
+    const { tried = 0, exitCode } =
+      expected !== undefined && result.verdict === 'pass'
+        ? await checkFixed(runs, { file: file!, expected, report }, options)
+        : {};
+    if (exitCode !== undefined) return interrupted.aborted ? ExitCode.interrupted : exitCode;
     if (options.json === true) {
       printJson({ ...result, folder, ...(remarks.length === 0 ? {} : { remarks }) });
     } else {
@@ -74,9 +87,10 @@ async function runOnce(
     if (options.json !== true) {
       for (const text of remarks) print(pc.yellow(`  ${text}`));
       if (expected !== undefined) print(comparison(expected, result));
+      if (tried > 0) print(`   None of ${counted(tried, 'nearby plan')} has it either.`);
     }
     printMetrics(report, options.json === true);
-    return exitCodeOf(result);
+    return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(result);
   } finally {
     await runs.close();
   }

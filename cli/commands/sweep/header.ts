@@ -17,8 +17,13 @@ export interface SweepPart {
 /** Builds the header of a sweep file, which decides whether sweeps can be resumed or merged. */
 export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): SweepHeader {
   const { info, scenario, options } = runs;
-  const { overrides, isStrict = false } = targetSpec(scenario, options);
-  const meant = JSON.stringify([overrides, isStrict, options.bug]);
+  const { overrides, isStrict = false, hasAutoFaults } = targetSpec(scenario, options);
+  const meant = JSON.stringify([
+    overrides,
+    isStrict,
+    options.bug,
+    ...(hasAutoFaults ? ['auto'] : []),
+  ]);
   return {
     format: SWEEP_FORMAT,
     kind: 'sweep',

@@ -1,0 +1,106 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import pc from 'picocolors';
+import { FileError } from '../../../harness/files/file-error.ts';
+import type { ExpectedFailure } from '../../../harness/files/regression-file.ts';
+import type { JobReport } from '../../../harness/run/job.ts';
+import { searchNearby } from '../../../harness/search/nearby-plans.ts';
+import { missingName } from '../../../harness/search/regression-problem.ts';
+import { exitCodeOf, ExitCode, worstExitCode } from '../../../report/exit-code.ts';
+import { quoted } from '../../../report/shell-word.ts';
+import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
+import { regressionFiles } from '../../../report/store/node-regression-file.ts';
+import { counted } from '../../../report/text/run.ts';
+import { parseCount } from '../../options/seeds.ts';
+import type { Runs } from '../../runs.ts';
+import { exitCodeOfError, isUsage } from '../../terminal/errors.ts';
+import { onInterrupt } from '../../terminal/interrupt.ts';
+import { printOutcome } from '../../terminal/outcome.ts';
+import { print, printJson } from '../../terminal/output.ts';
+import { saveRegression } from '../shrink/regressions.ts';
+
+/** The options of `run` that apply to regressions. */
+export interface NearbyOptions {
+  readonly nearby?: string | undefined;
+  readonly update?: boolean | undefined;
+  readonly json?: boolean | undefined;
+}
+
+/** Returns the files of a folder of regressions, or undefined if the argument is something else. */
+export function regressionsIn(what: string): string[] | undefined {
+  const isFolder = statSync(what, { throwIfNoEntry: false })?.isDirectory() === true;
+  // A saved run has a plan.json, and a project has JSON files that are not regressions.
+  const isOther = ['plan.json', 'package.json'].some((name) => existsSync(join(what, name)));
+  const files = isFolder && !isOther && !what.includes('.faultlab') ? regressionFiles(what) : [];
+  return files.length === 0 ? undefined : files;
+}
+
+/** Runs every regression, also after one has failed, and returns the worst exit code. */
+export async function runEach(
+  files: readonly string[],
+  { json }: NearbyOptions,
+  run: (file: string, interrupted: AbortSignal) => Promise<number>,
+): Promise<number> {
+  const interrupted = onInterrupt();
+  const codes: number[] = [];
+  for (const file of files) {
+    if (interrupted.aborted) return ExitCode.interrupted;
+    if (json !== true) print(pc.bold(file));
+    const code = await run(file, interrupted).catch((error: unknown) => {
+      if (!isUsage(error)) throw error;
+      process.stderr.write(`faultlab: ${error.message}\n`);
+      return exitCodeOfError(error);
+    });
+    codes.push(code);
+  }
+  const failed = files.filter((_, i) => codes[i] !== ExitCode.asExpected);
+  const passed = `${files.length - failed.length} of ${counted(files.length, 'regression')} passed`;
+  if (json !== true)
+    print([`\n${passed}`, ...failed.map((file) => `  failed: ${file}`)].join('\n'));
+  return worstExitCode(codes);
+}
+
+/** A regression whose own plan has passed. */
+interface Passed {
+  readonly file: string;
+  readonly expected: ExpectedFailure;
+  readonly report: JobReport;
+}
+
+/**
+ * Tries the plans near a regression that has passed. If one fails, reports it and returns its exit
+ * code. Otherwise returns the number of plans that were tried.
+ * @throws FileError if the regression names a scenario or node that no longer exists
+ */
+export async function checkFixed(
+  runs: Runs,
+  { file, expected, report }: Passed,
+  { nearby, update, json }: NearbyOptions,
+): Promise<{ readonly tried: number; readonly exitCode?: number }> {
+  const { plan, nodeIds = [] } = report;
+  const problem = missingName(plan!, runs.info.name, nodeIds);
+  if (problem !== undefined) throw new FileError(file, problem);
+  if (nearby === '0') return { tried: 0 };
+  const { tried, found } = await searchNearby({
+    plan: plan!,
+    expected,
+    count: nearby === undefined ? undefined : parseCount('--nearby', nearby),
+    maxMs: runs.info.maxFaultMs,
+    run: (other) => runs.run({ from: { plan: other }, isTraced: false }),
+  });
+  if (found === undefined) return { tried };
+  const folder = runFolder(runs.info.name, `${basename(file, '.json')}-nearby`);
+  const from = { plan: found.plan!, file: join(folder, 'plan.json') };
+  const traced = (await runs.run({ from, isTraced: true })) ?? found;
+  writeRun(folder, traced);
+  if (update === true) saveRegression(file, traced);
+  if (json === true) {
+    printJson({ ...traced.result, folder, nearbyPlans: tried });
+  } else {
+    print(pc.yellow('The saved plan passes, but the bug is not fixed: a nearby plan fails.'));
+    printOutcome(traced, { folder });
+    const offer = `   To save this plan in its place: npx faultlab run ${quoted(file)} --update`;
+    print(update === true ? `   saved in ${file}` : offer);
+  }
+  return { tried, exitCode: exitCodeOf(traced.result) };
+}

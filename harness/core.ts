@@ -1,0 +1,13 @@
+/**
+ * @module The API for writing a protocol and a scenario of your own, imported as `faultlab`. It
+ *   loads several times faster than `faultlab/scenarios`, which also contains all built-in systems.
+ */
+export { z } from 'zod';
+export type { Env, FaultAction, Program, Random } from '../sim/index.ts';
+export type { AutoFaults } from './define/auto-faults.ts';
+export { addFleet, fleet } from './define/fleet.ts';
+export type { ClientPlan, Intent, Plan } from './define/plan.ts';
+export { defineScenario, type Scenario } from './define/scenario.ts';
+export type { InjectedFault, Tester } from './define/tester.ts';
+export { linearizable } from './judge/linearizable.ts';
+export { drawClients } from './workload/clients.ts';

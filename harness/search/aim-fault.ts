@@ -1,0 +1,198 @@
+/**
+ * Aims one fault at something that happened in a run. Most bugs need a fault between two particular
+ * steps, which a fault at a random time rarely hits.
+ */
+import type { FaultAction, FaultBudget, Random } from '../../sim/index.ts';
+import {
+  areTolerated,
+  mayAffect,
+  type AutoFaultKind,
+  type AutoFaults,
+  type PlannedNode,
+} from '../define/auto-faults.ts';
+import type { Plan } from '../define/plan.ts';
+import { groupBy } from '../group-by.ts';
+import type { Observer, SentMessage } from './observer.ts';
+
+/** A plan, with what was observed when it ran. */
+export interface ObservedPlan {
+  readonly plan: Plan;
+  readonly seen: Observer;
+  readonly nodes: readonly PlannedNode[];
+  /** The time at which the scenario healed the world, which cancels all later faults. */
+  readonly healedMs: number | undefined;
+  readonly budget: FaultBudget | undefined;
+}
+
+/** The inputs of a recipe. */
+interface Aim {
+  readonly random: Random;
+  readonly id: string;
+  /** The duration of the fault. */
+  readonly ms: number;
+  /** The nodes that this kind of fault may affect. */
+  readonly allowed: readonly string[];
+  readonly all: readonly string[];
+  /** Picks a message, or returns undefined if the run had none. */
+  message(): SentMessage | undefined;
+  step(): Observer['steps'][number] | undefined;
+}
+
+type Recipe = (aim: Aim) => FaultAction | undefined;
+
+/** Returns the times of a fault that starts at `atUs`. */
+function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
+  return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };
+}
+
+/** Picks one end of a message, and a time just after the message was sent. */
+function nodeAt(aim: Aim): { node: string; atUs: number } | undefined {
+  const message = aim.message();
+  if (message === undefined) return undefined;
+  const node = aim.random.pick([message.from, message.to]);
+  return aim.allowed.includes(node) ? { node, atUs: message.atUs + 1 } : undefined;
+}
+
+/** Selects one message, or the messages of its type or link, from the time when it was sent. */
+function messagesAt(aim: Aim): (ReturnType<typeof lasting> & Link & { id: string }) | undefined {
+  const { random, id, allowed, all, ms } = aim;
+  const message = aim.message();
+  if (message === undefined) return undefined;
+  const { from, to, type, atUs } = message;
+  if (!all.includes(from) || !all.includes(to)) return undefined;
+  if (!allowed.includes(from) && !allowed.includes(to)) return undefined;
+  const one = { id, from, to, types: [type], ...lasting(atUs - (atUs % 1000), 1) };
+  const longer = { ...one, ...lasting(atUs - (atUs % 1000), ms) };
+  const toAll = allowed.includes(from) ? { ...longer, to: undefined } : longer;
+  return random.pick([one, one, one, longer, toAll, { ...longer, types: undefined }]);
+}
+
+interface Link {
+  readonly from: string;
+  readonly to: string | undefined;
+  readonly types: string[] | undefined;
+}
+
+const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
+  crash(aim) {
+    const { random, id, allowed } = aim;
+    // A quick restart lets a node meet the messages and leases of its previous incarnation.
+    const ms = random.chance(1, 3) ? Math.min(aim.ms, random.between(1, 5)) : aim.ms;
+    const step = random.chance(1, 3) ? aim.step() : undefined;
+    if (step !== undefined) {
+      const { node, life, call, atUs } = step;
+      const place = { node, life, call, when: random.pick(['before', 'after'] as const) };
+      const atMs = Math.floor(atUs / 1000);
+      if (!allowed.includes(node)) return undefined;
+      return { id, kind: 'crash-point', atMs, ...place, downMs: ms };
+    }
+    const at = nodeAt(aim);
+    const node = random.chance(1, 8) ? allowed : at?.node;
+    return at && { id, kind: 'crash', node: node!, ...lasting(at.atUs, ms) };
+  },
+  pause(aim) {
+    const at = nodeAt(aim);
+    return at && { id: aim.id, kind: 'pause', node: at.node, ...lasting(at.atUs, aim.ms) };
+  },
+  partition(aim) {
+    const { random, id, allowed, all, ms } = aim;
+    const at = nodeAt(aim);
+    if (at === undefined) return undefined;
+    const odds = random.below(3);
+    const inside = allowed.filter((node) => node === at.node || random.chance(odds, 5));
+    const outside = all.filter((node) => !inside.includes(node));
+    if (outside.length === 0) return undefined;
+    const atUs = Math.max(0, at.atUs - random.below(2));
+    return { id, kind: 'partition', groups: [inside, outside], ...lasting(atUs, ms) };
+  },
+  loss(aim) {
+    const messages = messagesAt(aim);
+    return messages && { ...messages, kind: 'loss', ppm: 1_000_000 };
+  },
+  delay(aim) {
+    const messages = messagesAt(aim);
+    return messages && { ...messages, kind: 'delay', extraMs: [aim.ms, aim.ms] };
+  },
+  duplicate(aim) {
+    const messages = messagesAt(aim);
+    const laterMs = [aim.ms, aim.ms] as const;
+    return messages && { ...messages, kind: 'duplicate', ppm: 1_000_000, laterMs };
+  },
+  clock(aim) {
+    const at = nodeAt(aim);
+    const offsetMs = aim.random.pick([aim.ms, -aim.ms]);
+    return at && { id: aim.id, kind: 'clock', node: at.node, atMs: at.atUs / 1000, offsetMs };
+  },
+};
+
+/** A recipe fails if it picks a node that it may not affect, so several are tried. */
+const ATTEMPTS = 40;
+
+/**
+ * Returns the plan with one more fault, or undefined if the run offers nothing to aim at.
+ * @param kinds the kinds to choose from
+ */
+export function withAimedFault(
+  { plan, seen, nodes, healedMs = Infinity, budget }: ObservedPlan,
+  settings: AutoFaults,
+  kinds: readonly AutoFaultKind[],
+  random: Random,
+): Plan | undefined {
+  const all = nodes.map(({ id }) => id);
+  // A fault before the previous one would change the run that the previous one was aimed at.
+  const previous = plan.faults.at(-1);
+  const fromUs = previous?.id.startsWith(AIMED) === true ? previous.atMs * 1000 : 0;
+  const isOpen = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs < healedMs * 1000;
+  const [messages, steps] = [seen.messages.filter(isOpen), seen.steps.filter(isOpen)];
+  const id = `${AIMED}${plan.faults.length + 1}`;
+  const message = pickerOf(messages, random);
+  const step = pickerOf(steps, random);
+  for (let attempt = 0; attempt < ATTEMPTS && kinds.length > 0; attempt++) {
+    const kind = random.pick(kinds);
+    const allowed = nodes.filter((node) => mayAffect(settings, kind, node)).map((node) => node.id);
+    const ms = drawDuration([...seen.timersMs], settings.maxMs, random);
+    const fault = RECIPES[kind]({ random, id, ms, allowed, all, message, step });
+    if (fault === undefined) continue;
+    const faults = [...plan.faults, fault];
+    if (areTolerated(faults, settings, nodes, budget)) return { ...plan, faults };
+  }
+  return undefined;
+}
+
+/** The prefix of the IDs of aimed faults. */
+export const AIMED = 'auto-';
+
+/**
+ * Returns a function that picks a type and then an item of that type, so that heartbeats do not
+ * crowd out the rare messages of an election or a recovery. Early items are preferred, because they
+ * overlap the previous fault and leave time for the consequences to show.
+ */
+function pickerOf<T extends { readonly type: string }>(
+  items: readonly T[],
+  random: Random,
+): () => T | undefined {
+  const groups = [...groupBy(items, ({ type }) => type).values()];
+  return () => {
+    if (groups.length === 0) return undefined;
+    const group = random.pick(groups);
+    return random.chance(1, 2) ? random.pick(group) : group[logUniform(group.length, random) - 1];
+  };
+}
+
+/**
+ * Draws a duration in ms. Some are a little longer than one of the run's timers. The others cover
+ * all scales, because a deadline that the code compares with a clock has no timer.
+ */
+function drawDuration(timersMs: number[], maxMs: number | undefined, random: Random): number {
+  const longestMs = timersMs.reduce((a, b) => Math.max(a, b), 0);
+  const limitMs = maxMs ?? Math.min(60_000, Math.max(5000, 3 * longestMs));
+  if (longestMs === 0 || random.chance(2, 3)) return logUniform(limitMs, random);
+  const timerMs = random.chance(1, 2) ? longestMs : random.pick(timersMs);
+  return Math.min(limitMs, timerMs + logUniform(2 * Math.min(timerMs, limitMs), random));
+}
+
+/** Draws an integer from 1 to `max`. Each power of two is equally likely. */
+function logUniform(max: number, random: Random): number {
+  const low = 2 ** random.below(32 - Math.clz32(max));
+  return random.between(low, Math.min(max, 2 * low - 1));
+}

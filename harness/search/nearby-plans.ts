@@ -1,0 +1,101 @@
+/**
+ * Searches the plans near a regression. A shrunk plan needs exact timing, so one more random draw
+ * or message in the code can make it pass although the bug is still there.
+ */
+import { profiles, Streams, type FaultAction, type Random } from '../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import type { ExpectedFailure } from '../files/regression-file.ts';
+import { isSameFailure, type RunResult } from '../judge/result.ts';
+import { isRefusal } from '../shrink/trials.ts';
+
+/** The default number of nearby plans. */
+export const NEARBY_PLANS = 200;
+
+/** With the default number of plans, the search also ends after this many events in all. */
+const MAX_EVENTS = 2_000_000;
+
+/** Options of {@link searchNearby}. */
+export interface NearbySearch<R> {
+  readonly plan: Plan;
+  readonly expected: ExpectedFailure;
+  /** The number of plans to try. Default: {@link NEARBY_PLANS}, or fewer if the runs are long. */
+  readonly count?: number | undefined;
+  /** The longest duration to which a fault may be stretched, in ms. Default: no limit. */
+  readonly maxMs?: number | undefined;
+  /** Runs a plan. Resolves with undefined if interrupted. */
+  run(plan: Plan): Promise<R | undefined>;
+}
+
+/** Returns true if the check that failed in a regression has failed again. */
+export function failsLikeSaved(expected: ExpectedFailure, result: RunResult): boolean {
+  const isSameCheck =
+    expected.verdict === result.verdict && expected.signature.startsWith(`${result.check}: `);
+  return isSameCheck || isSameFailure(expected, result);
+}
+
+/** Returns the number of plans that ran, and the first run that failed like the regression. */
+export async function searchNearby<R extends { readonly result: RunResult }>({
+  plan,
+  expected,
+  count,
+  maxMs = Infinity,
+  run,
+}: NearbySearch<R>): Promise<{ readonly tried: number; readonly found?: R }> {
+  let tried = 0;
+  let eventsLeft = count === undefined ? MAX_EVENTS : Infinity;
+  for (let i = 1; i <= (count ?? NEARBY_PLANS) && eventsLeft > 0; i++) {
+    try {
+      const found = await run(nearbyPlan(plan, i, maxMs));
+      if (found === undefined) break;
+      tried++;
+      eventsLeft -= found.result.events;
+      if (failsLikeSaved(expected, found.result)) return { tried, found };
+    } catch (error) {
+      // Stretched faults may exceed the scenario's budget. Such a plan is not counted.
+      if (!isRefusal(error)) throw error;
+    }
+  }
+  return { tried };
+}
+
+/** Returns the plan with other random streams, and usually also with slightly other faults. */
+function nearbyPlan(plan: Plan, index: number, maxMs: number): Plan {
+  const random = new Streams(plan.streamSeed).stream(`nearby/${index}`);
+  const reseeded = { ...plan, streamSeed: `nearby-${index}` };
+  if (index % 4 === 1) return reseeded;
+  // The first profile that a steady one stands in for is the one that only adds jitter.
+  const jittery = [...profiles.values()].find(({ steady }) => steady === plan.profile);
+  return {
+    ...reseeded,
+    profile: random.chance(1, 3) ? (jittery?.name ?? plan.profile) : plan.profile,
+    faults: plan.faults.map((fault) => nearbyFault(fault, maxMs, random)),
+    overrides: plan.overrides.map((one) => ({ ...one, n: nudged(one.n, 0, 2, random) })),
+  };
+}
+
+function nearbyFault(fault: FaultAction, maxMs: number, random: Random): FaultAction {
+  // Shrinking has made each duration as short as possible, so most changes make it longer.
+  const stretched = (ms: number): number => {
+    const longer = Math.ceil((ms * random.between(80, 150)) / 100) + random.below(3);
+    return Math.min(Math.max(ms, maxMs), longer);
+  };
+  const atMs = nudged(fault.atMs, 0, random.pick([1, 3, 3 + Math.ceil(fault.atMs / 5)]), random);
+  const { untilMs } = fault;
+  const end = untilMs === undefined ? {} : { untilMs: atMs + stretched(untilMs - fault.atMs) };
+  const moved = { ...fault, atMs, ...end };
+  const range = ([low, high]: readonly [number, number]): [number, number] => {
+    const next = stretched(high);
+    return [low === high ? next : Math.min(low, next), next];
+  };
+  if (moved.kind === 'delay') return { ...moved, extraMs: range(moved.extraMs) };
+  if (moved.kind === 'duplicate' && moved.laterMs !== undefined)
+    return { ...moved, laterMs: range(moved.laterMs) };
+  if (moved.kind !== 'crash-point' || moved.call === undefined) return moved;
+  const call = nudged(moved.call, 1, 3 + Math.ceil(moved.call / 4), random);
+  return { ...moved, atMs: fault.atMs, call, downMs: stretched(moved.downMs) };
+}
+
+/** Returns `value` half of the time, and otherwise a value that differs by at most `by`. */
+function nudged(value: number, min: number, by: number, random: Random): number {
+  return random.chance(1, 2) ? value : Math.max(min, value + random.between(-by, by));
+}

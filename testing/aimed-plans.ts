@@ -1,0 +1,55 @@
+import fc from 'fast-check';
+import { Streams } from '../sim/index.ts';
+import type { AutoFaults } from '../harness/define/auto-faults.ts';
+import type { Plan } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { isAsExpected } from '../harness/judge/result.ts';
+import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
+import { withAimedFault } from '../harness/search/aim-fault.ts';
+import { aimedRuns, drawKinds, type AimedRun } from '../harness/search/aimed-plans.ts';
+import { keepingFailure } from './failure-keeping.ts';
+import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { simplifying } from './plans.ts';
+
+/** Options of {@link aimedPlans}. Pass the same code under test as to `runScenario`. */
+export interface AimedPlansOptions extends CodeUnderTest, PlanOverrides {
+  /** Limits the faults, in addition to the scenario's `autoFaults`. */
+  readonly autoFaults?: AutoFaults | undefined;
+}
+
+/** The number of seeds whose runs the arbitrary learns from. */
+const SEEDS = 25;
+
+/**
+ * Runs a scenario about a hundred times to learn its nodes, messages and timers. Returns an
+ * arbitrary of plans that add an aimed fault to one of those runs. They shrink like `plans`.
+ * @throws PlanError if `autoFaults` is invalid
+ */
+export async function aimedPlans(
+  scenario: Scenario,
+  options: AimedPlansOptions = {},
+): Promise<fc.Arbitrary<Plan>> {
+  const settings = { ...scenario.autoFaults, ...options.autoFaults };
+  const { maxFaults = 4 } = settings;
+  const learned: AimedRun[] = [];
+  for (let seed = 1; seed <= SEEDS && learned.at(-1)?.run.result.check !== 'hang'; seed++) {
+    const first = makePlan(scenario, `aimed-${seed}`, options);
+    const runs = aimedRuns(scenario, first, settings, (plan, recorders) =>
+      runInTest(scenario, plan, options, recorders),
+    );
+    for await (const one of runs) {
+      const hasRoom = one.plan.faults.length - first.faults.length < maxFaults;
+      if (hasRoom || !isAsExpected(one.run.result)) learned.push(one);
+    }
+  }
+  const numbers = fc.noShrink(fc.noBias(fc.nat()));
+  return keepingFailure(
+    numbers.chain((n) => {
+      const random = new Streams(String(n)).stream('aim');
+      const base = random.pick(learned);
+      const kinds = drawKinds(settings, base.nodes, random);
+      const aimed = isAsExpected(base.run.result) && withAimedFault(base, settings, kinds, random);
+      return simplifying(aimed || base.plan, {});
+    }),
+  );
+}

@@ -1,0 +1,87 @@
+import type { Scenario } from '../harness/define/scenario.ts';
+import type { Run } from '../harness/run/run-plan.ts';
+import type { Observer } from '../harness/search/observer.ts';
+import { SweepTally } from '../report/sweep/tally.ts';
+import { counted, seconds } from '../report/text/run.ts';
+import type { RegressionReport } from './node-regressions.ts';
+
+/** What a property test that passed has covered. */
+export interface PropertyReport extends RegressionReport {
+  /** Pass this as `seed` to repeat the search. */
+  readonly seed: string;
+  readonly runs: number;
+  /** The number of operations that clients recorded and completed, in all runs. */
+  readonly operations: number;
+  readonly messages: number;
+  /** The number of faults that had an effect in all runs, by kind. */
+  readonly faults: Readonly<Record<string, number>>;
+  /** The types of the messages at which faults could be aimed. */
+  readonly messageTypes: readonly string[];
+  /** The number of runs that reached each probe. */
+  readonly probes: Readonly<Record<string, number>>;
+  /** The report as it is printed. */
+  readonly text: string;
+}
+
+/** Adds up the runs of a property test. */
+export class Coverage {
+  runs = 0;
+  /** True while no operation has run. */
+  isIdle = true;
+  private readonly scenario: Scenario;
+  private readonly tally: SweepTally;
+  private readonly faults: Record<string, number> = {};
+  private readonly probes: Record<string, number> = {};
+  private readonly types = new Set<string>();
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario;
+    this.tally = new SweepTally({ scenario: scenario.name, probes: scenario.probes, atLeast: {} });
+  }
+
+  add({ plan, result, idleFaults, isIdle }: Run, seen?: Observer): void {
+    this.runs++;
+    this.isIdle &&= isIdle;
+    this.tally.add(result);
+    for (const { id, kind } of plan.faults) {
+      if (!idleFaults.includes(id)) this.faults[kind] = (this.faults[kind] ?? 0) + 1;
+    }
+    for (const name of Object.keys(result.probes)) this.probes[name] = (this.probes[name] ?? 0) + 1;
+    for (const { type } of seen?.messages ?? []) this.types.add(type);
+  }
+
+  /** Returns the probes that the scenario requires, but that no run reached. */
+  missedProbes(): string[] {
+    const { probes } = this.tally.summary(false);
+    return probes.filter(({ status }) => status === 'never').map(({ name }) => name);
+  }
+
+  report(seed: string, replayed: RegressionReport): PropertyReport {
+    const { runs, faults, probes, scenario } = this;
+    const { activity, simMs, unchecked = [] } = this.tally.summary(false);
+    const totalOf = (counter: string): number =>
+      activity.find(({ name }) => name === counter)?.total ?? 0;
+    const [operations, messages] = [totalOf('operations'), totalOf('messages')];
+    const messageTypes = [...this.types].filter((type) => !/\.(reply|refused)$/.test(type)).sort();
+    const listed = (counts: Record<string, number>): string =>
+      Object.keys(counts)
+        .sort()
+        .map((name) => `${counts[name]} ${name}`)
+        .join(', ');
+    const unreached = scenario.probes.filter(({ name }) => !(name in probes));
+    const { regressions, nearbyPlans } = replayed;
+    const searched = `${counted(runs, 'run')} from seed ${seed}`;
+    const lines = [
+      `pass  ${scenario.name}  ${searched}, ${seconds(simMs)} simulated`,
+      `faults: ${listed(faults) || 'none had an effect'}`,
+      `messages: ${messages}${messageTypes.length > 0 ? ` (${messageTypes.join(', ')})` : ''}`,
+      operations > 0 && `recorded operations: ${operations}`,
+      Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,
+      ...unreached.map(({ name }) => `probe not reached: ${name}`),
+      ...unchecked.map((name) => `not checked: ${name}`),
+      `regressions: ${regressions}, and ${counted(nearbyPlans, 'nearby plan')}`,
+    ];
+    const text = lines.filter((line) => line !== false).join('\n  ');
+    return { ...replayed, seed, runs, operations, messages, faults, messageTypes, probes, text };
+  }
+}

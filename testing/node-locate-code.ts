@@ -1,0 +1,123 @@
+/** Finds the files from which the command line can load a test's scenario and code. */
+import { existsSync, readFileSync } from 'node:fs';
+import { Session } from 'node:inspector';
+import { fileURLToPath } from 'node:url';
+import { originOf } from '../harness/define/origin.ts';
+import type { Plan, PlanCode } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import type { Run } from '../harness/run/run-plan.ts';
+import { fromHere } from '../report/store/node-regression-file.ts';
+import { loadCode, loadedFileOf } from './node-loader.ts';
+import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
+
+/** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
+const OWN = ['harness', 'scenarios', 'systems'].map((folder) =>
+  fileURLToPath(new URL(`../${folder}/`, import.meta.url)),
+);
+
+const known = new WeakMap<Scenario, { parts: object[]; code: PlanCode | undefined }>();
+
+/**
+ * Returns the files of the scenario and the code, or undefined if the command cannot load them.
+ * Files are inferred from where functions were defined. An inferred file is used only if loading
+ * it reproduces the run, because a test may have wrapped or configured what the file exports.
+ */
+export async function locateCode(
+  scenario: Scenario,
+  options: CodeUnderTest,
+  run: Run,
+): Promise<PlanCode | undefined> {
+  const parts = partsOf(options);
+  const before = known.get(scenario);
+  const isSame =
+    before?.parts.length === parts.length && parts.every((p, i) => p === before.parts[i]);
+  if (isSame && options.code === undefined) return before.code;
+  const code = await search(scenario, options, run);
+  if (options.code === undefined) known.set(scenario, { parts, code });
+  return code;
+}
+
+async function search(
+  scenario: Scenario,
+  options: CodeUnderTest,
+  run: Run,
+): Promise<PlanCode | undefined> {
+  const { code: given = {} } = options;
+  const parts = partsOf(options);
+  const hasCode = parts.length === 0 || (given.impl ?? given.specimen) !== undefined;
+  const impl = hasCode ? undefined : (loadedFileOf(parts[0]!) ?? fileOfFunction(parts[0]!));
+  if (!hasCode && !isLoadable(impl)) return undefined;
+  const isGiven = (given.scenarioFile ?? given.packs) !== undefined;
+  for (const place of isGiven ? [{}] : placesOf(scenario)) {
+    const code = { ...given, ...place, ...(impl !== undefined && { impl: fromHere(impl) }) };
+    const isInferred = impl !== undefined || Object.keys(place).length > 0;
+    if (!isInferred || (await reproduces({ ...run.plan, code }, run, hasCode ? options : {})))
+      return code;
+  }
+  return undefined;
+}
+
+/** Returns the places that may define a scenario. An empty place means that it is built in. */
+function placesOf(scenario: Scenario): PlanCode[] {
+  const loaded = loadedFileOf(scenario);
+  if (loaded !== undefined) return [{ scenarioFile: fromHere(loaded) }];
+  const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
+  const files = Array.from(frames, ([, at = '']) => pathOf(at));
+  const isOwn = (file: string): boolean => OWN.some((folder) => file.startsWith(folder));
+  const isBuiltIn = files.length > 0 && files.every((file) => isOwn(file) && !isTest(file));
+  if (isBuiltIn || scenario.lab !== undefined) return [{}];
+  return [...new Set(files)]
+    .filter((file) => !isOwn(file) && isLoadable(file))
+    .map((file) => fromHere(file)!)
+    .flatMap((file) => [{ scenarioFile: file }, { packs: [file] }]);
+}
+
+async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): Promise<boolean> {
+  try {
+    const { scenario, implementation } = await loadCode(plan);
+    if (scenario.name !== plan.scenario) return false;
+    // A run that hangs has no digest, and repeating it would take as long again.
+    if (result.check === 'hang') return true;
+    const code = partsOf(options).length > 0 ? options : { implementation };
+    const again = await runInTest(scenario, plan, { ...code, repeat: false });
+    return again.result.digest === result.digest;
+  } catch {
+    // The file does not export the scenario, or the command cannot bundle it.
+    return false;
+  }
+}
+
+const pathOf = (at: string): string => (at.startsWith('file:') ? fileURLToPath(at) : at);
+const isTest = (file: string): boolean => /\.(test|spec)\.\w+$/.test(file);
+
+/** Returns false for files that must not be evaluated again, such as the test itself. */
+function isLoadable(file: string | undefined): file is string {
+  if (file === undefined || !existsSync(file) || isTest(file)) return false;
+  if (file === process.argv[1] || /node_modules[/\\]@?vite/.test(file)) return false;
+  return !/['"](vitest|node:test|faultlab\/testing)['"]/.test(readFileSync(file, 'utf8'));
+}
+
+/** Asks the inspector for the file that defines a function. The replies are synchronous. */
+function fileOfFunction(layer: object): string | undefined {
+  const session = new Session();
+  const urls = new Map<string, string>();
+  const key = Symbol.for('faultlab.layer');
+  let url: string | undefined;
+  session.connect();
+  Reflect.set(globalThis, key, layer);
+  session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
+  session.post('Debugger.enable');
+  const expression = "globalThis[Symbol.for('faultlab.layer')]";
+  session.post('Runtime.evaluate', { expression }, (_, evaluated) => {
+    const { objectId = '' } = evaluated.result;
+    session.post('Runtime.getProperties', { objectId, ownProperties: true }, (error, found) => {
+      if (error !== null) return;
+      const place = found.internalProperties?.find(({ name }) => name === '[[FunctionLocation]]');
+      url = urls.get((place?.value?.value as { scriptId: string } | undefined)?.scriptId ?? '');
+    });
+  });
+  Reflect.deleteProperty(globalThis, key);
+  session.disconnect();
+  const file = url === undefined ? undefined : pathOf(url);
+  return OWN.some((folder) => file?.startsWith(folder)) ? undefined : file;
+}

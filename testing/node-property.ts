@@ -1,0 +1,188 @@
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { Streams } from '../sim/index.ts';
+import type { AutoFaults } from '../harness/define/auto-faults.ts';
+import type { Plan } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { FileError } from '../harness/files/file-error.ts';
+import { isAsExpected } from '../harness/judge/result.ts';
+import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
+import type { Run } from '../harness/run/run-plan.ts';
+import { AIMED } from '../harness/search/aim-fault.ts';
+import { aimedRuns, type RunObserved } from '../harness/search/aimed-plans.ts';
+import type { Observer } from '../harness/search/observer.ts';
+import { planHash } from '../report/store/node-output-folder.ts';
+import { writeRegression } from '../report/store/node-regression-file.ts';
+import { counted } from '../report/text/run.ts';
+import { planLines } from '../report/text/shrink.ts';
+import { Coverage, type PropertyReport } from './coverage.ts';
+import { DistinctFailures } from './distinct-failures.ts';
+import { failureText, plain } from './node-failure-text.ts';
+import { pathOf } from './node-loader.ts';
+import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
+import { runInTest } from './node-run-plan.ts';
+import { runScenario, withCommand } from './run-scenario.ts';
+
+/** Options of {@link testProperty}. */
+export interface PropertyOptions extends Omit<RegressionOptions, 'scenarios'>, PlanOverrides {
+  /** The maximum number of runs of the search. */
+  readonly runs?: number | undefined;
+  /** The time limit of the search, in ms of real time. Default: 3,000 unless `runs` is set. */
+  readonly durationMs?: number | undefined;
+  /** Seeds the search. Default: `FAULTLAB_SEED` from the environment, or else a random seed. */
+  readonly seed?: string | number | undefined;
+  /**
+   * Limits the faults that are aimed at the runs, in addition to the scenario's `autoFaults`. False
+   * turns them off. They are on by default, unless the scenario is built in or has its own faults.
+   */
+  readonly autoFaults?: AutoFaults | boolean | undefined;
+  /** Generates the plans to start from, such as `plans(...)`. Default: the scenario draws them. */
+  readonly plans?: fc.Arbitrary<Plan> | undefined;
+  /** The folder of the regressions, or false to neither replay nor save. Default: `regressions`. */
+  readonly regressions?: string | URL | false | undefined;
+  /** If true, a pass prints nothing. Default: false. */
+  readonly quiet?: boolean | undefined;
+}
+
+/** The default duration of the search. It leaves time to shrink within vitest's timeout of 5 s. */
+const DURATION_MS = 3000;
+
+/** After the first failure, the search for other failures continues for this many runs. */
+const RUNS_AFTER_FAILURE = 100;
+
+/**
+ * Runs a whole property test. It replays the scenario's regressions, and then searches for new
+ * failures. Each distinct failure is shrunk, saved as a regression and explained. A pass prints
+ * what was covered.
+ * @throws PropertyFailed if a run fails, if no operation ran, or if a required probe was missed
+ * @example
+ * test('the lock is exclusive', () => testProperty(scenario));
+ */
+export async function testProperty(
+  scenario: Scenario,
+  options: PropertyOptions = {},
+): Promise<PropertyReport> {
+  const { regressions = 'regressions', runs, durationMs } = options;
+  for (const [name, value] of Object.entries({ runs, durationMs })) {
+    if (value === undefined || (Number.isFinite(value) && value >= 1)) continue;
+    throw new RangeError(`testProperty: ${name}: expected a number of at least 1, got ${value}`);
+  }
+  const seed = String(options.seed ?? (process.env['FAULTLAB_SEED'] || randomSeed()));
+  const folder = regressions === false ? undefined : pathOf(regressions);
+  const replayed =
+    folder === undefined
+      ? { regressions: 0, nearbyPlans: 0 }
+      : await replayOwn(scenario, folder, options);
+  const coverage = new Coverage(scenario);
+  const failures = new DistinctFailures(scenario, options);
+  const untilMs = performance.now() + (durationMs ?? (runs === undefined ? DURATION_MS : Infinity));
+  let maxRuns = runs ?? Infinity;
+  for await (const { run, seen } of search(scenario, seed, options)) {
+    coverage.add(run, seen);
+    if (!isAsExpected(run.result)) {
+      failures.add(run);
+      maxRuns = Math.min(maxRuns, coverage.runs + RUNS_AFTER_FAILURE);
+    }
+    if (coverage.runs >= maxRuns || failures.hasHang || performance.now() >= untilMs) break;
+  }
+  const smallest = await failures.shrinkAll();
+  if (smallest.length > 0) {
+    const texts: string[] = [];
+    // The first failure is described last, so that `.faultlab/latest` points to it.
+    for (const run of smallest.toReversed())
+      texts.unshift(await describe(scenario, run, folder, options));
+    const found = counted(smallest.length, 'distinct failure');
+    const heading = `${scenario.name}: ${found} in ${counted(coverage.runs, 'run')} (seed ${seed})`;
+    throw new PropertyFailed([heading, ...texts].join('\n\n'));
+  }
+  rejectVacuous(scenario, coverage);
+  const report = coverage.report(seed, replayed);
+  if (options.quiet !== true) console.log(report.text);
+  return report;
+}
+
+const randomSeed = (): string => randomBytes(4).toString('hex');
+
+/** Yields runs forever. */
+async function* search(
+  scenario: Scenario,
+  seed: string,
+  options: PropertyOptions,
+): AsyncGenerator<{ run: Run; seen?: Observer }, void, void> {
+  const { plans } = options;
+  const numbers = new Streams(seed).stream('plans');
+  const planOf = (n: number): Plan =>
+    plans === undefined
+      ? makePlan(scenario, `${seed}-${n}`, options)
+      : fc.sample(plans, { seed: numbers.uint32(), numRuns: 1, unbiased: true })[0]!;
+  const run: RunObserved = (plan, recorders) => runInTest(scenario, plan, options, recorders);
+  const { autoFaults = needsAutoFaults(scenario, options) } = options;
+  const settings = { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
+  for (let n = 1; ; n++) {
+    if (autoFaults === false) yield { run: await run(planOf(n), {}) };
+    else yield* aimedRuns(scenario, planOf(n), settings, run);
+  }
+}
+
+/**
+ * Returns false if the scenario has its own faults, because its checks may assume that there are no
+ * others.
+ */
+function needsAutoFaults(scenario: Scenario, options: PropertyOptions): boolean {
+  if (scenario.autoFaults !== undefined) return true;
+  if (scenario.lab !== undefined || scenario.contract !== undefined) return false;
+  const plans = Array.from({ length: 10 }, (_, i) => makePlan(scenario, String(i + 1), options));
+  return plans.every(({ faults }) => faults.length === 0);
+}
+
+/** Explains a shrunk failure, and saves it as a regression. */
+async function describe(
+  scenario: Scenario,
+  found: Run,
+  folder: string | undefined,
+  options: PropertyOptions,
+): Promise<string> {
+  // A run that hangs or does not repeat is not run again.
+  const isFinal = found.result.check === 'hang' || found.result.check === 'leak';
+  const run = await (isFinal
+    ? withCommand(scenario, found, options)
+    : runScenario(scenario, found.plan, options));
+  const { plan, result } = run;
+  const lines = [failureText(run), ...planLines(plan).map((line) => `   ${plain(line)}`)];
+  if (plan.faults.some(({ id }) => id.startsWith(AIMED))) {
+    lines.push(
+      '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
+    );
+  }
+  const { verdict, signature } = result;
+  if (folder === undefined || signature === undefined) return lines.join('\n');
+  const name = scenario.name.replaceAll(/[^\w.-]/g, '-');
+  const file = join(folder, `${name}-${planHash(plan).slice(0, 6)}.json`);
+  try {
+    writeRegression(file, {
+      format: 1,
+      kind: 'regression',
+      plan,
+      expected: { verdict, signature },
+    });
+    lines.push(`   Saved as ${file}, which this test replays first from now on.`);
+  } catch (error) {
+    // A read-only folder must not hide the failure.
+    if (!(error instanceof FileError)) throw error;
+    lines.push(`   The regression could not be saved: ${error.message}`);
+  }
+  return lines.join('\n');
+}
+
+function rejectVacuous({ name }: Scenario, coverage: Coverage): void {
+  const heading = `vacuous  ${name}  ${counted(coverage.runs, 'run')} passed, but`;
+  if (coverage.isIdle) {
+    throw new PropertyFailed(
+      `${heading} no operation ran in any of them. Check that the scenario draws its clients ` +
+        'and adds them with t.addClient, and that their operations return.',
+    );
+  }
+  const missed = coverage.missedProbes().map((probe) => `"${probe}"`);
+  if (missed.length > 0) throw new PropertyFailed(`${heading} none reached ${missed.join(', ')}`);
+}

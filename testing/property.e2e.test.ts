@@ -1,0 +1,68 @@
+/** Follows docs/testing.md in a project that has installed the built package. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+
+const root = resolve(import.meta.dirname, '..');
+const folder = fs.mkdtempSync(join(tmpdir(), 'faultlab-project-'));
+afterAll(() => fs.rmSync(folder, { recursive: true, force: true }));
+fs.mkdirSync(join(folder, 'node_modules'));
+fs.symlinkSync(root, join(folder, 'node_modules/faultlab'));
+fs.symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
+fs.writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+
+function copyExample(name: string, from: string = '', to: string = ''): void {
+  const text = fs.readFileSync(join(root, 'examples', name), 'utf8');
+  expect(text).toContain(from);
+  fs.writeFileSync(join(folder, name), text.replace(from, to));
+}
+
+function node(...args: string[]): { code: number | null; text: string } {
+  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_HANG_MS: '1000' };
+  const options = { cwd: folder, encoding: 'utf8', env } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, options);
+  return { code: status, text: stdout + stderr };
+}
+
+const faultlab = (line: string): ReturnType<typeof node> =>
+  node(join(root, 'dist/cli/main.js'), ...line.split(' '));
+const vitest = (...args: string[]): ReturnType<typeof node> =>
+  node('node_modules/vitest/vitest.mjs', 'run', ...args);
+
+test('a failure in a test can be replayed, and its regression passes after the fix', () => {
+  copyExample('deposits.ts', 'number > (state.last[client] ?? 0)', 'number !== state.last[client]');
+  copyExample('deposits.scenario.ts');
+  copyExample('deposits.test.ts', '(scenario)', '(scenario, { runs: 2000 })');
+  const failed = vitest('deposits');
+  const [, rerun = ''] = /rerun +npx faultlab (.*?) {2}#/.exec(failed.text) ?? [];
+  const [digest = 'no digest'] = /digest \w+/.exec(failed.text) ?? [];
+
+  expect(failed.code).toBe(1);
+  for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
+    expect(faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
+  }
+  const swept = faultlab('sweep deposits.scenario.ts --faults auto --jobs 1');
+  expect(swept).toEqual({ code: 1, text: expect.stringContaining('the balance is') });
+  copyExample('deposits.ts');
+  const fixed = faultlab('run regressions');
+  expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 nearby plans') });
+});
+
+test.each(['forks', 'threads'])('an endless loop fails only its own test in %s', (pool) => {
+  const source = `
+    import { defineScenario } from 'faultlab';
+    import { overSeeds } from 'faultlab/testing';
+    import { test } from 'vitest';
+    const scenario = defineScenario({ name: 'scan', description: 'loops', setup(t) {
+      t.addClient('c', async (env) => { await env.sleep(1); while (t.plan.seed === '3'); });
+    } });
+    test('loops', () => overSeeds(scenario, { seeds: 5 }), 600_000);
+    test('continues', () => overSeeds(scenario, { seeds: 2 }), 600_000);`;
+  fs.writeFileSync(join(folder, 'loop.test.ts'), source);
+  const { text } = vitest('loop', `--pool=${pool}`);
+
+  expect(text).toMatch(/CRASH {2}scan {2}seed 3[^]*infinite loop[^]*loop\.test\.ts:6/);
+  expect(text).toContain('1 failed | 1 passed');
+});

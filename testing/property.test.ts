@@ -1,0 +1,177 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { AutoFaults } from '../harness/define/auto-faults.ts';
+import { defineScenario, type Scenario } from '../harness/define/scenario.ts';
+import { aimedPlans } from './aimed-plans.ts';
+import { failureText } from './node-failure-text.ts';
+import { readPlan } from './node-kept-plan.ts';
+import { testProperty } from './node-property.ts';
+import { testRegressions } from './node-regressions.ts';
+import { runScenario } from './run-scenario.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'faultlab-property-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+interface Variant {
+  /** The server does not save its items. */
+  readonly forgets?: boolean;
+  /** The server does not recognize a repeated request. */
+  readonly repeats?: boolean;
+  /** The client starts this much later, which moves all messages past a shrunk fault. */
+  readonly startMs?: number;
+  readonly server?: string;
+}
+
+function journal({ forgets, repeats, startMs = 10, server = 'server' }: Variant = {}): Scenario {
+  return defineScenario({
+    name: 'journal',
+    description: 'stores each item once',
+    setup(t) {
+      t.addNode(server, (env) => {
+        const items = env.disk.load<number[]>('items', []);
+        env.serve({
+          add(item: number) {
+            if (repeats === true || !items.includes(item)) items.push(item);
+            if (forgets !== true) env.disk.save('items', JSON.stringify(items));
+            return 'ok';
+          },
+          list: () => items,
+        });
+      });
+      t.addClient('client', async (env) => {
+        await env.sleep(startMs);
+        for (const item of [1, 2]) while ((await env.call(server, 'add', item)) === undefined);
+      });
+    },
+    async run(t) {
+      await t.clientsDone();
+      t.heal();
+      let items: number[] | undefined;
+      while (items === undefined) items = (await t.call(server, 'list', null)) as number[];
+      t.expect('nothing is lost', new Set(items).size === 2, () => 'an item was lost');
+      t.expect('nothing is repeated', items.length === 2, () => 'an item was stored twice');
+    },
+  });
+}
+
+const quickly = { runs: 150, regressions: false, quiet: true } as const;
+const messageOf = (outcome: Promise<unknown>): Promise<string> =>
+  outcome.then(
+    () => 'passed',
+    (error: Error) => error.message,
+  );
+
+describe('testProperty', () => {
+  test('passes correct code, and reports what it covered', async () => {
+    const report = await testProperty(journal(), quickly);
+
+    expect(report).toMatchObject({ runs: 150, seed: '1', messageTypes: ['add', 'list'] });
+    expect(Object.keys(report.faults).toSorted().join(' ')).toBe(
+      'crash crash-point delay duplicate loss partition pause',
+    );
+    expect(await testProperty(journal(), quickly)).toEqual(report);
+  });
+
+  test('reports each distinct failure', async () => {
+    const text = await messageOf(testProperty(journal({ forgets: true, repeats: true }), quickly));
+
+    expect(text).toContain('journal: 2 distinct failures');
+    expect(text).toContain('an item was lost');
+    expect(text).toContain('an item was stored twice');
+  });
+
+  test.each<[AutoFaults | boolean, string]>([
+    [true, 'an item was lost'],
+    [false, 'passed'],
+    [{ crash: false }, 'passed'],
+    [{ crash: ['nobody'] }, 'autoFaults.crash: unknown node "nobody"; use one of: server, client'],
+    [{ maxDown: 0 }, 'autoFaults.maxDown: expected a positive integer, got 0'],
+    [{ reboot: true } as AutoFaults, 'autoFaults.reboot: unknown setting'],
+  ])('with autoFaults %j, a server that does not save: %s', async (autoFaults, text) => {
+    const outcome = testProperty(journal({ forgets: true }), { ...quickly, autoFaults });
+    expect(await messageOf(outcome)).toContain(text);
+  });
+
+  test('fails if no operation ran', async () => {
+    const idle = defineScenario({
+      name: 'idle',
+      description: 'draws no clients',
+      setup: (t) => t.clients.forEach(({ id }) => t.addClient(id, () => {})),
+    });
+    await expect(testProperty(idle, quickly)).rejects.toThrow('no operation ran in any of them');
+  });
+});
+
+describe('a regression', () => {
+  async function saved(): Promise<{ folder: string; file: string }> {
+    const folder = mkdtempSync(join(root, 'regressions-'));
+    const options = { ...quickly, regressions: folder, autoFaults: { pause: false } };
+    await expect(testProperty(journal({ forgets: true }), options)).rejects.toThrow('Saved as');
+    return { folder, file: join(folder, readdirSync(folder)[0]!) };
+  }
+  const replayed = (path: string, variant: Variant, update = false): Promise<string> =>
+    messageOf(testRegressions(path, { scenarios: [journal(variant)], update }));
+
+  test('is replayed before the search, until the bug is fixed', async () => {
+    const { folder, file } = await saved();
+    const options = { ...quickly, runs: 1, regressions: folder };
+
+    await expect(testProperty(journal({ forgets: true }), options)).rejects.toThrow(
+      `The regression ${file} fails.`,
+    );
+    expect(await testProperty(journal(), options)).toMatchObject({
+      regressions: 1,
+      nearbyPlans: 200,
+    });
+  });
+
+  test('still finds its bug after the timing has changed, and can be updated', async () => {
+    const { file } = await saved();
+    const moved = { forgets: true, startMs: 13 };
+    const verdict = async (): Promise<string> =>
+      (await runScenario(journal(moved), readPlan(file))).result.verdict;
+
+    expect(await replayed(file, moved)).toContain('the bug is not fixed: a nearby plan fails');
+    expect(await verdict()).toBe('pass');
+    expect(await replayed(file, moved, true)).toContain('The file now holds that plan');
+    expect(await verdict()).toBe('violation');
+  });
+
+  test('fails with the name of a node or scenario that no longer exists', async () => {
+    const { folder, file } = await saved();
+
+    expect(await replayed(folder, { server: 'store' })).toMatch(/cannot run: .*"server"/);
+    writeFileSync(file, readFileSync(file, 'utf8').replace('"journal"', '"diary"'));
+    expect(await replayed(folder, {})).toContain('cannot run: unknown scenario "diary"');
+  });
+
+  test('cannot be missing', async () => {
+    await expect(testRegressions(join(root, 'none'))).rejects.toThrow('no such file or folder');
+    await expect(testRegressions(mkdtempSync(join(root, 'empty-')))).rejects.toThrow(
+      'contains no regression',
+    );
+  });
+});
+
+test('aimed plans find a bug, and shrink to the failure that they found first', async () => {
+  const scenario = journal({ forgets: true, repeats: true });
+  const plans = await aimedPlans(scenario);
+  const firsts = new Set<string | undefined>();
+  for (let seed = 1; seed <= 12; seed++) {
+    const checks: (string | undefined)[] = [];
+    const property = fc.asyncProperty(plans, async (plan) => {
+      const run = await runScenario(scenario, plan);
+      if (run.result.verdict === 'pass') return;
+      checks.push(run.result.check);
+      throw new Error(failureText(run));
+    });
+    const { counterexample } = await fc.check(property, { seed });
+
+    expect((await runScenario(scenario, counterexample![0])).result.check).toBe(checks[0]);
+    firsts.add(checks[0]);
+  }
+  expect(firsts.size).toBe(2);
+});
