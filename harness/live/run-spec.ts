@@ -48,7 +48,7 @@ export class RunSpecError extends Error {
  */
 export function withCurrentNames<S extends Partial<RunSpec>>(spec: S): S {
   if (!('specimen' in spec)) return spec;
-  const { specimen, ...others } = spec;
+  const { specimen, ...others } = spec as { readonly specimen?: string };
   return { bug: specimen, ...others } as unknown as S;
 }
 
