@@ -1,0 +1,68 @@
+/**
+ * What the user's code did in each event of a replay. The format is plain JSON and the same for
+ * every language.
+ */
+
+/** One of the user's source files, without instrumentation. */
+export interface SourceFile {
+  /** The path that reports print. An editor can open it from the working directory. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/**
+ * What is recorded at a site:
+ * - `function`: a function was entered. The values are its arguments.
+ * - `condition`: the values are the result (`true` or `false`), then a comparison's two operands.
+ * - `assignment`: a field or an element was set. The values are the old one and the new one.
+ * - `variable`: a local variable was set. The value is the new one.
+ * - `call`: a statement that only calls a function. It has no values.
+ * - `return`: the value is the result, if there is one.
+ * - `wait`: the code starts to wait for a promise, channel or condition. It has no values.
+ * - `resume`: the wait on the same line has ended. It has no values.
+ */
+export type SiteKind =
+  'function' | 'condition' | 'assignment' | 'variable' | 'call' | 'return' | 'wait' | 'resume';
+
+/** A place in the user's code at which something is recorded. */
+export interface Site {
+  readonly kind: SiteKind;
+  /** Index into {@link Recording.files}. */
+  readonly file: number;
+  /** Starts at 1. */
+  readonly line: number;
+  /** The innermost named function that contains the site, or `''` at the top level. */
+  readonly within: string;
+  /** The code on one line, such as `args.term < this.currentTerm` or `this.votedFor = id`. */
+  readonly text: string;
+  /** For an assignment, the field that it sets, such as `this.nextIndex[peer]`. */
+  readonly target?: string | undefined;
+}
+
+/**
+ * One execution of a site: its index in {@link Recording.sites}, then the values that its kind
+ * defines. Values are short text, so that 64-bit numbers stay exact.
+ */
+export type Step = readonly [site: number, ...values: string[]];
+
+/** The steps that one node took in one event. */
+export interface RecordedEvent {
+  /** The event's number in the trace. */
+  readonly event: number;
+  /** The node whose code ran. Default: the node of the event in the trace. */
+  readonly node?: string | undefined;
+  readonly steps: readonly Step[];
+  /** The number of further steps, which were dropped from the middle of `steps`. */
+  readonly omitted?: number | undefined;
+}
+
+export interface Recording {
+  readonly files: readonly SourceFile[];
+  readonly sites: readonly Site[];
+  /** In the order in which they ran. Events without steps are left out. */
+  readonly events: readonly RecordedEvent[];
+  /** If set, the steps of this event and all earlier ones were dropped to limit memory. */
+  readonly droppedUntil?: number | undefined;
+}
+
+export const NO_RECORDING: Recording = { files: [], sites: [], events: [] };
