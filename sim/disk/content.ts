@@ -1,7 +1,7 @@
 import { withKind } from '../kernel/failure.ts';
 import { hashString } from '../kernel/digest.ts';
 
-/** The content of a file: either a string or bytes. Stored content is never mutated. */
+/** The content of a file: either a string or bytes. Only {@link withBytesAt} mutates it. */
 export type Content = string | Uint8Array;
 
 /** Returns a copy of `content`. Throws a TypeError if it is not a string or a Uint8Array. */
@@ -40,6 +40,26 @@ export function joined(head: Content, tail: Content): Content {
   return both;
 }
 
+/**
+ * Returns `content` with `data` at `offset`. A gap is filled with zeros.
+ * @param inPlace true to reuse the memory of `content`, which must be a result of this function.
+ *   The cost then does not depend on the size of `content`, except when that memory is doubled.
+ */
+export function withBytesAt(
+  content: Uint8Array,
+  data: Uint8Array,
+  offset: number,
+  inPlace: boolean,
+): Uint8Array {
+  const length = Math.max(content.length, offset + data.length);
+  const fits = inPlace && length <= content.buffer.byteLength;
+  const memory = fits ? content.buffer : new ArrayBuffer(inPlace ? 2 * length : length);
+  const result = new Uint8Array(memory, 0, length);
+  if (!fits) result.set(content);
+  result.set(data, offset);
+  return result;
+}
+
 /** Returns the first `length` bytes or characters. */
 export function cutTo(content: Content, length: number): Content {
   return content.slice(0, length);
@@ -75,6 +95,7 @@ export function isEqual(a: Content, b: Content): boolean {
 export function hashContent(content: Content): number {
   if (typeof content === 'string') return hashString(content);
   let hash = ~content.length;
-  for (const byte of content) hash = Math.imul(hash ^ byte, 0x01000193);
+  // An indexed loop is several times faster than an iterator.
+  for (let i = 0; i < content.length; i++) hash = Math.imul(hash ^ content[i]!, 0x01000193);
   return hash;
 }

@@ -136,6 +136,16 @@ export class DiskStore implements CrashListener {
     if (ops.length > 0) this.flush(ops.filter((op) => this.unsynced.delete(op)));
   }
 
+  /** Durably replaces a file on behalf of a node's operating system. No fault makes this fail. */
+  writeBack(file: string, content: Content, writer: string): void {
+    this.save(new Operation('write', file, content, file, ++this.version, writer));
+  }
+
+  /** Makes all operations durable. */
+  syncAll(): void {
+    this.sync([...this.unsynced]);
+  }
+
   /**
    * Handles a failed fsync of `ops`. As in Linux, the operations are marked clean, so a later fsync
    * does not retry them, although only some of them will survive a crash.
@@ -204,7 +214,8 @@ export class DiskStore implements CrashListener {
   private flush(ops: readonly Operation[]): void {
     if (ops.length === 0) return;
     for (const effect of this.effects) effect.flushes?.(ops);
-    for (const op of ops) apply(this.durableFiles, op);
+    // Faults keep earlier content, in order to return it to a reader.
+    for (const op of ops) apply(this.durableFiles, op, this.effects.length === 0);
   }
 
   /** Rebuilds `files` from the durable content and the operations that are still unsynced. */

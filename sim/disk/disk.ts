@@ -76,12 +76,43 @@ export class Disk {
    * @throws DiskError EIO
    */
   read(file: string): Content | undefined {
+    const content = this.see(file);
+    return content === undefined ? undefined : copyOf(content);
+  }
+
+  /**
+   * Like {@link read}, but returns at most `length` bytes or characters, starting at `offset`.
+   * @throws DiskError EIO
+   */
+  readAt(file: string, offset: number, length: number): Content | undefined {
+    return this.see(file)?.slice(offset, offset + length);
+  }
+
+  /**
+   * Durably replaces the bytes at `offset` of a binary file. Earlier changes to the file also
+   * become durable. The cost does not depend on the size of the file.
+   * @throws TypeError if the file does not exist or holds text
+   * @throws DiskError EIO, ENOSPC
+   */
+  saveAt(file: string, offset: number, bytes: Uint8Array): void {
+    const call = this.owner.enter('disk.save');
+    const existing = this.store.files.get(file)?.content;
+    if (typeof existing !== 'object')
+      throw new TypeError(`disk.saveAt: "${file}" is not a binary file`);
+    const at = sizeOf('disk.saveAt', offset);
+    this.admit('write', 'save', file, at + bytes.length > existing.length);
+    this.change('save', 'patch', file, copyOf(bytes), file, at);
+    this.owner.exit(call);
+  }
+
+  /** Returns the stored content of a file without copying it. */
+  private see(file: string): Content | undefined {
     this.owner.enter('disk.read');
     this.admit('read', 'read', file);
     const seen = this.store.read(file);
     if (seen === undefined) return undefined;
     if (seen.isDamaged) this.note(DAMAGED, hashContent(seen.content), file);
-    return copyOf(seen.content);
+    return seen.content;
   }
 
   /**

@@ -1,19 +1,21 @@
 import { hashString } from '../kernel/digest.ts';
-import { hashContent, joined, type Content } from './content.ts';
+import { hashContent, joined, withBytesAt, type Content } from './content.ts';
 
 /** A file's content, and the version of the operation that last changed it. */
 export interface FileState {
   readonly content: Content;
   readonly version: number;
+  /** The only set of files that refers to the content's memory, and may change it in place. */
+  readonly owner?: Files;
 }
 
 export type Files = Map<string, FileState>;
 
-export type OperationKind = 'write' | 'append' | 'rename' | 'remove';
+export type OperationKind = 'write' | 'append' | 'patch' | 'rename' | 'remove';
 
 /**
- * One change to a disk: a write, append, rename or removal. All four use this one class, because V8
- * is faster when objects have the same fields.
+ * One change to a disk: a write, append, patch, rename or removal. All use this one class, because
+ * V8 is faster when objects have the same fields.
  */
 export class Operation {
   readonly kind: OperationKind;
@@ -56,9 +58,9 @@ export class Operation {
     return new Operation(kind, file, content, file, version, writer, offset);
   }
 
-  /** True for writes and appends, false for directory operations. */
+  /** True for writes, appends and patches, false for directory operations. */
   get isDataWrite(): boolean {
-    return this.kind === 'write' || this.kind === 'append';
+    return this.kind !== 'rename' && this.kind !== 'remove';
   }
 
   /** Returns true if the operation touches one of `names`. Operations on disjoint names commute. */
@@ -79,15 +81,25 @@ export class Operation {
   }
 }
 
-/** Applies an operation to a set of files. */
-export function apply(files: Files, op: Operation): void {
+/**
+ * Applies an operation to a set of files.
+ * @param mayReuse false if other code may still refer to the files' present content
+ */
+export function apply(files: Files, op: Operation, mayReuse: boolean = true): void {
   const { kind, file, content, to, version } = op;
   if (kind === 'write') {
     files.set(file, { content, version });
     return;
   }
-  const there = files.get(file)?.content;
-  if (kind === 'append') {
+  const state = files.get(file);
+  const there = state?.content;
+  if (op.isDataWrite && typeof there === 'object' && typeof content === 'object') {
+    const at = kind === 'patch' ? op.offset : there.length;
+    const changed = withBytesAt(there, content, at, mayReuse && state!.owner === files);
+    files.set(file, { content: changed, version, owner: files });
+    return;
+  }
+  if (kind === 'append' || kind === 'patch') {
     files.set(file, { content: there === undefined ? content : joined(there, content), version });
     return;
   }
