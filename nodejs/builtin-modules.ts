@@ -1,5 +1,7 @@
 /** The table of Node's built-in modules, as simulated code sees them. */
 import { createRequire, isBuiltin } from 'node:module';
+import { streamFunctions } from './disk/file-handle.ts';
+import { watchShared } from './isolation/patches.ts';
 import { asyncHooks } from './modules/async-hooks.ts';
 import { buffer } from './modules/buffer.ts';
 import { crypto } from './modules/crypto.ts';
@@ -12,10 +14,11 @@ import { net } from './modules/net.ts';
 import { os } from './modules/os.ts';
 import { path, url } from './modules/path.ts';
 import { perfHooks } from './modules/perf-hooks.ts';
+import { heapStatistics } from './modules/process-report.ts';
 import { timerPromises, timers } from './modules/timers.ts';
 import { tls } from './modules/tls.ts';
 import { util } from './modules/util.ts';
-import { zlib } from './modules/zlib.ts';
+import { compressionStreams, zlib } from './modules/zlib.ts';
 import { perProcess } from './runtime/current.ts';
 import { simulateModule } from './runtime/unsupported.ts';
 
@@ -30,6 +33,8 @@ const SIMULATED: Readonly<Record<string, object>> = {
   'dns/promises': dnsPromises,
   'fs/promises': fsPromises,
   'path/posix': path,
+  'stream/web': { ...requireFromHost('node:stream/web'), ...compressionStreams },
+  sys: util,
   'timers/promises': timerPromises,
 };
 
@@ -37,7 +42,7 @@ const SIMULATED: Readonly<Record<string, object>> = {
 const PURE: ReadonlySet<string> = new Set([
   ...['assert', 'assert/strict', 'constants', 'events', 'path/win32', 'punycode', 'querystring'],
   ...['readline', 'readline/promises', 'string_decoder', 'util/types'],
-  ...['stream', 'stream/consumers', 'stream/promises', 'stream/web'],
+  ...['stream', 'stream/consumers', 'stream/promises'],
 ]);
 
 /** Libraries read these exports to find out where they run, even if they never use the module. */
@@ -45,7 +50,10 @@ const PARTIAL: Readonly<Record<string, { simulated?: object; pure?: readonly str
   worker_threads: { simulated: { isMainThread: true, threadId: 0, parentPort: null } },
   cluster: { simulated: { isPrimary: true, isMaster: true, isWorker: false, workers: {} } },
   tty: { simulated: { isatty: () => false } },
-  v8: { pure: ['serialize', 'deserialize', 'Serializer', 'Deserializer'] },
+  v8: {
+    simulated: heapStatistics,
+    pure: ['serialize', 'deserialize', 'Serializer', 'Deserializer'],
+  },
 };
 
 const unsupportedModules = new Map<string, object>();
@@ -74,15 +82,32 @@ const copies = perProcess(() => new Map<string, object>());
 export function builtinModule(specifier: string): object | undefined {
   if (!isBuiltin(specifier) && !specifier.startsWith('node:')) return undefined;
   const name = specifier.replace(/^node:/, '');
-  if (PURE.has(name)) return requireFromHost(`node:${name}`);
-  const simulated = SIMULATED[name];
-  const table = simulated === undefined ? unsupportedModules : copies();
-  if (!table.has(name)) table.set(name, simulated ? copyOf(simulated) : unsupportedModule(name));
+  const table = copies();
+  if (!table.has(name)) table.set(name, moduleFor(name));
   return table.get(name);
 }
 
+function moduleFor(name: string): object {
+  const module = PURE.has(name) ? requireFromHost(`node:${name}`) : SIMULATED[name];
+  if (module === undefined) {
+    if (!unsupportedModules.has(name)) unsupportedModules.set(name, unsupportedModule(name));
+    return copyOf(unsupportedModules.get(name)!);
+  }
+  watchShared(name, module, 1);
+  if (PURE.has(name)) return module;
+  const copy = copyOf(module);
+  if (name === 'fs') streamFunctions().fs = copy;
+  // `fs.promises` is the same object as the module `fs/promises`, and so on.
+  if (`${name}/promises` in SIMULATED)
+    Object.assign(copy, { promises: builtinModule(`${name}/promises`) });
+  return copy;
+}
+
 function copyOf(module: object): object {
-  return Object.defineProperties({}, Object.getOwnPropertyDescriptors(module));
+  return Object.create(
+    Object.getPrototypeOf(module) as object,
+    Object.getOwnPropertyDescriptors(module),
+  ) as object;
 }
 
 // Load the host's modules now. During a run, they would capture the guards instead of the globals.

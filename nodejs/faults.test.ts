@@ -1,12 +1,8 @@
 /** Tests what programs observe under faults, which real Node.js on loopback cannot show. */
 import { existsSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Decisions } from '../harness/define/plan.ts';
-import { defineScenario } from '../harness/index.ts';
-import { Trace, type FaultAction } from '../sim/index.ts';
-import { runScenario } from '../testing/index.ts';
-import { nodeProgram, type NodeProgramOptions } from './index.ts';
-import { writeSources } from './testing/run-sources.ts';
+import type { FaultAction } from '../sim/index.ts';
+import { simulatorOf, writeSources } from './testing/run-sources.ts';
 
 /** One program with many parts, because bundling takes longer than a run. */
 const MAIN = `
@@ -97,37 +93,7 @@ const file = writeSources({
     exports.plugin = (name) => require(require('path').join(__dirname, name));`,
 });
 
-/** Runs the named parts of the program on the nodes `server` and `client` for 20 s. */
-async function simulate(
-  parts: readonly string[],
-  world: Partial<Decisions> = {},
-  {
-    seed = 1,
-    entry = 'main.cjs',
-    ...options
-  }: NodeProgramOptions & { seed?: number; entry?: string } = {},
-) {
-  const lines: string[] = [];
-  const trace = new Trace();
-  const scenario = defineScenario({
-    name: 'programs',
-    description: 'runs one or two programs',
-    world: { profile: 'steady', ...world },
-    setup(t) {
-      for (const [i, part] of parts.entries()) {
-        const settings = {
-          args: part.split(' '),
-          onOutput: (line: string) => void lines.push(line),
-          ...options,
-        };
-        t.addNode(i === 0 ? 'server' : 'client', nodeProgram(file(entry), settings));
-      }
-    },
-    run: (t) => t.sleep(20_000),
-  });
-  const { result } = await runScenario(scenario, seed, { trace });
-  return { lines, result, labels: new Set([...trace].map(({ label }) => label)) };
-}
+const simulate = simulatorOf(file);
 
 const crash = (atMs: number, untilMs: number): FaultAction => ({
   id: 'crash',

@@ -1,17 +1,23 @@
 /** The global object of a simulated process. */
+import { createHash } from 'node:crypto';
+import { inspect } from 'node:util';
+import { watchShared } from './isolation/patches.ts';
+import { ABSENT_GLOBALS, LANGUAGE_BUILTINS, REFUSED_GLOBALS } from './load/global-names.ts';
 import { withPromise } from './runtime/callbacks.ts';
 import { buffer } from './modules/buffer.ts';
 import { random, webcrypto } from './modules/crypto.ts';
-import { date, intl, localMethods } from './modules/date.ts';
+import { date, intl, localMethods, temporal, temporalNow } from './modules/date.ts';
 import { fetch } from './modules/fetch.ts';
-import { performance } from './modules/perf-hooks.ts';
+import { performance, PerformanceObserver } from './modules/perf-hooks.ts';
 import { nextTick, processObject } from './modules/process.ts';
 import { createConsole } from './modules/stdio.ts';
 import { timeoutSignal, timers } from './modules/timers.ts';
+import { compressionStreams } from './modules/zlib.ts';
 import { currentProcess, perProcess } from './runtime/current.ts';
 import { requireFunction } from './runtime/errors.ts';
+import { addHostHook } from './runtime/host-hooks.ts';
 import { addStandIns } from './runtime/stand-ins.ts';
-import { unsupported } from './runtime/unsupported.ts';
+import { rejectUse, unsupported } from './runtime/unsupported.ts';
 
 export type Globals = Record<string, unknown>;
 
@@ -50,12 +56,27 @@ const wasm = Reflect.get(globalThis, 'WebAssembly') as Record<
   new (...args: unknown[]) => object
 >;
 
+/** Compiled modules have no state, so all runs share them. The key is a hash of the bytes. */
+const wasmModules = new Map<string, object>();
+const MAX_WASM_MODULES = 32;
+
+function compileWasm(source: unknown): object {
+  const bytes = source instanceof ArrayBuffer ? new Uint8Array(source) : source;
+  if (!(bytes instanceof Uint8Array)) return new wasm.Module(source);
+  const key = createHash('sha256').update(bytes).digest('hex');
+  if (wasmModules.size === MAX_WASM_MODULES) wasmModules.clear();
+  if (!wasmModules.has(key)) wasmModules.set(key, new wasm.Module(bytes));
+  return wasmModules.get(key)!;
+}
+
 /** The host compiles WebAssembly in other threads, which would finish at an unpredictable time. */
 const webAssembly: object = Object.assign(Object.create(wasm) as object, {
-  compile: withPromise((bytes: unknown) => new wasm.Module(bytes)),
+  compile: withPromise(compileWasm),
+  compileStreaming: unsupported('WebAssembly.compileStreaming'),
+  instantiateStreaming: unsupported('WebAssembly.instantiateStreaming'),
   instantiate: withPromise((source: unknown, imports: unknown) => {
     if (source instanceof wasm.Module) return new wasm.Instance(source, imports);
-    const module = new wasm.Module(source);
+    const module = compileWasm(source);
     return { module, instance: new wasm.Instance(module, imports) };
   }),
 });
@@ -65,7 +86,9 @@ const weakReferences = { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry 
 const simulated: Globals = {
   ...timers,
   ...weakReferences,
+  ...compressionStreams,
   Buffer: buffer.Buffer,
+  File: buffer.File,
   Date: date,
   Intl: intl,
   WebAssembly: webAssembly,
@@ -73,19 +96,24 @@ const simulated: Globals = {
   fetch,
   performance,
   queueMicrotask,
-  MessageChannel: unsupported('MessageChannel'),
-  BroadcastChannel: unsupported('BroadcastChannel'),
-  PerformanceObserver: unsupported('PerformanceObserver'),
-  // Only some versions of Node.js have these globals, so libraries check for them.
-  ...{ WebSocket: undefined, EventSource: undefined, navigator: undefined },
-  ...{ localStorage: undefined, sessionStorage: undefined },
+  PerformanceObserver,
+  ...Object.fromEntries(REFUSED_GLOBALS.map((name) => [name, unsupported(name)])),
+  ...Object.fromEntries(ABSENT_GLOBALS.map((name) => [name, undefined])),
 };
 
 addStandIns(process, { nextTick });
 addStandIns(Math, { random });
 addStandIns(AbortSignal, { timeout: timeoutSignal });
+if (temporal !== undefined) addStandIns(temporal.Now, temporalNow);
 addStandIns(globalThis, weakReferences);
 for (const [prototype, methods] of localMethods) addStandIns(prototype, methods);
+
+addHostHook(URL, 'createObjectURL', unsupported('URL.createObjectURL'));
+// No other thread can end the wait, and code takes no virtual time.
+addHostHook(Atomics, 'wait', (array: Int32Array, index: number, value: number, ms = Infinity) => {
+  if (array[index] !== value) return 'not-equal';
+  return ms === Infinity ? rejectUse('Atomics.wait without a timeout') : 'timed-out';
+});
 
 /** Defines a property that is computed on each read, until the code assigns its own value. */
 function defineLazy(object: object, name: string, get: () => unknown): void {
@@ -102,7 +130,22 @@ const ownConsole = perProcess(createConsole);
 defineLazy(base, 'process', () => processObject());
 defineLazy(base, 'console', () => ownConsole());
 for (const name of Object.getOwnPropertyNames(globalThis)) {
-  if (!Object.hasOwn(base, name)) defineLazy(base, name, () => Reflect.get(globalThis, name));
+  if (!Object.hasOwn(base, name)) defineLazy(base, name, () => hostGlobal(name));
+}
+
+function hostGlobal(name: string): unknown {
+  const value: unknown = Reflect.get(globalThis, name);
+  // Node's classes are loaded on first use, so only those that some program uses are watched.
+  if (/^[A-Z]/.test(name)) watchShared(name, value, 0);
+  return value;
+}
+
+for (const name of LANGUAGE_BUILTINS) watchShared(name, Reflect.get(globalThis, name), 0);
+for (const name of ['Buffer', 'Date', 'Intl', 'WebAssembly', 'crypto', 'performance']) {
+  watchShared(name, simulated[name], 0);
+}
+for (const name of ['defaultOptions', 'styles', 'colors'] as const) {
+  watchShared(`util.inspect.${name}`, inspect[name], 0);
 }
 
 /** Returns the global object of the current process. */

@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { msToUs, type Env } from '../sim/index.ts';
+import { describeThrown, msToUs, type Env } from '../sim/index.ts';
 import { APP_FOLDER } from './disk/file-system.ts';
 import { installFiles, type Installation } from './disk/install.ts';
 import { processGlobals } from './globals.ts';
@@ -11,7 +11,8 @@ import { compiledFile, type CompiledBundle } from './load/compiled-bundle.ts';
 import { formatStack } from './load/stack-traces.ts';
 import { outputs, stdin } from './modules/stdio.ts';
 import { tcpStack } from './network/tcp.ts';
-import { runningNode, type RunningNode } from './running-node.ts';
+import { exposeToFaults, terminationOf } from './operating-system.ts';
+import { asScenario, runningNode, type RunningNode } from './running-node.ts';
 import { callerFile } from './runtime/call-sites.ts';
 import { currentProcess, retireProcess, startProcess } from './runtime/current.ts';
 import { runMicrotasks } from './runtime/microtasks.ts';
@@ -34,6 +35,11 @@ export interface NodeProgramOptions extends Installation {
    * it stays down until a fault or the scenario restarts its node.
    */
   readonly restartMs?: number | undefined;
+  /**
+   * True to fail the run if the program ends with an uncaught exception or an unhandled rejection.
+   * By default its node crashes, and the report has a warning with the stack.
+   */
+  readonly failOnUncaught?: boolean | undefined;
   /** Called with each line that the program prints. The line also goes to the trace. */
   readonly onOutput?: ((line: string, stream: 'stdout' | 'stderr', env: Env) => void) | undefined;
   /**
@@ -160,13 +166,14 @@ function launch(
     formatStack,
     onOutput(line, stream) {
       env.log(stream === 'stdout' ? line : `stderr: ${line}`);
-      options.onOutput?.(line, stream, env);
+      owner.run.printed(`${env.id} ${stream} ${line}`);
+      asScenario(() => options.onOutput?.(line, stream, env));
     },
     onExit(exit) {
       if (exit.error instanceof NotSimulatedError) {
         return owner.run.refuse(`node ${env.id}: ${exit.error.message}`);
       }
-      if (isLoading && exit.cause === 'uncaught exception') {
+      if ((isLoading || options.failOnUncaught === true) && exit.cause === 'uncaught exception') {
         return owner.world.kernel.thrown(owner.life, exit.error);
       }
       finish(owner, exit, options, () => resolveExit(exit));
@@ -174,6 +181,7 @@ function launch(
   };
   const owner = startProcess(settings);
   const { loop } = owner;
+  exposeToFaults(owner);
   loop.run(() => {
     // The stack rejects connections to ports on which the program does not listen.
     tcpStack(owner);
@@ -181,7 +189,11 @@ function launch(
     options.input?.((text) => loop.operation(() => stdin(owner).push(text)), env);
     const evaluate = (): void => {
       const { done } = code.evaluate();
-      done?.catch((error: unknown) => owner.onUncaught(error));
+      owner.isAwaitingMain = done !== undefined;
+      done?.then(
+        () => (owner.isAwaitingMain = false),
+        (error: unknown) => owner.onUncaught(error),
+      );
     };
     // Node.js evaluates an ES module in a microtask, so its promises run before its ticks.
     if (!code.bundle.isModule) return evaluate();
@@ -204,6 +216,8 @@ function finish(
   if (cause === 'uncaught exception') {
     for (const line of inspect(error).split('\n')) settings?.onOutput(line, 'stderr');
     run.count('uncaught exceptions');
+    const { stack, message } = describeThrown(error);
+    run.warn(`uncaught exception on ${life.id}: ${stack ?? message}`);
   }
   owner.nodeEnv.log(`exited with code ${code}`);
   if (cause === 'finished') retireProcess();
@@ -211,6 +225,8 @@ function finish(
   // Let the code that awaits the program continue while its node is still up.
   runMicrotasks(() => cause !== 'finished');
   if (cause === 'finished' || !life.alive) return;
+  const stop = terminationOf(owner);
+  if (stop !== undefined) return stop();
   if (restartMs !== undefined) {
     const machine = world.machine(life.id);
     const at = world.kernel.now + msToUs(restartMs, 'restartMs');

@@ -11,6 +11,20 @@ export interface NodeRun {
   refuse(message: string): void;
   /** Increments an activity counter of the run. */
   count(name: string): void;
+  /** Adds a warning to the run's result. A stack trace may follow the first line. */
+  warn(text: string): void;
+  /** Records a line that a program has printed, so that `verify` can compare the output of runs. */
+  printed(line: string): void;
+  /** The version of Faultlab that wrote the run's plan. */
+  readonly plan: { readonly faultlab: string };
+}
+
+/**
+ * Returns true for a plan from before version 0.5.0. Such a plan keeps the message types and the
+ * order of file operations with which it was stored, because its verdict depends on them.
+ */
+export function isOldPlan({ plan }: NodeRun): boolean {
+  return /^0\.[1-4]\./.test(plan.faultlab);
 }
 
 /** One incarnation of a node. */
@@ -21,6 +35,7 @@ export interface RunningNode {
 
 const nodes = new WeakMap<object, RunningNode>();
 let activeRun: NodeRun | undefined;
+let isInScenario = false;
 const cleanups: (() => void)[] = [];
 
 /** Wraps a node's program so that {@link runningNode} can find each of its incarnations. */
@@ -39,6 +54,22 @@ export function runningNode(): RunningNode | undefined {
   return owner === undefined ? undefined : nodes.get(owner);
 }
 
+/** Calls a scenario's callback in a node's event, so that its `console` is not the program's. */
+export function asScenario(callback: () => void): void {
+  const before = isInScenario;
+  isInScenario = true;
+  try {
+    callback();
+  } finally {
+    isInScenario = before;
+  }
+}
+
+/** Returns true during a call of {@link asScenario}. */
+export function isScenarioCallback(): boolean {
+  return isInScenario;
+}
+
 /** Registers a function that frees a host resource when the current run has ended. */
 export function atRunEnd(cleanup: () => void): void {
   cleanups.push(cleanup);
@@ -48,5 +79,5 @@ export function atRunEnd(cleanup: () => void): void {
 export function releaseRun(run: object | undefined): void {
   if (run !== activeRun) return;
   activeRun = undefined;
-  for (const cleanup of cleanups.splice(0)) cleanup();
+  for (const cleanup of cleanups.splice(0).toReversed()) cleanup();
 }

@@ -115,3 +115,6 @@ export type { TraceColumns } from './trace/columns.ts';
 export { traceLevels, type TraceLevel } from './trace/level.ts';
 export { recordKinds, topicOf, topics, type Topic } from './trace/topic.ts';
 export { exponential } from './random/bits.ts';
+export { isGuardProxy } from './guard/global-proxy.ts';
+export { withBytesAt } from './disk/content.ts';
+export { operatingSystems } from './machine/operating-system.ts';

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
-import { identityOf, isAsExpected } from '../../harness/judge/result.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { ExitCode, exitCodeOfVerdict } from '../../report/exit-code.ts';
 import { traceLine } from '../../report/text/trace.ts';
@@ -98,6 +98,11 @@ function runAlone(
   });
 }
 
+/** Returns a string of everything that must repeat, including the output of Node.js programs. */
+function outcomeOf(result: RunResult): string {
+  return `${identityOf(result)} ${result.outputDigest}`;
+}
+
 function printTrials(
   scenario: string,
   seed: string,
@@ -106,8 +111,8 @@ function printTrials(
 ): number {
   const [first] = trials;
   if (first === undefined) return ExitCode.interrupted;
-  const wanted = identityOf(first.report.result);
-  const mismatch = trials.find(({ report }) => identityOf(report.result) !== wanted);
+  const wanted = outcomeOf(first.report.result);
+  const mismatch = trials.find(({ report }) => outcomeOf(report.result) !== wanted);
   const { result } = first.report;
   // A run that killed its worker was not repeated, so there is nothing to compare. Report that
   // run's verdict.
@@ -122,7 +127,7 @@ function printTrials(
   } else {
     print(`${verdictText(verdict)}  ${scenario}  seed ${seed}`);
     for (const { way, report } of trials) {
-      const mark = identityOf(report.result) === wanted ? '' : '   <- differs';
+      const mark = outcomeOf(report.result) === wanted ? '' : '   <- differs';
       print(`  ${report.result.digest || '-'.padEnd(16)}  ${report.result.verdict}  ${way}${mark}`);
     }
     if (differs.length > 0) {

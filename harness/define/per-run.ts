@@ -1,4 +1,3 @@
-import { releaseRun } from '../../nodejs/running-node.ts';
 import type { Env } from '../../sim/index.ts';
 
 /** The run that each node belongs to, as an opaque key. */
@@ -30,7 +29,6 @@ export function runEndOf(env: Env): (() => void)[] {
  * afterwards.
  */
 export function endRun(run: object): void {
-  releaseRun(run);
   for (const callback of runEnds.get(run)?.splice(0) ?? []) callback();
 }
 

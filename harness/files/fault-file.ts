@@ -52,6 +52,8 @@ const fields = {
     nth: z.int().min(1).optional(),
     downMs: ms,
   },
+  terminate: { node: target, graceMs: ms },
+  reset: { node: target, peer: nodeId.optional() },
   pause: { node: target },
   slow: { node: target, stepMs: range },
   'late-wakes': { lateMs: range },

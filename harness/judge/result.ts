@@ -34,6 +34,10 @@ export interface RunResult {
   /** Background on the failure, such as the strongest consistency level that still holds. */
   readonly note?: string | undefined;
   readonly digest: string;
+  /** A hash of the lines that Node.js programs printed, which `digest` does not cover. */
+  readonly outputDigest?: string | undefined;
+  /** Problems that did not decide the verdict, such as uncaught exceptions with their stacks. */
+  readonly warnings?: readonly string[] | undefined;
   readonly events: number;
   /** Virtual time at the end, in ms. */
   readonly simMs: number;

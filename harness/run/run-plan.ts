@@ -12,6 +12,7 @@ import {
   type RunMetrics,
   type TraceSink,
 } from '../../sim/index.ts';
+import { releaseRun } from '../../nodejs/running-node.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { CheckedHistory, Probe } from '../judge/check.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
@@ -238,7 +239,12 @@ async function execute(
     world.kernel.fail('crash', 'the scenario throws', error);
     return tester;
   }
-  await world.run({ untilMs: tester.maxSimMs, maxEvents: tester.maxEvents, yieldEvery });
+  try {
+    await world.run({ untilMs: tester.maxSimMs, maxEvents: tester.maxEvents, yieldEvery });
+  } finally {
+    // Undo what Node.js code has changed in shared objects, before the checks or another run start.
+    releaseRun(tester);
+  }
   return tester;
 }
 
@@ -280,6 +286,10 @@ function resultOf(
     ...(isFaultless &&
       (scenario.lab === undefined || scenario.isChaos === true) && { isFaultless }),
     ...(tester.table.length === 0 ? {} : { table: tester.table }),
+    ...(tester.warnings.size > 0 && { warnings: [...tester.warnings] }),
+    ...(tester.outputHash !== undefined && {
+      outputDigest: (tester.outputHash >>> 0).toString(16),
+    }),
     probes: hitProbes(scenario, tester),
     awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),
     repro: '',

@@ -6,6 +6,7 @@ import {
   type Machine,
   type NodeOptions,
   type Problem,
+  hashString,
   type Program,
   type World,
 } from '../../sim/index.ts';
@@ -25,6 +26,9 @@ import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
+
+/** The maximum number of warnings in a result, so that a crash loop does not fill the report. */
+const MAX_WARNINGS = 3;
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -47,6 +51,9 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly world: World;
   readonly history: History;
   readonly activity: Map<string, number> = new Map();
+  readonly warnings: Set<string> = new Set();
+  /** A hash of the lines that Node.js programs have printed. Undefined if there were none. */
+  outputHash: number | undefined = undefined;
   readonly table: TableRow[] = [];
   /** The value that the scenario's `setup` returned. */
   cluster: unknown = undefined;
@@ -313,6 +320,14 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 
   count(name: string, by: number = 1): void {
     this.activity.set(name, (this.activity.get(name) ?? 0) + by);
+  }
+
+  warn(text: string): void {
+    if (this.warnings.size < MAX_WARNINGS) this.warnings.add(text);
+  }
+
+  printed(line: string): void {
+    this.outputHash = hashString(`${this.outputHash} ${line}`);
   }
 
   row(cells: TableRow): void {

@@ -1,23 +1,12 @@
-import { constants } from 'node:fs';
+import { withBytesAt } from '../../sim/index.ts';
 import { perProcess } from '../runtime/current.ts';
-import { codedError } from '../runtime/errors.ts';
-import { fileSystem, FileSystemError, withBytesAt, type FileSystem } from './file-system.ts';
+import { OPEN_FLAGS } from './arguments.ts';
+import { fileSystem, FileSystemError, type FileSystem } from './file-system.ts';
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_APPEND, O_EXCL, O_SYNC, O_DSYNC } =
-  constants;
+const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_APPEND, O_EXCL, O_DSYNC, O_DIRECTORY } = OPEN_FLAGS;
 
-/** Converts flags such as `wx+` to their numeric form. */
-function parseFlags(flags: string | number): number {
-  if (typeof flags === 'number') return flags;
-  const mode = flags.replaceAll(/[xs+]/g, '');
-  const base = { r: O_RDONLY, w: O_CREAT | O_TRUNC, a: O_CREAT | O_APPEND }[mode];
-  if (base === undefined) {
-    const message = `The argument 'flags' is invalid. Received '${flags}'`;
-    throw codedError('ERR_INVALID_ARG_VALUE', message, TypeError);
-  }
-  const access = flags.includes('+') ? O_RDWR : mode === 'r' ? O_RDONLY : O_WRONLY;
-  return base | access | (flags.includes('x') ? O_EXCL : 0) | (flags.includes('s') ? O_SYNC : 0);
-}
+/** Files are held in memory, without holes. */
+const MAX_FILE_BYTES = 2 ** 30;
 
 /** An open file or directory. It follows a rename, and keeps its content after a removal. */
 export class OpenFile {
@@ -28,16 +17,17 @@ export class OpenFile {
   private readonly flags: number;
   private position = 0;
 
-  constructor(path: string, given: string | number) {
+  constructor(path: string, flags: number, mode?: number) {
     const { files } = this;
-    const flags = parseFlags(given);
     this.path = path;
     this.flags = flags;
     const kind = flags & O_CREAT ? files.kindOf(path) : files.require(path);
     if (kind === undefined) files.requireParent(path);
     else if (flags & O_CREAT && flags & O_EXCL) throw new FileSystemError('EEXIST');
     else if (kind === 'directory' && this.isWritable) throw new FileSystemError('EISDIR');
+    else if (kind === 'file' && flags & O_DIRECTORY) throw new FileSystemError('ENOTDIR');
     if (kind === undefined || flags & O_TRUNC) files.create(path);
+    if (kind === undefined) files.attributesOf(path).mode = mode;
   }
 
   get size(): number {
@@ -53,7 +43,8 @@ export class OpenFile {
     if (this.flags & O_WRONLY) throw new FileSystemError('EBADF');
     if (this.files.kindOf(this.path) === 'directory') throw new FileSystemError('EISDIR');
     const from = position ?? this.position;
-    const bytes = this.content().subarray(from, from + length);
+    const bytes =
+      this.orphaned?.subarray(from, from + length) ?? this.files.read(this.path, from, length);
     if (position === undefined) this.position += bytes.length;
     return bytes;
   }
@@ -62,14 +53,16 @@ export class OpenFile {
     if (!this.isWritable) throw new FileSystemError('EBADF');
     if (data.length === 0) return;
     const at = this.flags & O_APPEND ? this.size : (position ?? this.position);
+    if (at + data.length > MAX_FILE_BYTES) throw new FileSystemError('EFBIG');
     if (this.orphaned === undefined) this.files.write(this.path, data, at);
-    else this.orphaned = withBytesAt(this.orphaned, data, at);
+    else this.orphaned = Buffer.from(withBytesAt(this.orphaned, data, at, false).buffer);
     if (position === undefined) this.position = at + data.length;
-    if (this.flags & (O_SYNC | O_DSYNC) && !this.orphaned) this.files.syncNow(this.path);
+    if (this.flags & O_DSYNC && !this.orphaned) this.files.syncNow(this.path);
   }
 
   truncate(length: number): void {
     if (!this.isWritable) throw new FileSystemError('EINVAL');
+    if (length > MAX_FILE_BYTES) throw new FileSystemError('EFBIG');
     const content = Buffer.concat([this.content()], length);
     if (this.orphaned !== undefined) this.orphaned = content;
     else if (length === 0) this.files.create(this.path);

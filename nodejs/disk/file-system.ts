@@ -1,6 +1,7 @@
 import * as hostFs from 'node:fs';
 import { join, posix } from 'node:path';
-import { DiskError, type Disk } from '../../sim/index.ts';
+import { DiskError, withBytesAt, type Disk } from '../../sim/index.ts';
+import { isOldPlan } from '../running-node.ts';
 import { perProcess } from '../runtime/current.ts';
 import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
@@ -9,6 +10,28 @@ import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 export const APP_FOLDER = '/app';
 
 export type Kind = 'file' | 'directory';
+
+/** The attributes of a file or directory. Times are in ms, on the writer's clock. */
+export interface Attributes {
+  modifiedMs: number;
+  accessedMs: number;
+  readonly createdMs: number;
+  /** The permission bits, which have no effect. Undefined for the default. */
+  mode?: number | undefined;
+}
+
+/** The attributes on each disk, by path. They survive crashes, and are shared with the disk. */
+const attributesByDisk = new WeakMap<object, Map<string, Attributes>>();
+
+/** A file that was changed in place, and has not been synced since. */
+interface Overwritten {
+  content: Uint8Array;
+  /** The offset and the length of each write. Undefined if the whole file must be written. */
+  readonly ranges: [number, number][] | undefined;
+}
+
+/** The pseudo-file that discards writes and is always empty. */
+export const NULL_DEVICE = '/dev/null';
 
 /** Thrown inside the file system. `fs` adds the name of the system call and the user's path. */
 export class FileSystemError extends Error {
@@ -38,15 +61,17 @@ export function systemCall<T>(syscall: string, paths: readonly string[], work: (
  */
 export class FileSystem {
   cwd: string;
+  umask = 0o22;
+  private readonly deprecations = new Set<string>();
   /**
    * The content of files that were overwritten in place and not synced since. The disk cannot write
-   * at an offset, and rewriting a whole file could lose bytes that were synced earlier. So these
-   * changes stay in memory until an fsync, and a crash loses them all.
+   * at an offset without syncing, so these changes stay in memory until an fsync, and a crash
+   * loses them all.
    */
-  private readonly overwritten = new Map<string, Buffer>();
+  private readonly overwritten = new Map<string, Overwritten>();
   /** The names that were created, renamed or removed since their directory was last synced. */
   private readonly changedNames = new Set<string>();
-  private readonly modifiedMs = new Map<string, number>();
+  private readonly attributes: Map<string, Attributes>;
   private readonly owner: SimulatedProcess;
   /** The directories that exist without having been created. */
   private readonly givenDirectories: string[];
@@ -55,6 +80,8 @@ export class FileSystem {
     this.owner = owner;
     this.cwd = owner.launch?.cwd ?? APP_FOLDER;
     this.givenDirectories = [`${this.cwd}/`, '/tmp/', '/home/node/', '/var/lib/'];
+    this.attributes = attributesByDisk.get(this.store) ?? new Map<string, Attributes>();
+    attributesByDisk.set(this.store, this.attributes);
   }
 
   private get disk(): Disk {
@@ -65,9 +92,16 @@ export class FileSystem {
     return this.owner.world.disk(this.owner.life.id);
   }
 
+  /** Emits a deprecation warning, unless this process has done so before. */
+  warnDeprecated(code: string, message: string): void {
+    if (this.deprecations.has(code)) return;
+    this.deprecations.add(code);
+    process.emitWarning(Object.assign(new Error(message), { name: 'DeprecationWarning', code }));
+  }
+
   kindOf(path: string): Kind | undefined {
     const { files } = this.store;
-    if (files.has(path)) return 'file';
+    if (files.has(path) || path === NULL_DEVICE) return 'file';
     const prefix = asPrefix(path);
     if (files.has(prefix) || this.givenDirectories.some((given) => given.startsWith(prefix))) {
       return 'directory';
@@ -97,55 +131,98 @@ export class FileSystem {
   }
 
   sizeOf(path: string): number {
-    const content = this.overwritten.get(path) ?? this.store.files.get(path)?.content;
+    const content = (this.overwritten.get(path) ?? this.store.files.get(path))?.content;
     if (content === undefined) return this.installed(path)?.stats.size ?? 0;
     return Buffer.byteLength(content);
   }
 
-  /** Returns the time of the last change on the node's clock, or 0 if it preceded this process. */
-  modifiedAt(path: string): number {
-    return this.modifiedMs.get(path) ?? 0;
+  /** Returns the attributes of an entry, which the caller may change. */
+  attributesOf(path: string): Attributes {
+    if (!this.attributes.has(path))
+      this.attributes.set(path, { modifiedMs: 0, accessedMs: 0, createdMs: 0 });
+    return this.attributes.get(path)!;
   }
 
-  setModified(path: string, ms: number = this.owner.nowMs): void {
-    this.modifiedMs.set(path, ms);
+  private setModified(path: string): void {
+    this.attributesOf(path).modifiedMs = this.owner.nowMs;
   }
 
-  read(path: string): Buffer {
-    const content = this.overwritten.get(path) ?? this.disk.read(path);
-    if (content !== undefined) return Buffer.from(content);
-    return hostFs.readFileSync(this.installed(path)!.real);
+  /** Resets the attributes of an entry that was created or removed, and updates its directory's. */
+  private entryChanged(path: string): void {
+    const { nowMs } = this.owner;
+    this.attributes.set(path, { modifiedMs: nowMs, accessedMs: nowMs, createdMs: nowMs });
+    this.setModified(posix.dirname(path));
+  }
+
+  /** Returns a copy of the given part of a file. */
+  read(path: string, offset: number = 0, length: number = Infinity): Buffer {
+    if (path === NULL_DEVICE) return Buffer.alloc(0);
+    const part =
+      this.overwritten.get(path)?.content.slice(offset, offset + length) ??
+      this.disk.readAt(path, offset, length);
+    if (typeof part === 'string')
+      return Buffer.from(this.disk.read(path)!).subarray(offset, offset + length);
+    if (part !== undefined) return Buffer.from(part.buffer, part.byteOffset, part.length);
+    return hostFs.readFileSync(this.installed(path)!.real).subarray(offset, offset + length);
   }
 
   /** Creates an empty file, or truncates an existing one to zero bytes. */
   create(path: string): void {
+    if (path === NULL_DEVICE) return;
+    const isNew = !this.store.files.has(path);
     this.disk.write(path, new Uint8Array(0));
     this.overwritten.delete(path);
     this.changedNames.add(path);
-    this.setModified(path);
+    if (isNew) this.entryChanged(path);
+    else this.setModified(path);
+  }
+
+  /** Creates a file with its content, durably. */
+  install(path: string, content: Uint8Array): void {
+    this.disk.save(path, content);
+    this.entryChanged(path);
   }
 
   write(path: string, data: Buffer, position: number): void {
+    if (path === NULL_DEVICE) return;
     const stored = this.store.files.get(path)?.content;
     if (stored === undefined) throw new FileSystemError('EROFS');
-    const isAppend = stored.length === position && typeof stored !== 'string';
-    if (isAppend && !this.overwritten.has(path)) {
+    const changed = this.overwritten.get(path);
+    if (changed !== undefined) {
+      changed.content = withBytesAt(changed.content, data, position, true);
+      changed.ranges?.push([position, data.length]);
+    } else if (typeof stored !== 'string' && stored.length === position)
       this.disk.append(path, data);
-      this.setModified(path);
-    } else this.overwrite(path, withBytesAt(this.read(path), data, position));
+    else if (typeof stored === 'string' || isOldPlan(this.owner.run)) {
+      this.overwrite(path, withBytesAt(this.read(path), data, position, false));
+    } else if (this.store.profile.unsynced === 'durable') this.disk.saveAt(path, position, data);
+    else {
+      const content = withBytesAt(this.read(path), data, position, false);
+      this.overwritten.set(path, { content, ranges: [[position, data.length]] });
+    }
+    this.setModified(path);
   }
 
-  /** Replaces the content of a file in place. */
-  overwrite(path: string, content: Buffer): void {
+  /** Replaces the whole content of a file in place. */
+  overwrite(path: string, content: Uint8Array): void {
     if (this.store.profile.unsynced === 'durable') this.disk.write(path, content);
-    else this.overwritten.set(path, content);
+    else this.overwritten.set(path, { content: new Uint8Array(content), ranges: undefined });
     this.setModified(path);
+  }
+
+  /** Stores all changes that were made in place. It works outside of the node's events too. */
+  writeBackAll(): void {
+    for (const [path, { content }] of this.overwritten) {
+      this.store.writeBack(path, content, this.owner.life.id);
+    }
+    this.overwritten.clear();
   }
 
   makeDirectory(path: string): void {
     if (this.kindOf(path) !== undefined) throw new FileSystemError('EEXIST');
     this.requireParent(path);
     this.disk.save(asPrefix(path), '');
+    this.entryChanged(path);
   }
 
   /** Creates a directory and its missing parents. Returns the first one that it created. */
@@ -178,6 +255,8 @@ export class FileSystem {
     this.disk.remove(name);
     this.overwritten.delete(path);
     this.changedNames.add(name);
+    this.entryChanged(path);
+    this.attributes.delete(path);
   }
 
   rename(from: string, to: string): void {
@@ -201,7 +280,11 @@ export class FileSystem {
     for (const name of [from, to]) this.overwritten.delete(name);
     if (content !== undefined) this.overwritten.set(to, content);
     this.changedNames.add(from).add(to);
-    this.setModified(to, this.modifiedAt(from));
+    const [source, target] = [from, to].map((name) => name.replace(/\/$/, '')) as [string, string];
+    const attributes = this.attributesOf(source);
+    this.entryChanged(source);
+    this.entryChanged(target);
+    this.attributes.set(target, attributes).delete(source);
   }
 
   /** Makes a file or the entries of a directory durable, and calls `done` in a later event. */
@@ -241,13 +324,23 @@ export class FileSystem {
 
   /** Returns the names on the disk that an fsync of `path` covers. */
   private prepareSync(path: string): string[] {
-    const content = this.overwritten.get(path);
-    if (content !== undefined) this.disk.save(path, content);
-    this.overwritten.delete(path);
+    this.writeBack(path);
     if (this.kindOf(path) !== 'directory') return [path];
     const names = [...this.changedNames].filter((name) => posix.dirname(name) === path);
     for (const name of names) this.changedNames.delete(name);
     return [asPrefix(path), ...names];
+  }
+
+  /** Stores the changes that were made to a file in place. */
+  private writeBack(path: string): void {
+    const changed = this.overwritten.get(path);
+    if (changed === undefined) return;
+    const { content, ranges } = changed;
+    if (ranges === undefined) this.disk.save(path, content);
+    for (const [at, length] of ranges ?? []) {
+      this.disk.saveAt(path, at, content.subarray(at, at + length));
+    }
+    this.overwritten.delete(path);
   }
 
   /** Returns the real file behind a path, if it belongs to an installed package. */
@@ -270,13 +363,6 @@ export function realPathOf(path: string, root: string | undefined): string {
 
 function asPrefix(directory: string): string {
   return directory === '/' ? '/' : `${directory}/`;
-}
-
-/** Returns `content` with `data` at `position`. A gap is filled with zeros. */
-export function withBytesAt(content: Buffer, data: Buffer, position: number): Buffer {
-  const result = Buffer.concat([content], Math.max(content.length, position + data.length));
-  data.copy(result, position);
-  return result;
 }
 
 export const fileSystem: (owner?: SimulatedProcess) => FileSystem = perProcess(

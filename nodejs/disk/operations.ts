@@ -1,188 +1,220 @@
-/** The synchronous functions of `node:fs`, without the suffix `Sync`. */
-import host from 'node:fs';
+/**
+ * The functions of `node:fs`. Each validates its arguments, and returns a function that does the
+ * work. The synchronous, callback and promise forms differ in when they call that function.
+ */
+import type { Dirent } from 'node:fs';
 import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { hashString } from '../../sim/index.ts';
 import { random } from '../modules/crypto.ts';
-import { EPOCH_MS } from '../modules/date.ts';
+import { EPOCH_MS, now } from '../modules/date.ts';
 import { outputs } from '../modules/stdio.ts';
-import type { AnyFunction } from '../runtime/callbacks.ts';
-import { argumentError, codedError } from '../runtime/errors.ts';
+import { abortError, allowType, codedError, requireType, validInteger } from '../runtime/errors.ts';
+import {
+  bitsOf,
+  bytesOf,
+  checkOwner,
+  descriptorOf,
+  encoded,
+  flagsOf,
+  modeOf,
+} from './arguments.ts';
+import { nameOf, optionsOf, positionOf, rangeOf, secondsOf, viewOf, viewsOf } from './arguments.ts';
+import type { Options } from './arguments.ts';
 import { descriptors, OpenFile } from './descriptors.ts';
-import { fileSystem, FileSystemError, systemCall, type Kind } from './file-system.ts';
+import { Dir } from './directory.ts';
+import { fileSystem, FileSystemError, NULL_DEVICE, systemCall } from './file-system.ts';
+import { direntOf, fileSystemStats, statsOf } from './stats.ts';
 
-type Path = string | URL | Buffer;
-type Data = string | ArrayBufferView;
+export type Work<T = unknown> = () => T;
+export type Operation = (...args: never[]) => Work;
 
-interface Options {
-  readonly encoding?: BufferEncoding | null;
-  readonly flag?: string;
-  readonly flush?: boolean;
-  readonly recursive?: boolean;
-  readonly force?: boolean;
-  readonly withFileTypes?: boolean;
-  readonly throwIfNoEntry?: boolean;
-}
-type OptionsOrEncoding = Options | BufferEncoding | null | undefined;
+const absolute = (name: string): string => posix.resolve(fileSystem().cwd, name);
 
-const optionsOf = (given: OptionsOrEncoding): Options =>
-  typeof given === 'string' ? { encoding: given } : (given ?? {});
-
-function nameOf(path: Path): string {
-  if (path instanceof URL) return fileURLToPath(path);
-  if (typeof path === 'string' || Buffer.isBuffer(path)) return path.toString();
-  throw argumentError('path', 'of type string or an instance of Buffer or URL', path);
-}
-
-const absolute = (path: Path): string => posix.resolve(fileSystem().cwd, nameOf(path));
-
-/** Runs a system call on the absolute form of a path. */
-function onPath<T>(syscall: string, path: Path, work: (resolved: string) => T): T {
+/** Prepares a system call on the absolute form of a path. */
+function onPath<T>(syscall: string, path: unknown, work: (resolved: string) => T): Work<T> {
   const name = nameOf(path);
-  return systemCall(syscall, [name], () => {
-    if (name === '') throw new FileSystemError('ENOENT');
-    return work(absolute(name));
-  });
-}
-
-/** Runs a system call on an open file. */
-export function onFile<T>(syscall: string, fd: number, work: (file: OpenFile) => T): T {
-  if (typeof fd !== 'number') throw argumentError('fd', 'of type number', fd);
-  return systemCall(syscall, [], () => work(descriptors().get(fd)));
-}
-
-function bytesOf(data: Data, encoding?: BufferEncoding | null): Buffer {
-  if (typeof data === 'string') return Buffer.from(data, encoding ?? 'utf8');
-  if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  throw argumentError('data', 'of type string or an instance of Buffer or TypedArray', data);
-}
-
-/** Returns undefined for the values that mean "at the file's own position". */
-const positionOf = (given: unknown): number | undefined =>
-  typeof given === 'bigint' || (typeof given === 'number' && given >= 0)
-    ? Number(given)
-    : undefined;
-
-const open = (path: Path, flags?: string | number | null): number =>
-  onPath('open', path, (resolved) => descriptors().add(new OpenFile(resolved, flags ?? 'r')));
-
-const close = (fd: number): void => systemCall('close', [], () => descriptors().close(fd));
-
-/** Calls `work` with a descriptor, which is opened and closed for it if `file` is a path. */
-function withDescriptor<T>(file: Path | number, flag: string, work: (fd: number) => T): T {
-  if (typeof file === 'number') return work(file);
-  const fd = open(file, flag);
-  try {
-    return work(fd);
-  } finally {
-    close(fd);
-  }
-}
-
-/** Parses the offset, length and position of `read` or `write`, which may be in an object. */
-function rangeOf(buffer: Buffer, args: unknown[]): [Buffer, number | undefined] {
-  const [first, second, third] = args;
-  const isObject = typeof first === 'object' && first !== null;
-  const range = isObject ? first : { offset: first, length: second, position: third };
-  const { offset, length, position } = range as Record<string, number | null | undefined>;
-  const from = offset ?? 0;
-  return [buffer.subarray(from, from + (length ?? buffer.length)), positionOf(position)];
-}
-
-function read(fd: number, buffer: ArrayBufferView, ...args: unknown[]): number {
-  const [target, position] = rangeOf(bytesOf(buffer), args);
-  if (fd === 0) return 0;
-  return onFile('read', fd, (file) => file.read(target.length, position).copy(target));
-}
-
-function write(fd: number, data: Data, ...args: unknown[]): number {
-  const encoding = args.find((arg) => typeof arg === 'string') as BufferEncoding | undefined;
-  const [bytes, position] =
-    typeof data === 'string'
-      ? [bytesOf(data, encoding), positionOf(args[0])]
-      : rangeOf(bytesOf(data), args);
-  if (fd === 1 || fd === 2) outputs()[fd === 1 ? 'stdout' : 'stderr'].write(bytes);
-  else onFile('write', fd, (file) => file.write(bytes, position));
-  return bytes.length;
-}
-
-function fsync(fd: number): void {
-  onFile('fsync', fd, (file) => file.orphaned ?? fileSystem().syncNow(file.path));
-}
-
-function writeFile(file: Path | number, data: Data, given?: OptionsOrEncoding): void {
-  const { encoding, flag = 'w', flush } = optionsOf(given);
-  const bytes = bytesOf(data, encoding);
-  withDescriptor(file, flag, (fd) => {
-    write(fd, bytes);
-    if (flush === true) fsync(fd);
-  });
-}
-
-function readFile(file: Path | number, given?: OptionsOrEncoding): Buffer | string {
-  const { encoding, flag = 'r' } = optionsOf(given);
-  const bytes = withDescriptor(file, flag, (fd) =>
-    fd === 0 ? Buffer.alloc(0) : onFile('read', fd, (opened) => opened.read(Infinity)),
-  );
-  return encoding ? bytes.toString(encoding) : bytes;
-}
-
-function statsOf(path: string, kind: Kind, size: number): host.Stats {
-  const ms = EPOCH_MS + fileSystem().modifiedAt(path);
-  const times = ['atime', 'mtime', 'ctime', 'birthtime'].flatMap((name) => [
-    [`${name}Ms`, ms],
-    [name, new Date(Math.round(ms))],
-  ]);
-  const fields = {
-    ...{ dev: 1, mode: kind === 'file' ? 0o100_644 : 0o40_755, nlink: 1, uid: 1000, gid: 1000 },
-    ...{ rdev: 0, blksize: 4096, ino: hashString(path) >>> 0, size, blocks: Math.ceil(size / 512) },
-    ...(Object.fromEntries(times) as object),
-  };
-  const properties = Object.getOwnPropertyDescriptors(fields);
-  return Object.create(host.Stats.prototype, properties) as host.Stats;
-}
-
-const statAs =
-  (syscall: string) =>
-  (path: Path, options?: Options): host.Stats | undefined =>
-    onPath(syscall, path, (resolved) => {
-      const files = fileSystem();
-      if (options?.throwIfNoEntry === false && !files.kindOf(resolved)) return undefined;
-      return statsOf(resolved, files.require(resolved), files.sizeOf(resolved));
+  return () =>
+    systemCall(syscall, [name], () => {
+      if (name === '') throw new FileSystemError('ENOENT');
+      return work(absolute(name));
     });
+}
 
-function mkdir(path: Path, options?: Options): string | undefined {
+/** Like {@link onPath}, for a path that must exist. */
+function onEntry<T>(syscall: string, path: unknown, work: (resolved: string) => T): Work<T> {
+  return onPath(syscall, path, (resolved) => {
+    fileSystem().require(resolved);
+    return work(resolved);
+  });
+}
+
+/** Prepares a system call on an open file. */
+export function onFile<T>(syscall: string, fd: unknown, work: (file: OpenFile) => T): Work<T> {
+  const number = descriptorOf(fd);
+  return () => systemCall(syscall, [], () => work(descriptors().get(number)));
+}
+
+/** Returns the permissions of a new entry, or undefined for the default. */
+const newMode = (mode: unknown): number | undefined =>
+  mode === undefined || mode === null ? undefined : modeOf(mode) & ~fileSystem().umask;
+
+function open(path: unknown, flags?: unknown, mode?: unknown): Work<number> {
+  nameOf(path);
+  const [bits, permissions] = [flagsOf(flags ?? 'r'), newMode(mode)];
+  return onPath('open', path, (resolved) =>
+    descriptors().add(new OpenFile(resolved, bits, permissions)),
+  );
+}
+
+function close(fd: unknown): Work<void> {
+  const number = descriptorOf(fd);
+  return () =>
+    systemCall('close', [], () => (number > 2 ? descriptors().close(number) : undefined));
+}
+
+/** Prepares a call of `work` with a descriptor, which is opened and closed if `file` is a path. */
+function withDescriptor<T>(
+  file: unknown,
+  { flag, mode, signal }: Options,
+  work: (fd: number) => T,
+): Work<T> {
+  const opening = typeof file === 'number' ? undefined : open(file, flag, mode);
+  return () => {
+    if (signal?.aborted === true) throw abortError(signal);
+    if (opening === undefined) return work(file as number);
+    const fd = opening();
+    try {
+      return work(fd);
+    } finally {
+      close(fd)();
+    }
+  };
+}
+
+function readInto(
+  fd: unknown,
+  targets: readonly Buffer[],
+  position: number | undefined,
+): Work<number> {
+  const length = targets.reduce((sum, target) => sum + target.length, 0);
+  if (descriptorOf(fd) === 0 || length === 0) return () => 0;
+  return onFile('read', fd, (file) => {
+    const bytes = file.read(length, position);
+    return targets.reduce((at, target) => at + bytes.copy(target, 0, at), 0);
+  });
+}
+
+function read(fd: unknown, buffer: unknown, ...args: unknown[]): Work<number> {
+  descriptorOf(fd);
+  const [target, position] = rangeOf('read', viewOf(buffer), args);
+  return readInto(fd, [target], position);
+}
+
+function writeBytes(fd: unknown, bytes: Buffer, position?: number): Work<number> {
+  const writing =
+    fd === 1 || fd === 2
+      ? () => outputs()[fd === 1 ? 'stdout' : 'stderr'].write(bytes)
+      : onFile('write', fd, (file) => file.write(bytes, position));
+  return () => {
+    writing();
+    return bytes.length;
+  };
+}
+
+function write(fd: unknown, data: unknown, ...args: unknown[]): Work<number> {
+  descriptorOf(fd);
+  const bytes = bytesOf(data, args[1], 'buffer');
+  if (typeof data === 'string') return writeBytes(fd, bytes, positionOf(args[0]));
+  return writeBytes(fd, ...rangeOf('write', bytes, args));
+}
+
+const fsync = (fd: unknown): Work<void> =>
+  onFile('fsync', fd, (file) => void (file.orphaned ?? fileSystem().syncNow(file.path)));
+
+function writeFile(file: unknown, data: unknown, given?: unknown): Work<void> {
+  const options = optionsOf(given);
+  allowType(options.flush ?? undefined, 'options.flush', 'boolean');
+  const bytes = bytesOf(data, options.encoding);
+  return withDescriptor(file, { ...options, flag: options.flag || 'w' }, (fd) => {
+    writeBytes(fd, bytes)();
+    if (options.flush === true) fsync(fd)();
+  });
+}
+
+function readFile(file: unknown, given?: unknown): Work<Buffer | string> {
+  const options = optionsOf(given);
+  return withDescriptor(file, options, (fd) => {
+    const bytes =
+      fd === 0 ? Buffer.alloc(0) : onFile('read', fd, (opened) => opened.read(Infinity))();
+    const { encoding } = options;
+    return encoding && encoding !== 'buffer' ? bytes.toString(encoding) : bytes;
+  });
+}
+
+const statAs = (syscall: string) => (path: unknown, options?: Options) =>
+  onPath(syscall, path, (resolved) => {
+    const files = fileSystem();
+    if (options?.throwIfNoEntry === false && !files.kindOf(resolved)) return undefined;
+    return statsOf(resolved, files.require(resolved), files.sizeOf(resolved), options?.bigint);
+  });
+
+function fstat(fd: unknown, options?: Options): Work {
+  if (descriptorOf(fd) <= 2) return () => statsOf(NULL_DEVICE, 'file', 0, options?.bigint);
+  return onFile('fstat', fd, ({ path, size }) =>
+    statsOf(path, fileSystem().kindOf(path) ?? 'file', size, options?.bigint),
+  );
+}
+
+function mkdir(path: unknown, given?: unknown): Work<string | undefined> {
+  const { recursive, mode }: Options = typeof given === 'object' ? { ...given } : { mode: given };
+  nameOf(path);
+  allowType(recursive, 'options.recursive', 'boolean');
+  const permissions = newMode(mode);
   return onPath('mkdir', path, (resolved) => {
     const files = fileSystem();
-    if (options?.recursive === true) return files.makeDirectories(resolved);
-    files.makeDirectory(resolved);
-    return undefined;
+    if (recursive !== true) files.makeDirectory(resolved);
+    const first = recursive === true ? files.makeDirectories(resolved) : undefined;
+    if (first !== undefined || recursive !== true) files.attributesOf(resolved).mode = permissions;
+    return first;
   });
 }
 
-const { UV_DIRENT_FILE, UV_DIRENT_DIR } = host.constants as unknown as Record<string, number>;
+function mkdtemp(prefix: unknown, given?: unknown): Work {
+  const options = optionsOf(given);
+  const start = nameOf(prefix, 'prefix');
+  return () => {
+    const path = start + random().toString(36).slice(2, 8).padEnd(6, '0');
+    onPath('mkdtemp', path, (resolved) => fileSystem().makeDirectory(resolved))();
+    return encoded(path, options);
+  };
+}
 
-function readdir(path: Path, given?: OptionsOrEncoding): unknown[] {
-  const { withFileTypes, recursive } = optionsOf(given);
-  return onPath('scandir', path, (resolved) => {
+function readdir(path: unknown, given?: unknown, syscall: string = 'scandir'): Work<unknown[]> {
+  const options = optionsOf(given);
+  allowType(options.recursive ?? undefined, 'options.recursive', 'boolean');
+  return onPath(syscall, path, (resolved) => {
     const files = fileSystem();
-    const isDirectory = (name: string): boolean =>
-      files.kindOf(posix.join(resolved, name)) === 'directory';
     const names = files.list(resolved);
     // The loop also visits the names that it appends.
-    for (const name of recursive === true ? names : []) {
-      if (!isDirectory(name)) continue;
+    for (const name of options.recursive === true ? names : []) {
+      if (files.kindOf(posix.join(resolved, name)) !== 'directory') continue;
       names.push(...files.list(posix.join(resolved, name)).map((inner) => `${name}/${inner}`));
     }
-    if (withFileTypes !== true) return names;
-    return names.map((name): unknown =>
-      Reflect.construct(host.Dirent, [
-        posix.basename(name),
-        isDirectory(name) ? UV_DIRENT_DIR : UV_DIRENT_FILE,
+    if (options.withFileTypes !== true) return names.map((name) => encoded(name, options));
+    return names.map((name) =>
+      direntOf(
+        encoded(posix.basename(name), options),
+        files.kindOf(posix.join(resolved, name)),
         posix.join(nameOf(path), posix.dirname(name)),
-      ]),
+      ),
     );
   });
+}
+
+function opendir(path: unknown, given?: unknown): Work<Dir> {
+  const { bufferSize = 32, ...options } = optionsOf(given);
+  const list = readdir(path, { ...options, withFileTypes: true }, 'opendir');
+  validInteger(bufferSize, 'options.bufferSize', 1);
+  return () => new Dir(nameOf(path), list() as Dirent[]);
 }
 
 function removeTree(path: string): void {
@@ -193,8 +225,12 @@ function removeTree(path: string): void {
   descriptors().unlinking(path, () => files.remove(path));
 }
 
-function rm(path: Path, { force, recursive }: Options = {}): void {
-  onPath('lstat', path, (resolved) => {
+function rm(path: unknown, options: Options = {}): Work<void> {
+  requireType(options, 'options', 'object');
+  const { force, recursive } = options;
+  allowType(force, 'options.force', 'boolean');
+  allowType(recursive, 'options.recursive', 'boolean');
+  return onPath('lstat', path, (resolved) => {
     const files = fileSystem();
     if (force === true && files.kindOf(resolved) === undefined) return;
     if (files.require(resolved) === 'file' || recursive === true) return removeTree(resolved);
@@ -203,93 +239,142 @@ function rm(path: Path, { force, recursive }: Options = {}): void {
   });
 }
 
-function rename(from: Path, to: Path): void {
-  const [source, target] = [absolute(from), absolute(to)];
-  systemCall('rename', [nameOf(from), nameOf(to)], () => {
-    const move = (): void => fileSystem().rename(source, target);
-    if (source === target) return move();
-    descriptors().unlinking(target, move);
-    descriptors().renamed(source, target);
+function rmdir(path: unknown, options?: Options): Work<void> {
+  if (options?.recursive === true) {
+    const message =
+      'In future versions of Node.js, fs.rmdir(path, { recursive: true }) will be removed. ' +
+      'Use fs.rm(path, { recursive: true }) instead';
+    fileSystem().warnDeprecated('DEP0147', message);
+  }
+  return onPath('rmdir', path, (resolved) => {
+    if (fileSystem().require(resolved) === 'file') throw new FileSystemError('ENOTDIR');
+    if (options?.recursive === true) removeTree(resolved);
+    else fileSystem().remove(resolved);
   });
 }
 
-function copyFile(from: Path, to: Path, mode = 0): void {
-  const flag = mode & host.constants.COPYFILE_EXCL ? 'wx' : 'w';
-  systemCall('copyfile', [nameOf(from), nameOf(to)], () => {
-    const content = new OpenFile(absolute(from), 'r').read(Infinity);
-    new OpenFile(absolute(to), flag).write(content);
-  });
+function rename(from: unknown, to: unknown): Work<void> {
+  const names = [nameOf(from, 'oldPath'), nameOf(to, 'newPath')];
+  return () =>
+    systemCall('rename', names, () => {
+      const [source, target] = names.map(absolute) as [string, string];
+      const move = (): void => fileSystem().rename(source, target);
+      if (source === target) return move();
+      descriptors().unlinking(target, move);
+      descriptors().renamed(source, target);
+    });
 }
 
-const ftruncate = (fd: number, length = 0): void =>
-  onFile('ftruncate', fd, (file) => file.truncate(length));
+const COPYFILE_EXCL = 1;
 
-/** Returns a function that only checks that a path exists. Permissions are not simulated. */
-const existenceCheck = (syscall: string) => (path: Path) =>
-  onPath(syscall, path, (resolved) => void fileSystem().require(resolved));
-const descriptorCheck = (syscall: string) => (fd: number) => onFile(syscall, fd, () => {});
+function copyFile(from: unknown, to: unknown, mode?: unknown): Work<void> {
+  const names = [nameOf(from, 'src'), nameOf(to, 'dest')];
+  const flags = flagsOf(bitsOf(mode) & COPYFILE_EXCL ? 'wx' : 'w');
+  return () =>
+    systemCall('copyfile', names, () => {
+      const [source, target] = names.map(absolute) as [string, string];
+      const content = new OpenFile(source, flagsOf('r')).read(Infinity);
+      new OpenFile(target, flags, fileSystem().attributesOf(source).mode).write(content);
+    });
+}
 
-/** Converts a time argument of `utimes`, a date or a number of seconds, to the node's clock. */
-const clockMs = (time: Date | number): number =>
-  (time instanceof Date ? time.getTime() : time * 1000) - EPOCH_MS;
+const lengthOf = (length: unknown = 0): number => Math.max(0, validInteger(length, 'len'));
 
-export const operations: Readonly<Record<string, AnyFunction>> = {
-  ...{ open, close, read, write, fsync, readFile, writeFile, ftruncate },
-  ...{ mkdir, readdir, rm, rename, copyFile },
+function ftruncate(fd: unknown, length?: unknown): Work<void> {
+  descriptorOf(fd);
+  const size = lengthOf(length);
+  return onFile('ftruncate', fd, (file) => file.truncate(size));
+}
+
+function truncate(path: unknown, length?: unknown): Work<void> {
+  const size = lengthOf(length);
+  if (typeof path === 'number') {
+    const message =
+      'Using fs.truncate with a file descriptor is deprecated. ' +
+      'Please use fs.ftruncate with a file descriptor instead.';
+    fileSystem().warnDeprecated('DEP0081', message);
+  }
+  return withDescriptor(path, { flag: 'r+' }, (fd) => ftruncate(fd, size)());
+}
+
+/** Validates the arguments of a change of attributes, and returns the function that makes it. */
+type Setter = (first: unknown, second: unknown) => (path: string) => void;
+
+const setMode: Setter = (mode) => {
+  const bits = modeOf(mode);
+  return (path) => void (fileSystem().attributesOf(path).mode = bits);
+};
+const setOwner: Setter = (uid, gid) => {
+  checkOwner(uid, gid);
+  return () => {};
+};
+const setTimes: Setter = (accessed, modified) => {
+  const accessedMs = secondsOf(accessed, 'atime', now() / 1000) * 1000 - EPOCH_MS;
+  const modifiedMs = secondsOf(modified, 'mtime', now() / 1000) * 1000 - EPOCH_MS;
+  return (path) => void Object.assign(fileSystem().attributesOf(path), { accessedMs, modifiedMs });
+};
+
+const byPath =
+  (syscall: string, setter: Setter) => (path: unknown, first: unknown, second: unknown) =>
+    onEntry(syscall, nameOf(path), setter(first, second));
+const byDescriptor =
+  (syscall: string, setter: Setter) => (fd: unknown, first: unknown, second: unknown) => {
+    const set = setter(first, second);
+    return onFile(syscall, fd, ({ path }) => set(path));
+  };
+
+export const operations: Readonly<Record<string, Operation>> = {
+  ...{ open, close, read, write, fsync, readFile, writeFile, ftruncate, truncate, fstat },
+  ...{ mkdir, mkdtemp, opendir, rm, rmdir, rename, copyFile },
   fdatasync: fsync,
   stat: statAs('stat'),
   lstat: statAs('lstat'),
-  access: existenceCheck('access'),
-  chmod: existenceCheck('chmod'),
-  chown: existenceCheck('chown'),
-  fchmod: descriptorCheck('fchmod'),
-  fchown: descriptorCheck('fchown'),
-  writev: (fd: number, buffers: Data[], position?: number) =>
-    write(fd, Buffer.concat(buffers.map((data) => bytesOf(data))), 0, undefined, position),
-  appendFile: (file: Path | number, data: Data, given?: OptionsOrEncoding) =>
-    writeFile(file, data, { flag: 'a', ...optionsOf(given) }),
-  truncate: (path: Path, length?: number) =>
-    withDescriptor(path, 'r+', (fd) => ftruncate(fd, length)),
-  fstat: (fd: number) =>
-    onFile('fstat', fd, ({ path, size }) =>
-      statsOf(path, fileSystem().kindOf(path) ?? 'file', size),
-    ),
-  unlink: (path: Path) =>
+  chmod: byPath('chmod', setMode),
+  chown: byPath('chown', setOwner),
+  lchown: byPath('lchown', setOwner),
+  utimes: byPath('utime', setTimes),
+  lutimes: byPath('lutime', setTimes),
+  fchmod: byDescriptor('fchmod', setMode),
+  fchown: byDescriptor('fchown', setOwner),
+  futimes: byDescriptor('futime', setTimes),
+  readdir: (path: unknown, options: unknown) => readdir(path, options),
+  statfs: (path: unknown, options?: Options) =>
+    onEntry('statfs', path, () => fileSystemStats(options?.bigint === true)),
+  access(path: unknown, mode: unknown) {
+    bitsOf(mode);
+    return onEntry('access', path, () => {});
+  },
+  readv: (fd: unknown, buffers: unknown, position: unknown) =>
+    readInto(fd, viewsOf(buffers), positionOf(position)),
+  writev: (fd: unknown, buffers: unknown, position: unknown) =>
+    writeBytes(fd, Buffer.concat(viewsOf(buffers)), positionOf(position)),
+  appendFile(file: unknown, data: unknown, given?: unknown) {
+    const options = optionsOf(given);
+    return writeFile(file, data, { ...options, flag: options.flag || 'a' });
+  },
+  unlink: (path: unknown) =>
     onPath('unlink', path, (resolved) => {
       if (fileSystem().require(resolved) === 'directory') throw new FileSystemError('EISDIR');
       removeTree(resolved);
     }),
-  rmdir: (path: Path, options?: Options) =>
-    onPath('rmdir', path, (resolved) => {
-      if (fileSystem().require(resolved) === 'file') throw new FileSystemError('ENOTDIR');
-      if (options?.recursive === true) removeTree(resolved);
-      else fileSystem().remove(resolved);
-    }),
-  mkdtemp(prefix: string) {
-    const path = prefix + random().toString(36).slice(2, 8).padEnd(6, '0');
-    onPath('mkdtemp', path, (resolved) => fileSystem().makeDirectory(resolved));
-    return path;
+  realpath(path: unknown, given: unknown) {
+    const options = optionsOf(given);
+    return onEntry('lstat', path, (resolved) => encoded(resolved, options));
   },
-  realpath(path: Path) {
-    existenceCheck('lstat')(path);
-    return absolute(path);
-  },
-  readlink: (path: Path) =>
-    onPath('readlink', path, (resolved) => {
-      fileSystem().require(resolved);
+  readlink(path: unknown, given: unknown) {
+    optionsOf(given);
+    return onEntry('readlink', path, () => {
       throw new FileSystemError('EINVAL');
-    }),
-  utimes: (path: Path, _accessed: unknown, modified: Date | number) =>
-    onPath('utime', path, (resolved) => {
-      fileSystem().require(resolved);
-      fileSystem().setModified(resolved, clockMs(modified));
-    }),
-  futimes: (fd: number, _accessed: unknown, modified: Date | number) =>
-    onFile('futime', fd, ({ path }) => fileSystem().setModified(path, clockMs(modified))),
+    });
+  },
 };
 
-export function exists(path: Path): boolean {
-  const isValid =
-    typeof path === 'string' ? path !== '' : typeof path === 'object' && path !== null;
-  return isValid && fileSystem().kindOf(absolute(path)) !== undefined;
+export function exists(path: unknown): boolean {
+  let name: string;
+  try {
+    name = nameOf(path);
+  } catch {
+    return false;
+  }
+  return name !== '' && fileSystem().kindOf(absolute(name)) !== undefined;
 }

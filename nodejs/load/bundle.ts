@@ -4,7 +4,8 @@ import { createRequire } from 'node:module';
 import { dirname, extname, resolve } from 'node:path';
 import type { BuildOptions, Message, Metafile } from 'esbuild';
 import { packageOf } from '../runtime/call-sites.ts';
-import { GLOBALS, NODE_DEFINES, redirections } from './global-names.ts';
+import { DECORATOR_PLUGIN } from './decorator-metadata.ts';
+import { FILE_SCOPE, GLOBALS, NODE_DEFINES, redirections } from './global-names.ts';
 
 /** The code of an entry file and of everything that it imports. */
 export interface Bundle {
@@ -13,6 +14,8 @@ export interface Bundle {
   readonly map: string;
   /** The absolute paths of the bundled files. */
   readonly files: readonly string[];
+  /** The CommonJS files among `files`, if the bundle also has ES modules. Otherwise empty. */
+  readonly scripts: readonly string[];
   /** The modules that are loaded at run time, such as built-in modules. */
   readonly external: readonly string[];
   /** True if the entry file is an ES module. */
@@ -50,9 +53,26 @@ interface Output {
 /** The packages whose only purpose is to find and load a native add-on. */
 export const ADDON_LOADERS: readonly string[] = ['bindings', 'node-gyp-build'];
 
+/** The functions that can make a change to a builtin permanent; see `undoableDefiners`. */
+const DEFINERS = ['Object.defineProperty', 'Object.defineProperties', 'Reflect.defineProperty'];
+
+/** Leaves a `require` call to run time. `lateRequires` maps a file to the line with the call. */
+const LATE_REQUIRE_PLUGIN = `{
+  name: 'late require',
+  setup({ onLoad }) {
+    for (const [file, line] of Object.entries(lateRequires)) {
+      const wanted = require('node:path').resolve(options.absWorkingDir, file);
+      const late = line.replaceAll('require(', '[require][0](');
+      const read = () => require('node:fs').readFileSync(wanted, 'utf8').split(line).join(late);
+      onLoad({ filter: /js$/ }, ({ path }) => (path === wanted ? { contents: read() } : undefined));
+    }
+  },
+}`;
+
 /** Prints the result of a build as JSON. The options come from standard input. */
 const BUILD_SCRIPT = `
-  const options = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
+  const { lateRequires, ...options } = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
+  options.plugins = [${DECORATOR_PLUGIN}, ${LATE_REQUIRE_PLUGIN}];
   require(process.argv[1]).build(options).then(
     ({ outputFiles, metafile }) => ({
       texts: Object.fromEntries(outputFiles.map(({ path, text }) => [path.split('.').pop(), text])),
@@ -104,8 +124,13 @@ export function bundleFile(
       'ts' | 'js' | 'empty'
     >,
     alias: replace,
+    lateRequires: {},
     external: ['*.node', 'faultlab', ...ADDON_LOADERS],
-    define: { ...NODE_DEFINES, ...redirections(['console', 'queueMicrotask']) },
+    define: {
+      ...NODE_DEFINES,
+      ...redirections(['console', 'queueMicrotask']),
+      ...Object.fromEntries(DEFINERS.map((name) => [name, `${FILE_SCOPE}.${name}`])),
+    },
   };
   let output = build(options);
   while (output.errors !== undefined) {
@@ -127,7 +152,12 @@ export function bundleFile(
 /** Changes the options so that an error does not recur. Returns false if that is not possible. */
 function tolerate(
   { text, location }: Message,
-  options: { format: string; external: string[]; loader: Record<string, string> },
+  options: {
+    format: string;
+    external: string[];
+    loader: Record<string, string>;
+    lateRequires: Record<string, string>;
+  },
   mayAwait: boolean,
 ): boolean {
   if (text.startsWith('Top-level await') && mayAwait) {
@@ -140,6 +170,11 @@ function tolerate(
   if (missing !== undefined && isLazy && packageOf(location.file) !== undefined) {
     const isRelative = missing.startsWith('.');
     options.external.push(isRelative ? `*${missing.replace(/^[./]+/, '/')}` : missing);
+    return true;
+  }
+  // esbuild turns `require('./build/' + name)` into a pattern, and fails if the folder is missing.
+  if (text.startsWith('Could not resolve require(') && location !== null) {
+    options.lateRequires[location.file] = location.lineText;
     return true;
   }
   // For `require('./' + name)`, esbuild includes every file of the folder.
@@ -183,16 +218,15 @@ function bundleOf(entry: string, { texts, metafile }: Output, isAsync: boolean):
   const { inputs, outputs } = metafile;
   const { imports, entryPoint = '' } = Object.values(outputs).find((out) => out.entryPoint)!;
   const external = [...new Set(imports.map(({ path }) => path))];
-  const isAllModules = Object.values(inputs).every(({ format }) => format === 'esm');
-  // The bundle has one mode. Scripts may depend on sloppy mode, while modules rarely need strict.
-  const hasScripts = Object.values(inputs).some(({ format }) => format === 'cjs');
+  const formats = Object.values(inputs).map(({ format }) => format);
+  const hasModules = formats.includes('esm');
   const isModule = inputs[entryPoint]?.format === 'esm';
   let code = isAsync ? withoutModuleSyntax(texts.js, external) : texts.js;
   code = code.replace(/^#!/, '//');
-  if (hasScripts && isModule) code = code.replace(/^"use strict";/, '');
-  else if (isAllModules && !code.startsWith('"use strict"')) code = `"use strict";${code}`;
+  if (hasModules && !code.startsWith('"use strict"')) code = `"use strict";${code}`;
   const files = Object.keys(inputs).map((file) => resolve(dirname(entry), file));
-  return { entry, code, map: texts.map, files, external, isModule, isAsync };
+  const scripts = hasModules ? files.filter((_file, i) => formats[i] !== 'esm') : [];
+  return { entry, code, map: texts.map, files, scripts, external, isModule, isAsync };
 }
 
 const IMPORT = /^import (?:([\w$*,\s{}"]+?) from )?("[^"\n]+");$/gm;

@@ -7,21 +7,23 @@ import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { builtinModule } from '../builtin-modules.ts';
 import { APP_FOLDER, realPathOf } from '../disk/file-system.ts';
 import { isHostGlobal, processGlobals, type Globals } from '../globals.ts';
-import { addBundleSources, bundledCaller, type SourcePlace } from '../runtime/call-sites.ts';
+import { beforeModuleRuns, undoableDefiners } from '../isolation/patches.ts';
+import { addBundleSources, runningFile, type SourcePlace } from '../runtime/call-sites.ts';
 import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
 import { NotSimulatedError } from '../runtime/unsupported.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
+import { ModuleTable, type Module } from './module-table.ts';
+import { sectionsOf, splitByMode, type Section } from './sections.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
 export type ProvidedModules = ReadonlyMap<string, unknown>;
 
-interface Module {
-  exports: Record<string, unknown>;
-}
+type Body = (...args: unknown[]) => unknown;
 
-type Body = (...args: unknown[]) => Promise<void> | undefined;
+/** Matches esbuild's function that wraps a CommonJS file, whose `module` has only `exports`. */
+const COMMONJS_HELPER = /^(var __commonJS\d* = )\(cb, mod\) => [^]*?^\};$/m;
 
 /** A bundle that is compiled once, and evaluated in each process that needs it. */
 export class CompiledBundle {
@@ -30,37 +32,88 @@ export class CompiledBundle {
   /** The bundle's name in stack traces. */
   readonly filename: string;
   private readonly body: Body;
+  /** Returns the bundle's files that run in sloppy mode, if the others run in strict mode. */
+  private readonly scripts: Body | undefined;
+  private readonly sections: readonly Section[];
+  private readonly paths = new Map<string, string>();
   private map: TraceMap | undefined = undefined;
 
   constructor(bundle: Bundle) {
     this.bundle = bundle;
     this.hash = createHash('sha256').update(bundle.code).digest('hex').slice(0, 12);
     this.filename = `bundle-${this.hash}.js`;
-    const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
+    const code = bundle.code.replace(
+      COMMONJS_HELPER,
+      (helper, start: string) => `${start}${FILE_SCOPE}.define;${helper.replaceAll(/[^\n]/g, '')}`,
+    );
+    const lines = code.split('\n');
+    this.sections = sectionsOf(bundle, lines);
+    const compile = (keyword: string, body: string): Body => {
+      const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
+      const source = `(${keyword} (${parameters}) {${body}\n})`;
+      return new Script(source, {
+        filename: this.filename,
+        lineOffset: -1,
+      }).runInThisContext() as Body;
+    };
+    const split =
+      bundle.scripts.length > 0 ? splitByMode(lines, this.sections, bundle.scripts) : undefined;
     const keyword = bundle.isAsync ? 'async function' : 'function';
-    const source = `(${keyword} (${parameters}) {\n${bundle.code}\n})`;
-    const script = new Script(source, { filename: this.filename, lineOffset: -1 });
-    this.body = script.runInThisContext() as Body;
+    this.body = compile(keyword, `\n${split?.strict.join('\n') ?? code}`);
+    this.scripts = split && compile('function', `return [\n${split.sloppy.join('\n')}]`);
   }
 
   /**
    * Runs the code in the current process.
-   * @returns its module, and a promise for its completion if it uses top-level await
+   * @param shared the modules of the bundle that has required this one, if there is one
+   * @returns its exports, and a promise for its completion if it uses top-level await
    */
   evaluate(
     provided: ProvidedModules = new Map(),
     globals: Globals = processGlobals(),
-  ): Module & { readonly done: Promise<void> | undefined } {
+    shared?: ModuleTable,
+  ): Pick<Module, 'exports'> & { readonly done: Promise<void> | undefined } {
     // Identical bundles in different folders have the same name, so the latest one takes it.
-    addBundleSources(this.filename, this.locate);
-    const module = { exports: {}, id: '.', paths: [], children: [] };
-    const require = requireFor(provided);
+    addBundleSources(this.filename, { locate: this.locate, fileAt: this.fileAt });
+    beforeModuleRuns();
+    const { entry } = this.bundle;
+    const table: ModuleTable =
+      shared ??
+      new ModuleTable({
+        pathOf: simulatedPathOf,
+        requireOf: (file) => requireFor(provided, table, file),
+      });
+    const module = table.create(entry);
     const isMain = currentProcess().launch !== undefined && !hasMain().value;
     hasMain().value = true;
-    Object.assign(require, { main: isMain ? module : undefined });
-    const scope = fileScope(isMain ? this.bundle.entry : undefined);
-    const done = this.body.call(module.exports, module, module.exports, require, globals, scope);
+    if (isMain) table.main = Object.assign(module, { id: '.' });
+    const define = (wrapper: object): unknown => {
+      const [name, definition] = Object.entries(wrapper)[0] as [string, () => void];
+      const file = this.fileOf(name);
+      // esbuild wraps the entry file too, if another file requires it.
+      if (file === entry && table.cache[simulatedPathOf(entry)] === module) {
+        let hasStarted = false;
+        return () => {
+          if (hasStarted) return module.exports;
+          hasStarted = true;
+          Reflect.apply(definition, module.exports, [module.exports, module]);
+          return module.exports;
+        };
+      }
+      return table.define(file, definition);
+    };
+    const scope = Object.assign(fileScope(isMain ? entry : undefined), { define });
+    const args = [module, module.exports, requireFor(provided, table), globals, scope];
+    Object.assign(scope, { scripts: this.scripts?.apply(module.exports, args) });
+    const done = this.body.apply(module.exports, args) as Promise<void> | undefined;
+    module.loaded = true;
     return { exports: module.exports, done };
+  }
+
+  /** Returns the real path of a file that the bundle names relative to its entry file. */
+  private fileOf(name: string): string {
+    if (!this.paths.has(name)) this.paths.set(name, resolve(dirname(this.bundle.entry), name));
+    return this.paths.get(name)!;
   }
 
   /** Evaluates a library for the running node, and returns its exports. */
@@ -72,6 +125,9 @@ export class CompiledBundle {
   sharedExports(provided: ProvidedModules): Record<string, unknown> {
     return inSomeProcess(() => this.evaluate(provided, sharedGlobals()).exports);
   }
+
+  private readonly fileAt = (line: number): string | undefined =>
+    this.sections.findLast(({ start }) => start < line)?.file;
 
   private readonly locate = (line: number, column: number): SourcePlace | undefined => {
     this.map ??= new TraceMap(this.bundle.map);
@@ -120,8 +176,9 @@ export function simulatedPathOf(file: string): string {
 
 /** Provides `__filename`, `__dirname` and `import.meta` for whichever file reads them. */
 function fileScope(main: string | undefined): object {
-  const own = (): string => bundledCaller()?.file ?? '';
+  const own = (): string => runningFile() ?? '';
   return {
+    ...undoableDefiners,
     get filename() {
       return simulatedPathOf(own());
     },
@@ -166,36 +223,49 @@ function locateModule(name: string, from: string): string {
   return isBuiltin(name) ? name : simulatedPathOf(resolveModule(name, from));
 }
 
-/** The exports of the files that a process has loaded by a computed name. */
-const loadedLater = perProcess(() => new Map<string, unknown>());
-
 /**
  * Returns the `require` function of a bundle, which loads whatever the bundler left out.
  * @param from the file that paths are relative to. Default: the calling file
  */
-function requireFor(provided: ProvidedModules, from?: string): (name: string) => unknown {
-  const caller = (): string => from ?? bundledCaller()?.file ?? resolve('index.js');
+function requireFor(
+  provided: ProvidedModules,
+  table: ModuleTable,
+  from?: string,
+): (name: string) => unknown {
+  const caller = (): string => from ?? runningFile() ?? resolve('index.js');
   const require = (name: string): unknown => {
-    const found = provided.get(name) ?? specialModule(name, provided) ?? builtinModule(name);
+    const found = provided.get(name) ?? specialModule(name, provided, table) ?? builtinModule(name);
     if (found !== undefined) return found;
     const file = name.endsWith('.node') ? name : resolveModule(name, caller());
     // This error does not end the run by itself, because many packages then use JavaScript instead.
     if (file.endsWith('.node')) throw new NotSimulatedError(`the native add-on ${basename(file)}`);
-    const loaded = loadedLater();
-    if (!loaded.has(file)) loaded.set(file, compiledFile(file).evaluate(provided).exports);
-    return loaded.get(file);
+    return table.require(
+      file,
+      () => compiledFile(file).evaluate(provided, undefined, table).exports,
+    );
   };
   const resolveName = (name: string): string => locateModule(name, caller());
-  return Object.assign(require, { resolve: resolveName, cache: {}, extensions: {} });
+  return Object.assign(require, {
+    resolve: resolveName,
+    cache: table.cache,
+    main: table.main,
+    extensions: {},
+  });
 }
 
 /** Returns the modules that depend on the loader or on the global object. */
-function specialModule(specifier: string, provided: ProvidedModules): unknown {
+function specialModule(specifier: string, provided: ProvidedModules, table: ModuleTable): unknown {
   const name = specifier.replace(/^node:/, '');
   if (name === 'process' || name === 'console') return processGlobals()[name];
   if (name === 'module') {
-    const create = (file: string | URL): unknown => requireFor(provided, realFile(file));
-    return { ...builtinModule(name), builtinModules, isBuiltin, createRequire: create };
+    const create = (file: string | URL): unknown => requireFor(provided, table, realFile(file));
+    const exported = { ...builtinModule(name), builtinModules, isBuiltin, createRequire: create };
+    return {
+      ...exported,
+      syncBuiltinESMExports() {},
+      findSourceMap() {},
+      enableCompileCache: () => ({}),
+    };
   }
   return ADDON_LOADERS.includes(name) ? rejectAddon : undefined;
 }

@@ -5,20 +5,42 @@ export const GLOBALS = '__nodeGlobals';
 /** The variable through which a bundle gets the values that depend on the source file. */
 export const FILE_SCOPE = '__nodeFile';
 
+/** The globals that end the run if they are called. */
+export const REFUSED_GLOBALS: readonly string[] = [
+  'MessageChannel',
+  'BroadcastChannel',
+  'PerformanceMark',
+];
+
+/** The globals that are undefined. Only some versions of Node.js have them, so libraries check. */
+export const ABSENT_GLOBALS: readonly string[] = [
+  ...['WebSocket', 'EventSource', 'navigator', 'localStorage', 'sessionStorage'],
+];
+
 /** The globals that are simulated as a whole. */
-const REPLACED = [
+export const REPLACED: readonly string[] = [
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval'],
   ...['clearImmediate', 'Date', 'performance', 'crypto', 'process', 'fetch', 'Buffer', 'Intl'],
-  ...['WeakRef', 'FinalizationRegistry', 'WebAssembly', 'WebSocket', 'EventSource', 'navigator'],
-  ...['MessageChannel', 'BroadcastChannel', 'PerformanceObserver', 'localStorage'],
-  ...['sessionStorage', 'globalThis', 'global'],
+  ...['WeakRef', 'FinalizationRegistry', 'WebAssembly', 'PerformanceObserver', 'File'],
+  ...['CompressionStream', 'DecompressionStream', 'globalThis', 'global'],
+  ...REFUSED_GLOBALS,
+  ...ABSENT_GLOBALS,
 ];
 
 /** The host's own globals that work only in a node that has a simulated process. */
-const NEEDS_PROCESS = [
-  ...['Math.random', 'AbortSignal', 'Headers', 'Request', 'Response', 'FormData'],
-  ...['ReadableStream', 'WritableStream', 'TransformStream'],
+export const NEEDS_PROCESS: readonly string[] = [
+  ...['Math.random', 'AbortSignal', 'Headers', 'Request', 'Response', 'FormData', 'Temporal'],
+  ...['ReadableStream', 'WritableStream', 'TransformStream', 'Event', 'CustomEvent', 'Atomics'],
 ];
+
+/** The host's globals that only compute, but that libraries patch. A run undoes such patches. */
+export const LANGUAGE_BUILTINS: readonly string[] = (
+  'Object Function Array String Number Boolean Symbol BigInt RegExp Promise Map Set WeakMap ' +
+  'WeakSet ArrayBuffer SharedArrayBuffer DataView Uint8Array Int8Array Uint16Array Int16Array ' +
+  'Uint32Array Int32Array Float32Array Float64Array Error TypeError RangeError SyntaxError ' +
+  'AggregateError Math JSON Reflect Iterator URL URLSearchParams TextEncoder TextDecoder ' +
+  'EventTarget AbortController Blob'
+).split(' ');
 
 /** Returns esbuild's `define` entries that turn the given globals into those of the process. */
 export function redirections(names: readonly string[]): Record<string, string> {

@@ -8,6 +8,11 @@ import { simulateModule } from '../runtime/unsupported.ts';
 const enabled = new Set<AsyncLocalStorage>();
 
 class AsyncLocalStorage extends host.AsyncLocalStorage<unknown> {
+  constructor(...args: []) {
+    super(...args);
+    currentProcess().loop.tracksContext = true;
+  }
+
   override run<R>(store: unknown, callback: (...args: never[]) => R, ...args: never[]): R {
     this.#track();
     return super.run(store, callback, ...args);

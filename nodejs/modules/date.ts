@@ -143,3 +143,31 @@ export const intl: object = Object.fromEntries(
     return [name, new Proxy(member, handler)];
   }),
 );
+
+interface ZonedTime {
+  toPlainDateTime(): unknown;
+  toPlainDate(): unknown;
+  toPlainTime(): unknown;
+}
+interface HostTemporal {
+  readonly Now: object;
+  readonly Instant: {
+    fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): ZonedTime };
+  };
+}
+
+/** Undefined before Node 26. */
+export const temporal: HostTemporal | undefined = Reflect.get(globalThis, 'Temporal') as
+  HostTemporal | undefined;
+const instant = () => temporal!.Instant.fromEpochMilliseconds(now());
+const zoned = (zone: unknown = 'UTC'): ZonedTime => instant().toZonedDateTimeISO(zone);
+
+/** The functions of `Temporal.Now`. */
+export const temporalNow: Readonly<Record<string, unknown>> = {
+  instant,
+  timeZoneId: () => 'UTC',
+  zonedDateTimeISO: zoned,
+  plainDateTimeISO: (zone?: unknown) => zoned(zone).toPlainDateTime(),
+  plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
+  plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
+};

@@ -1,14 +1,14 @@
 /** Simulates `node:dgram`. Each datagram is one message, which may be lost or duplicated. */
 import host from 'node:dgram';
-import { EventEmitter } from 'node:events';
+import { errorMonitor, EventEmitter } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { resolveHost } from '../network/addresses.ts';
 import { networkInterface } from '../network/interface.ts';
-import { addressInfo } from '../network/socket.ts';
+import { addressInfo, type Lookup } from '../network/endpoint.ts';
 import type { Callback } from '../runtime/callbacks.ts';
 import { perProcess } from '../runtime/current.ts';
-import { argumentError, codedError, lookupError } from '../runtime/errors.ts';
-import { socketError, validPort } from '../runtime/errors.ts';
+import { allowType, argumentError, codedError, lookupError } from '../runtime/errors.ts';
+import { requireType, socketError, validPort, validSignal } from '../runtime/errors.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
 import { simulateModule, unsupported } from '../runtime/unsupported.ts';
 
@@ -20,6 +20,7 @@ interface Datagram {
 }
 
 const MAX_BYTES = 65_507;
+const DEFAULT_BUFFER_BYTES = 106_496;
 
 /** The bound sockets of a process, by port. */
 const boundSockets = perProcess((owner) => {
@@ -35,12 +36,31 @@ const boundSockets = perProcess((owner) => {
   return sockets;
 });
 
+const BYTES = 'of type string or an instance of Buffer, TypedArray, or DataView';
+
 function bytesOf(message: unknown): Buffer {
-  if (Array.isArray(message)) return Buffer.concat(message.map(bytesOf));
   if (typeof message === 'string') return Buffer.from(message);
-  if (!ArrayBuffer.isView(message)) throw argumentError('buffer', 'a string or a Buffer', message);
-  return Buffer.from(message.buffer, message.byteOffset, message.byteLength);
+  if (ArrayBuffer.isView(message))
+    return Buffer.from(message.buffer, message.byteOffset, message.byteLength);
+  if (!Array.isArray(message)) throw argumentError('buffer', BYTES, message);
+  if (message.every((part) => typeof part === 'string' || ArrayBuffer.isView(part))) {
+    return Buffer.concat(message.map(bytesOf));
+  }
+  throw argumentError('buffer list arguments', BYTES, message);
 }
+
+function sliceOf(bytes: Buffer, offset: number, length: number): Buffer {
+  const wrong = offset > bytes.length ? 'offset' : offset + length > bytes.length ? 'length' : '';
+  if (wrong === '') return bytes.subarray(offset, offset + length);
+  throw codedError(
+    'ERR_BUFFER_OUT_OF_BOUNDS',
+    `"${wrong}" is outside of buffer bounds`,
+    RangeError,
+  );
+}
+
+const alreadyConnected = (): Error =>
+  codedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected');
 
 const takeCallback = (args: unknown[]): Callback | undefined =>
   typeof args.at(-1) === 'function' ? (args.pop() as Callback) : undefined;
@@ -53,16 +73,26 @@ class Socket extends EventEmitter {
   #state: 'new' | 'bound' | 'closed' = 'new';
   #local: AddressInfo | undefined;
   #remote: AddressInfo | undefined;
+  #isConnecting = false;
+  #lookup: Lookup | undefined;
+  #sizes: Partial<Record<'recv' | 'send', number | undefined>> = {};
 
   constructor(options: string | host.SocketOptions, listener?: Callback) {
     super();
-    this.type = typeof options === 'object' ? options.type : options;
+    this.type = typeof options === 'object' ? options?.type : options;
     if (this.type !== 'udp4' && this.type !== 'udp6') {
       const message = 'Bad socket type specified. Valid types are: udp4, udp6';
       throw codedError('ERR_SOCKET_BAD_TYPE', message, TypeError);
     }
     if (listener !== undefined) this.on('message', listener);
-    if (typeof options === 'object') options.signal?.addEventListener('abort', () => this.close());
+    if (typeof options !== 'object') return;
+    allowType(options.lookup, 'lookup', 'function');
+    this.#lookup = options.lookup as Lookup | undefined;
+    this.#sizes = { recv: options.recvBufferSize, send: options.sendBufferSize };
+    const signal = validSignal(options.signal);
+    const abort = (): void => void (this.#state === 'closed' || this.close());
+    if (signal?.aborted === true) abort();
+    else signal?.addEventListener('abort', abort, { once: true });
   }
 
   bind(...args: unknown[]): this {
@@ -72,23 +102,39 @@ class Socket extends EventEmitter {
     }
     this.#state = 'bound';
     const callback = takeCallback(args);
-    if (callback !== undefined) this.once('listening', callback);
+    if (callback !== undefined) {
+      const forget = (): void => void this.off('listening', listening).off(errorMonitor, forget);
+      const listening = (): void => {
+        forget();
+        Reflect.apply(callback, this, []);
+      };
+      this.on('listening', listening).on(errorMonitor, forget);
+    }
     const [first, second] = args as [host.BindOptions | number | undefined, string | undefined];
-    const { port, address } = typeof first === 'object' ? first : { port: first, address: second };
+    const { port, address } =
+      typeof first === 'object' && first !== null ? first : { port: first, address: second };
     const name = address || (this.type === 'udp4' ? '0.0.0.0' : '::');
-    this.#loop.nextTick(() => this.#state === 'bound' && this.#bindNow(name, validPort(port ?? 0)));
+    this.#loop.nextTick(() =>
+      this.#lookUp(name, (error, found) => {
+        if (this.#state !== 'bound') return;
+        if (!error) return this.#bindNow(found as string, validPort(port ?? 0));
+        this.#state = 'new';
+        this.emit('error', error);
+      }),
+    );
     return this;
   }
 
-  #bindNow(name: string, wanted: number): void {
+  #bindNow(address: string, wanted: number): void {
     const sockets = boundSockets();
-    const address = resolveHost(this.#nic.owner.world, name);
     const port = wanted || this.#nic.freePort(sockets);
-    if (address === undefined || !this.#nic.isOwn(address) || sockets.has(port)) {
+    if (!this.#nic.isOwn(address) || sockets.has(port)) {
       this.#state = 'new';
-      if (address === undefined) return void this.emit('error', lookupError(name));
       const code = this.#nic.isOwn(address) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
-      return void this.emit('error', socketError(code, 'bind', { address, port }));
+      return void this.emit(
+        'error',
+        socketError(code, 'bind', wanted ? { address, port } : { address }),
+      );
     }
     sockets.set(port, this);
     this.#local = addressInfo(address, port);
@@ -97,12 +143,18 @@ class Socket extends EventEmitter {
   }
 
   connect(port: number, ...args: unknown[]): void {
-    if (this.#remote !== undefined) {
-      throw codedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected');
-    }
-    const number = validPort(port);
+    const number = validPort(port, 1);
     const callback = takeCallback(args);
-    this.#resolve(args[0], callback, (address) => {
+    allowType(args[0], 'address', 'string');
+    if (this.#remote !== undefined || this.#isConnecting) throw alreadyConnected();
+    this.#isConnecting = true;
+    const fail: Callback = (error) => {
+      this.#isConnecting = false;
+      if (callback === undefined) this.emit('error', error);
+      else callback(error);
+    };
+    this.#resolve(args[0], fail, (address) => {
+      this.#isConnecting = false;
       this.#remote = addressInfo(address, number);
       if (callback !== undefined) this.once('connect', callback);
       this.emit('connect');
@@ -119,9 +171,11 @@ class Socket extends EventEmitter {
     let bytes = bytesOf(message);
     if (typeof args[1] === 'number' && (args.length > 2 || this.#remote !== undefined)) {
       const [offset, length] = args.splice(0, 2) as [number, number];
-      bytes = bytes.subarray(offset, offset + length);
+      bytes = sliceOf(bytes, offset, length);
     }
-    const port = this.#remote?.port ?? validPort(args[0]);
+    if (this.#remote !== undefined && (args[0] || args[1])) throw alreadyConnected();
+    const port = this.#remote?.port ?? validPort(args[0], 1);
+    allowType(args[1] ?? undefined, 'address', 'string');
     const data = bytes.toString('latin1');
     this.#resolve(this.#remote?.address ?? args[1], callback, (address) => {
       const isTooLong = data.length > MAX_BYTES;
@@ -139,11 +193,54 @@ class Socket extends EventEmitter {
     this.#loop.nextTick(() => {
       if (this.#local === undefined) return;
       const hostname = (name as string | undefined) || 'localhost';
-      const address = resolveHost(this.#nic.owner.world, hostname);
-      if (address !== undefined) use(address);
-      else if (callback === undefined) this.emit('error', lookupError(hostname));
-      else callback(lookupError(hostname));
+      this.#lookUp(hostname, (error, address) => {
+        if (this.#local === undefined) return;
+        if (!error) use(address as string);
+        else if (callback === undefined) this.emit('error', error);
+        else callback(error);
+      });
     });
+  }
+
+  #lookUp(name: string, done: Parameters<Lookup>[2]): void {
+    if (this.#lookup) return this.#lookup(name, this.type === 'udp4' ? 4 : 6, done);
+    const address = resolveHost(this.#nic.owner.world, name);
+    done(address === undefined ? lookupError(name) : null, address);
+  }
+
+  /** The older form of `send`, in which every argument is required. */
+  sendto(message: unknown, ...args: unknown[]): void {
+    for (const [i, name] of ['offset', 'length', 'port', 'address'].entries()) {
+      requireType(args[i], name, name === 'address' ? 'string' : 'number');
+    }
+    this.send(message, ...args);
+  }
+
+  setTTL(ttl: number): number {
+    requireType(ttl, 'ttl', 'number');
+    if (ttl < 1 || ttl > 255) throw socketError('EINVAL', 'setTTL');
+    return ttl;
+  }
+
+  // The buffer sizes have no effect. Linux reports twice the size that was set.
+  getRecvBufferSize(): number {
+    return 2 * (this.#sizes.recv ?? DEFAULT_BUFFER_BYTES);
+  }
+
+  getSendBufferSize(): number {
+    return 2 * (this.#sizes.send ?? DEFAULT_BUFFER_BYTES);
+  }
+
+  setRecvBufferSize(size: number): void {
+    this.#sizes.recv = size;
+  }
+
+  setSendBufferSize(size: number): void {
+    this.#sizes.send = size;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return new Promise((resolve) => (this.#state === 'closed' ? resolve() : this.close(resolve)));
   }
 
   close(callback?: () => void): this {
@@ -188,9 +285,6 @@ class Socket extends EventEmitter {
   }
 }
 
-for (const name of ['setTTL', 'setRecvBufferSize', 'setSendBufferSize']) {
-  Object.assign(Socket.prototype, { [name]() {} });
-}
 for (const name of ['setBroadcast', 'addMembership', 'dropMembership', 'setMulticastTTL']) {
   Object.assign(Socket.prototype, { [name]: unsupported(`dgram.Socket.${name}`) });
 }

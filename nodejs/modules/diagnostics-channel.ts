@@ -52,7 +52,8 @@ function tracingChannel(name: string | object): unknown {
     typeof name === 'string'
       ? Object.fromEntries(STAGES.map((stage) => [stage, channel(`tracing:${name}:${stage}`)]))
       : name;
-  return Object.assign(Object.create(TRACING_PROTOTYPE) as object, stages);
+  // Newer versions of Node.js define the stages as getters, so they cannot be assigned.
+  return Object.create(TRACING_PROTOTYPE, Object.getOwnPropertyDescriptors(stages));
 }
 
 const TRACING_PROTOTYPE = Object.getPrototypeOf(host.tracingChannel('faultlab')) as object;

@@ -6,7 +6,7 @@ import { LOOPBACK, resolveHost } from '../network/addresses.ts';
 import { mapValues, withCallback, withPromise, type Callback } from '../runtime/callbacks.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { lookupError } from '../runtime/errors.ts';
-import { simulateModule } from '../runtime/unsupported.ts';
+import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 
 function addressFor(hostname: string, syscall?: string): string {
   const address = hostname ? resolveHost(currentProcess().world, hostname) : LOOPBACK;
@@ -29,7 +29,11 @@ function lookup(hostname: string, ...rest: unknown[]): void {
 }
 
 const resolve4 = (hostname: string): string[] => [addressFor(hostname, 'queryA')];
-const resolvers = { resolve: resolve4, resolve4 };
+const resolvers = {
+  resolve: (hostname: string, type: string = 'A') =>
+    type === 'A' ? resolve4(hostname) : rejectUse(`DNS records of type ${type}`),
+  resolve4,
+};
 const settings = {
   getServers: (): string[] => [],
   getDefaultResultOrder: (): string => 'verbatim',

@@ -52,6 +52,8 @@ function plainUrl(text: string, base?: URL): URL {
 }
 
 export async function fetch(input: string | URL | Request, init?: RequestInit): Promise<Response> {
+  if ((init as { dispatcher?: unknown } | undefined)?.dispatcher !== undefined)
+    rejectUse('the option "dispatcher" of fetch');
   const signal = init?.signal ?? (input instanceof Request ? input.signal : undefined);
   const text = typeof init?.body === 'string' ? init.body : undefined;
   // Passing the signal or a string on would create objects that take longer than the whole request.
@@ -115,7 +117,21 @@ function exchange({ url, method, headers, body, signal }: Outgoing): Promise<Inc
     const { hostname, port, pathname, search } = url;
     const path = pathname + search;
     const host = hostname.replace(/^\[(.*)\]$/, '$1');
-    const sent = startRequest({ host, port, path, method, headers, agent: agent() });
+    // For methods such as DELETE, `http` would send a body without saying how long it is.
+    const framing =
+      body === undefined || 'content-length' in headers || /^(POST|PUT|PATCH)$/.test(method)
+        ? {}
+        : body instanceof ReadableStream
+          ? { 'transfer-encoding': 'chunked' }
+          : { 'content-length': Buffer.byteLength(body) };
+    const sent = startRequest({
+      host,
+      port,
+      path,
+      method,
+      headers: { ...headers, ...framing },
+      agent: agent(),
+    });
     let received: IncomingMessage | undefined;
     const stop = (error: Error): void => void (received ?? sent).destroy(error);
     const abort = (): void => {

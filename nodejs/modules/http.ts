@@ -2,19 +2,22 @@
  * Simulates `node:http`. The parser, the messages and the connection pool are the host's own. This
  * file connects them to simulated sockets and to the node's clock.
  */
+import { EventEmitter } from 'node:events';
 import host from 'node:http';
 import hostHttps from 'node:https';
 import { atRunEnd, runningNode } from '../running-node.ts';
+import { followRequests, isReceiving } from '../network/request-timeouts.ts';
 import { Server as NetServer, socketsOf } from '../network/server.ts';
 import type { Socket } from '../network/socket.ts';
 import { perProcess } from '../runtime/current.ts';
+import { allowType, validInteger } from '../runtime/errors.ts';
 import { rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
 import { now } from './date.ts';
 import { connect } from './net.ts';
 
 /** The fields that the host's HTTP implementation adds to a socket. */
 interface HttpSocket extends Socket {
-  parser?: { close(): void; incoming?: host.IncomingMessage | null } | null;
+  parser?: { close(): void } | null;
   _httpMessage?: host.ServerResponse | null;
 }
 
@@ -31,8 +34,11 @@ const parsing = perProcess(() => {
 function freeParserAtRunEnd(socket: HttpSocket): void {
   const sockets = parsing();
   if (sockets.has(socket)) return;
+  // Closed sockets are removed here, because programs can see the listeners of a socket.
+  if (sockets.size % 64 === 63) {
+    for (const other of sockets) if (other.destroyed && !other.parser) sockets.delete(other);
+  }
   sockets.add(socket);
-  socket.once('close', () => process.nextTick(() => sockets.delete(socket)));
 }
 
 interface ResponseInternals extends host.ServerResponse {
@@ -98,15 +104,23 @@ const Server = subclass(
   host.Server,
   (self, [first, second]) => {
     const [options, listener] = typeof first === 'function' ? [{}, first] : [first, second];
+    allowType(options ?? undefined, 'options', 'object');
     Reflect.apply(host.Server, self, [{ ServerResponse, ...(options as object) }, listener]);
     // The host's listener would start a real timer that checks `headersTimeout`.
     self.removeAllListeners('listening');
-    self.on('connection', (socket) => freeParserAtRunEnd(socket as never));
+    self.on('connection', (socket) => {
+      freeParserAtRunEnd(socket as never);
+      followRequests(self, socket as never);
+    });
   },
   NetServer.prototype,
 );
 
 Object.assign(Server.prototype as object, {
+  [EventEmitter.captureRejectionSymbol]: Reflect.get(
+    host.Server.prototype,
+    EventEmitter.captureRejectionSymbol,
+  ) as unknown,
   close(this: host.Server, callback?: () => void) {
     this.closeIdleConnections();
     return NetServer.prototype.close.call(this as never, callback);
@@ -116,9 +130,8 @@ Object.assign(Server.prototype as object, {
   },
   closeIdleConnections(this: host.Server) {
     for (const socket of socketsOf(this) as ReadonlySet<HttpSocket>) {
-      const { parser, _httpMessage: response, bytesRead } = socket;
-      const isReading = parser?.incoming?.complete === false || bytesRead === 0;
-      if (parser && !isReading && (response?.writableEnded ?? true)) socket.destroy();
+      const { parser, _httpMessage: response } = socket;
+      if (parser && !isReceiving(socket) && (response?.writableEnded ?? true)) socket.destroy();
     }
   },
 });
@@ -167,7 +180,7 @@ export const http: object = Object.defineProperty(
       request,
       get: (...args: unknown[]) => request(...args).end(),
       createServer: (...args: unknown[]) => new Server(...args),
-      setMaxIdleHTTPParsers() {},
+      setMaxIdleHTTPParsers: (max: number) => void validInteger(max, 'max', 1),
       WebSocket: undefined,
       globalAgent: undefined,
     },

@@ -1,8 +1,10 @@
 /** Simulates `node:net` over the simulated network. */
 import host from 'node:net';
 import { isServer, Server } from '../network/server.ts';
-import { parseEndpoint, Socket } from '../network/socket.ts';
+import { parseEndpoint } from '../network/endpoint.ts';
+import { Socket } from '../network/socket.ts';
 import { callable } from '../runtime/callbacks.ts';
+import { validInteger } from '../runtime/errors.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
 
 export function connect(...args: unknown[]): Socket {
@@ -27,11 +29,11 @@ export const net: object = simulateModule(
     Server: callable(Server),
     connect,
     createConnection: connect,
-    createServer: (...args: unknown[]) => new Server(...args),
+    createServer: (options: unknown, listener: unknown) => new Server(options, listener),
     getDefaultAutoSelectFamily: () => true,
     setDefaultAutoSelectFamily() {},
     getDefaultAutoSelectFamilyAttemptTimeout: () => 250,
-    setDefaultAutoSelectFamilyAttemptTimeout() {},
+    setDefaultAutoSelectFamilyAttemptTimeout: (ms: number) => void validInteger(ms, 'value', 1),
   },
   ['isIP', 'isIPv4', 'isIPv6', 'BlockList', 'SocketAddress'],
 );

@@ -1,7 +1,8 @@
 /** Simulates `performance` and `node:perf_hooks` on the node's monotonic clock. */
 import host from 'node:perf_hooks';
 import { currentProcess, perProcess } from '../runtime/current.ts';
-import { simulateModule } from '../runtime/unsupported.ts';
+import { addHostHook } from '../runtime/host-hooks.ts';
+import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 import { EPOCH_MS } from './date.ts';
 
 interface Entry {
@@ -58,6 +59,36 @@ export const performance: object = {
   eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
 };
 
-export const perfHooks: object = simulateModule('perf_hooks', host, { performance }, [
-  'createHistogram',
-]);
+/** The times of events. The host's `Event` records the host's clock, so the first read counts. */
+const eventTimes = new WeakMap<object, number>();
+addHostHook(Event.prototype, 'timeStamp', function (this: object) {
+  if (!eventTimes.has(this)) eventTimes.set(this, uptimeMs());
+  return eventTimes.get(this);
+});
+
+/** Returns a histogram that stays at zero, because simulated code never delays the event loop. */
+function monitorEventLoopDelay(): object {
+  return {
+    ...{ count: 0, min: 0, max: 0, mean: 0, stddev: 0, exceeds: 0, percentiles: new Map() },
+    ...{ enable: () => true, disable: () => true, reset() {}, percentile: () => 0 },
+  };
+}
+
+/** An observer of garbage collections, which never happen. Other entry types are not supported. */
+export class PerformanceObserver {
+  static readonly supportedEntryTypes: readonly string[] = ['gc'];
+
+  observe({ type, entryTypes = [type] }: { type?: string; entryTypes?: unknown[] }): void {
+    const other = entryTypes.find((name) => name !== 'gc');
+    if (other !== undefined) rejectUse(`a PerformanceObserver for "${String(other)}"`);
+  }
+
+  disconnect(): void {}
+}
+
+export const perfHooks: object = simulateModule(
+  'perf_hooks',
+  host,
+  { performance, monitorEventLoopDelay, PerformanceObserver },
+  ['createHistogram'],
+);

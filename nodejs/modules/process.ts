@@ -2,24 +2,20 @@
 import { posix } from 'node:path';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { fileError, requireFunction } from '../runtime/errors.ts';
+import { addHostHook } from '../runtime/host-hooks.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import { rejectUse, unsupported } from '../runtime/unsupported.ts';
 import { builtinModule } from '../builtin-modules.ts';
+import { modeOf } from '../disk/arguments.ts';
 import { fileSystem } from '../disk/file-system.ts';
 import { uptimeMs } from './perf-hooks.ts';
+import { MEMORY, processReport } from './process-report.ts';
 import { outputs, stderr, stdin, stdout } from './stdio.ts';
 
 const UNSUPPORTED = [
-  ...['binding', '_linkedBinding', 'dlopen', 'setuid', 'setgid', 'execve', 'loadEnvFile'],
-  ...['setUncaughtExceptionCaptureCallback', 'getActiveResourcesInfo'],
+  ...['_linkedBinding', 'dlopen', 'setuid', 'setgid', 'execve', 'loadEnvFile'],
+  'setUncaughtExceptionCaptureCallback',
 ];
-const MEMORY = {
-  rss: 2 ** 26,
-  heapTotal: 2 ** 25,
-  heapUsed: 2 ** 24,
-  external: 0,
-  arrayBuffers: 0,
-};
 const PID = 100;
 const SIGNAL_NUMBERS: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, SIGKILL: 9 };
 const SIGTERM = 15;
@@ -39,6 +35,7 @@ function hrtime([seconds, nanoseconds]: readonly [number, number] = [0, 0]): [nu
 /** The members that are the same for all processes. */
 const shared = {
   ...Object.fromEntries(UNSUPPORTED.map((name) => [name, unsupported(`process.${name}`)])),
+  ...processReport,
   title: 'node',
   argv0: 'node',
   execPath: '/usr/bin/node',
@@ -47,17 +44,17 @@ const shared = {
   pid: PID,
   ppid: 1,
   version: process.version,
-  versions: process.versions,
-  release: { name: 'node' },
-  features: {},
-  config: { variables: {} },
   nextTick,
   hrtime: Object.assign(hrtime, { bigint: hrtimeNs }),
   uptime: () => uptimeMs() / 1000,
   memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
   cpuUsage: () => ({ user: 0, system: 0 }),
   resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY.rss / 1024 }),
-  umask: () => 0o22,
+  umask(mask?: number | string) {
+    const { umask } = fileSystem();
+    if (mask !== undefined) fileSystem().umask = modeOf(mask);
+    return umask;
+  },
   ...Object.fromEntries(['uid', 'euid', 'gid', 'egid'].map((id) => [`get${id}`, () => 1000])),
   getBuiltinModule: builtinModule,
   setSourceMapsEnabled() {},
@@ -78,21 +75,39 @@ const shared = {
     if (signal !== 0) deliverSignal(currentProcess(), String(signal));
     return true;
   },
-  emitWarning(warning: string | Error, type?: string | { type?: string }) {
-    const name = (typeof type === 'object' ? type.type : type) ?? 'Warning';
-    const error = typeof warning === 'string' ? Object.assign(Error(warning), { name }) : warning;
-    const owner = currentProcess();
-    owner.loop.nextTick(() => {
-      outputs(owner).stderr.write(`(node:${PID}) ${error.name}: ${error.message}\n`);
-      owner.events.emit('warning', error);
-    });
-  },
+  emitWarning,
 };
 
+type WarningType = string | { readonly type?: string; readonly code?: string };
+
+function emitWarning(warning: string | Error, type?: WarningType, code?: unknown): void {
+  const given = typeof type === 'object' ? type : { type, code };
+  const fields = {
+    name: given.type ?? 'Warning',
+    ...(typeof given.code === 'string' && { code: given.code }),
+  };
+  const error = typeof warning === 'string' ? Object.assign(Error(warning), fields) : warning;
+  const owner = currentProcess();
+  owner.loop.nextTick(() => {
+    outputs(owner).stderr.write(`(node:${PID}) ${error.name}: ${error.message}\n`);
+    owner.events.emit('warning', error);
+  });
+}
+
+// Node's own classes emit warnings too. They emit most of those that are given as text only once
+// per thread, so a run that showed them would differ from the next.
+addHostHook(process, 'emitWarning', (warning: string | Error) => {
+  if (typeof warning !== 'string') emitWarning(warning);
+});
+
 /** Calls the handlers of a signal in a later event. Without handlers, the process ends. */
-function deliverSignal(owner: SimulatedProcess, signal: string): void {
+export function deliverSignal(owner: SimulatedProcess, signal: string): void {
   owner.loop.operation(() => {
-    if (signal !== 'SIGKILL' && owner.events.emit(signal, signal)) return;
+    if (
+      signal !== 'SIGKILL' &&
+      owner.events.emit(signal, signal, SIGNAL_NUMBERS[signal] ?? SIGTERM)
+    )
+      return;
     owner.events.removeAllListeners('exit');
     owner.exitNow(128 + (SIGNAL_NUMBERS[signal] ?? SIGTERM));
   });
@@ -108,6 +123,8 @@ export const processObject: () => object = perProcess((owner) => {
   }
   Object.defineProperty(owner.events, Symbol.toStringTag, { value: 'process' });
   return Object.assign(owner.events, shared, {
+    ...{ versions: { ...process.versions }, release: { name: 'node' } },
+    ...{ features: {}, config: { variables: {} } },
     argv: [shared.execPath, ...(launch?.argv ?? [])],
     execArgv: [],
     // Code that only calls libraries sees the host's variables, like any other node code.

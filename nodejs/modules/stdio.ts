@@ -3,6 +3,7 @@ import { Console } from 'node:console';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { format, inspect } from 'node:util';
+import { isScenarioCallback } from '../running-node.ts';
 import { mapValues } from '../runtime/callbacks.ts';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
@@ -39,7 +40,7 @@ class Output {
 
   private print(line: string): void {
     const { launch } = this.owner;
-    if (launch !== undefined) return launch.onOutput(line, this.name);
+    if (launch !== undefined && !isScenarioCallback()) return launch.onOutput(line, this.name);
     // Code that only calls libraries prints to the terminal, like any other node code.
     console[this.name === 'stdout' ? 'log' : 'error']('%s', line);
   }

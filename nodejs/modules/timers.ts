@@ -1,7 +1,13 @@
 /** Simulates `node:timers`, `node:timers/promises` and the timer globals on the node's clock. */
 import { promisify } from 'node:util';
 import { currentProcess, perProcess } from '../runtime/current.ts';
-import { abortError, requireFunction } from '../runtime/errors.ts';
+import {
+  abortError,
+  allowType,
+  requireFunction,
+  requireType,
+  validSignal,
+} from '../runtime/errors.ts';
 import { LoopReference, type Scheduled } from '../runtime/event-loop.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 
@@ -15,14 +21,15 @@ const IMMEDIATE_MS = 0.01;
 /** The timers that have been converted to a number, which `clearTimeout` also accepts. */
 const numbered = perProcess(() => ({ last: 0, timers: new Map<number, Timeout>() }));
 
-/** A timeout, an interval or an immediate. */
+/** A timeout or an interval. The fields that start with `_` are those of Node's timers. */
 export class Timeout {
   _destroyed = false;
-  readonly _idleTimeout: number;
+  _idleTimeout: number;
+  _onTimeout: TimerCallback | null;
+  _repeat: number | null;
   readonly #owner: SimulatedProcess = currentProcess();
   readonly #reference = new LoopReference(this.#owner.loop);
   readonly #callback: () => void;
-  readonly #repeats: boolean;
   #scheduled: Scheduled | undefined;
   #isCleared = false;
   #id: number | undefined;
@@ -30,8 +37,11 @@ export class Timeout {
   constructor(callback: TimerCallback, ms: number, args: unknown[], repeats: boolean) {
     requireFunction(callback);
     this._idleTimeout = ms;
-    this.#repeats = repeats;
-    this.#callback = this.#owner.loop.inContext(() => callback.apply(this, args));
+    this._onTimeout = callback;
+    this._repeat = repeats ? ms : null;
+    this.#callback = this.#owner.loop.inContext(
+      () => this._onTimeout && Reflect.apply(this._onTimeout, this, args),
+    );
     this.refresh();
   }
 
@@ -45,6 +55,7 @@ export class Timeout {
 
   close(): this {
     this.#isCleared = true;
+    this._onTimeout = null;
     this.#scheduled?.cancel();
     this.#setPending(false);
     return this;
@@ -62,6 +73,10 @@ export class Timeout {
 
   hasRef(): boolean {
     return this.#reference.isReferenced;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   [Symbol.toPrimitive](): number {
@@ -85,15 +100,26 @@ export class Timeout {
     } finally {
       // The callback may have refreshed the timer.
       if (this.#scheduled === undefined) {
-        if (this.#repeats) this.refresh();
+        if (this._repeat && this._onTimeout && this._idleTimeout >= 0) this.refresh();
         else this.#setPending(false);
       }
     }
   }
 }
 
+class Immediate extends Timeout {
+  override hasRef(): boolean {
+    return !this._destroyed && super.hasRef();
+  }
+}
+
 function delayOf(ms: unknown): number {
   const number = Number(ms);
+  if (number > MAX_DELAY_MS) {
+    const problem = `${number} does not fit into a 32-bit signed integer.`;
+    const text = `${problem}\nTimeout duration was set to 1.`;
+    process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
+  }
   return number >= 1 && number <= MAX_DELAY_MS ? Math.trunc(number) : 1;
 }
 
@@ -106,12 +132,13 @@ function setInterval(callback: TimerCallback, ms?: number, ...args: unknown[]): 
 }
 
 function setImmediate(callback: TimerCallback, ...args: unknown[]): Timeout {
-  return new Timeout(callback, IMMEDIATE_MS, args, false);
+  return new Immediate(callback, IMMEDIATE_MS, args, false);
 }
 
 function clear(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
-  else if (timer) numbered().timers.get(Number(timer))?.close();
+  else if (typeof timer === 'number' || typeof timer === 'string')
+    numbered().timers.get(Number(timer))?.close();
 }
 
 interface WaitOptions {
@@ -119,8 +146,16 @@ interface WaitOptions {
   readonly ref?: boolean;
 }
 
-function wait(ms: number, value: unknown, { signal, ref }: WaitOptions = {}): Promise<unknown> {
+function validOptions(options: WaitOptions): WaitOptions {
+  requireType(options, 'options', 'object');
+  allowType(options.ref, 'options.ref', 'boolean');
+  validSignal(options.signal);
+  return options;
+}
+
+function wait(ms: number, value: unknown, options: WaitOptions = {}): Promise<unknown> {
   return new Promise((resolve, reject) => {
+    const { signal, ref } = validOptions(options);
     if (signal?.aborted === true) return reject(abortError(signal));
     const abort = (): void => {
       timer.close();
@@ -137,7 +172,7 @@ function wait(ms: number, value: unknown, { signal, ref }: WaitOptions = {}): Pr
 }
 
 async function* intervals(ms: number, value: unknown, options: WaitOptions = {}): AsyncGenerator {
-  const { signal, ref } = options;
+  const { signal, ref } = validOptions(options);
   let due = 0;
   let wake: (() => void) | undefined;
   const timer = setInterval(() => {

@@ -2,15 +2,17 @@
  * Simulates `node:zlib`. The host's streams compress in a thread pool, which would finish at an
  * unpredictable time, so these streams call the same engines synchronously.
  */
-import { Transform, type TransformCallback, type TransformOptions } from 'node:stream';
+import { Duplex, Transform, type TransformCallback, type TransformOptions } from 'node:stream';
 import host from 'node:zlib';
 import { callable, withCallback, type AnyFunction } from '../runtime/callbacks.ts';
 import { currentProcess } from '../runtime/current.ts';
+import { codedError } from '../runtime/errors.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
 
 const FORMATS = [
   ...['Deflate', 'Inflate', 'Gzip', 'Gunzip', 'DeflateRaw', 'InflateRaw', 'Unzip'],
   ...['BrotliCompress', 'BrotliDecompress'],
+  ...['ZstdCompress', 'ZstdDecompress'].filter((format) => format in host),
 ];
 
 /** The internals of a host stream that its synchronous functions use. */
@@ -101,3 +103,29 @@ export const zlib: object = simulateModule(
   { ...host.constants, ...Object.fromEntries(FORMATS.flatMap(exportsOf)) },
   ['crc32', 'codes'],
 );
+
+/** Returns a class like `CompressionStream`. `formats` maps its formats to those of `node:zlib`. */
+function webStream(formats: Readonly<Record<string, string>>): unknown {
+  return function (this: object, format: string): void {
+    if (!Object.hasOwn(formats, format)) {
+      const message = `The argument 'format' is invalid. Received '${format}'`;
+      throw codedError('ERR_INVALID_ARG_VALUE', message, TypeError);
+    }
+    Object.assign(this, Duplex.toWeb(new ZlibStream(formats[format]!)));
+  };
+}
+
+export const compressionStreams: object = {
+  CompressionStream: webStream({
+    gzip: 'Gzip',
+    deflate: 'Deflate',
+    'deflate-raw': 'DeflateRaw',
+    brotli: 'BrotliCompress',
+  }),
+  DecompressionStream: webStream({
+    gzip: 'Gunzip',
+    deflate: 'Inflate',
+    'deflate-raw': 'InflateRaw',
+    brotli: 'BrotliDecompress',
+  }),
+};

@@ -1,7 +1,8 @@
 import type { Random } from '../../sim/index.ts';
+import { isOldPlan } from '../running-node.ts';
 import type { Incarnation } from '../runtime/simulated-process.ts';
 import type { NetworkInterface, Route } from './interface.ts';
-import { labelOf } from './labels.ts';
+import { databaseLabelOf, labelOf } from './labels.ts';
 
 /** A TCP segment. Sequence numbers count segments, and the SYN of each side has number 0. */
 export interface Segment {
@@ -76,12 +77,12 @@ export class Connection {
   readonly route: Route;
   readonly localPort: number;
   readonly remotePort: number;
+  isOpen = false;
   user: ConnectionUser | undefined = undefined;
   /** True after a reset that followed the peer's FIN. The next write then fails. */
   isBroken = false;
   private readonly host: ConnectionHost;
   private peerId: string;
-  private isOpen = false;
   private isGone = false;
 
   /** The writes of the current event. */
@@ -167,6 +168,17 @@ export class Connection {
     });
   }
 
+  /** Resets the connection from outside, as a firewall would. Both ends get `ECONNRESET`. */
+  abort(): void {
+    this.transmit('tcp.reset', { flag: 'reset' });
+    this.fail('ECONNRESET');
+  }
+
+  /** Holds back the data that arrives, until {@link resume} is called. */
+  pause(): void {
+    this.isReading = false;
+  }
+
   /** Resumes delivery after `onData` has returned false. */
   resume(): void {
     if (this.isReading) return;
@@ -219,14 +231,17 @@ export class Connection {
   private flush(): void {
     const { written, host } = this;
     this.written = [];
+    const isOld = isOldPlan(host.nic.owner.run);
+    // On loopback, the reader gets all that was written in one turn of the writer's event loop.
+    const isRandom = isOld || !this.route.isLocal;
     let joined = '';
     for (const [i, data] of written.entries()) {
       joined += data;
-      if (i < written.length - 1 && host.random.chance(1, 2)) continue;
-      let type = labelOf(joined);
+      if (i < written.length - 1 && (!isRandom || host.random.chance(1, 2))) continue;
+      let type = (isOld ? undefined : databaseLabelOf(joined)) ?? labelOf(joined);
       while (joined !== '') {
         const most = Math.min(joined.length, MAX_SEGMENT_BYTES);
-        const size = host.random.chance(1, 5) ? host.random.between(1, most) : most;
+        const size = isRandom && host.random.chance(1, 5) ? host.random.between(1, most) : most;
         this.outgoing.push({ type, content: { data: joined.slice(0, size) } });
         joined = joined.slice(size);
         type = 'tcp';

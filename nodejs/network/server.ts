@@ -1,16 +1,27 @@
 import { EventEmitter } from 'node:events';
 import { isIP, type AddressInfo } from 'node:net';
 import { currentProcess } from '../runtime/current.ts';
-import { codedError, lookupError, socketError, validPort } from '../runtime/errors.ts';
+import {
+  argumentError,
+  codedError,
+  lookupError,
+  socketError,
+  validSignal,
+} from '../runtime/errors.ts';
 import { LoopReference } from '../runtime/event-loop.ts';
 import { LOOPBACK, resolveHost } from './addresses.ts';
 import type { Connection } from './connection.ts';
-import { addressInfo, parseEndpoint, RELEASED, Socket } from './socket.ts';
+import { addressInfo, listenTarget, parseEndpoint } from './endpoint.ts';
+import { RELEASED, Socket } from './socket.ts';
 import { tcpStack } from './tcp.ts';
 
 interface ServerState {
   readonly reference: LoopReference;
   readonly sockets: Set<Socket>;
+  /** Counts calls of `listen` and `close`, so that each cancels a lookup that is in progress. */
+  attempts: number;
+  /** Runs a callback in the asynchronous context of `listen`. */
+  inContext: (work: () => void) => void;
   /** Undefined unless the server is listening. */
   bound: { readonly port: number; readonly address: AddressInfo | string } | undefined;
 }
@@ -22,7 +33,16 @@ function stateOf(server: object): ServerState {
   let state = states.get(server);
   if (state === undefined) {
     const reference = new LoopReference(currentProcess().loop);
-    states.set(server, (state = { reference, sockets: new Set(), bound: undefined }));
+    states.set(
+      server,
+      (state = {
+        reference,
+        sockets: new Set(),
+        bound: undefined,
+        attempts: 0,
+        inContext: (work) => work(),
+      }),
+    );
   }
   return state;
 }
@@ -35,20 +55,25 @@ export function socketsOf(server: object): ReadonlySet<Socket> {
 interface ServerOptions {
   readonly allowHalfOpen?: boolean;
   readonly pauseOnConnect?: boolean;
+  readonly highWaterMark?: number;
 }
 
 /** Simulates `net.Server`. */
 export class Server extends EventEmitter {
   allowHalfOpen: boolean;
   pauseOnConnect: boolean;
+  highWaterMark: number | undefined;
   declare maxConnections?: number;
 
-  constructor(...args: unknown[]) {
+  constructor(first?: unknown, second?: unknown) {
     super();
-    const [options, listener] = parseEndpoint(args) as [ServerOptions, (() => void) | undefined];
+    const [given, listener] = typeof first === 'function' ? [{}, first] : [first ?? {}, second];
+    if (typeof given !== 'object') throw argumentError('options', 'of type object', given);
+    const options = given as ServerOptions;
     this.allowHalfOpen = options.allowHalfOpen ?? false;
     this.pauseOnConnect = options.pauseOnConnect ?? false;
-    if (listener !== undefined) this.on('connection', listener);
+    this.highWaterMark = options.highWaterMark;
+    if (typeof listener === 'function') this.on('connection', listener as () => void);
   }
 
   get listening(): boolean {
@@ -56,19 +81,33 @@ export class Server extends EventEmitter {
   }
 
   listen(...args: unknown[]): this {
-    const [{ port, host, path, signal }, callback] = parseEndpoint(args);
+    const [options, callback] = parseEndpoint(args);
+    const { host, fd } = options;
     if (this.listening) {
       const message = 'Listen method has been called more than once without closing.';
       throw codedError('ERR_SERVER_ALREADY_LISTEN', message);
     }
-    const number = path ? tcpStack().portOfPath(path) : validPort(port ?? 0);
+    const signal = validSignal(options.signal);
+    if (typeof fd === 'number' && fd >= 0) {
+      // No descriptor of a simulated process is a socket.
+      process.nextTick(() => this.emit('error', socketError('EINVAL', 'listen')));
+      return this;
+    }
+    const target = listenTarget(options);
+    const path = typeof target === 'string' ? target : undefined;
+    const number = typeof target === 'string' ? tcpStack().portOfPath(target) : target;
+    const state = stateOf(this);
+    const attempt = ++state.attempts;
+    state.inContext = currentProcess().loop.captureContext();
     if (callback !== undefined) this.once('listening', callback);
-    signal?.addEventListener('abort', () => this.close(), { once: true });
+    if (signal?.aborted === true) process.nextTick(() => this.close());
+    else signal?.addEventListener('abort', () => this.close(), { once: true });
     const { loop, world } = currentProcess();
-    if (path || !host) bind(this, path ? LOOPBACK : '::', number, path ?? undefined);
+    if (path || !host) bind(this, path ? LOOPBACK : '::', number, path);
     else {
       // As in Node.js, the server has no address until the host has been looked up.
       const resolveAndBind = (): void => {
+        if (state.attempts !== attempt) return;
         const address = resolveHost(world, host);
         if (address === undefined) this.emit('error', lookupError(host));
         else bind(this, address, number);
@@ -92,9 +131,14 @@ export class Server extends EventEmitter {
     }
     if (bound !== undefined) tcpStack().listeners.delete(bound.port);
     state.bound = undefined;
+    state.attempts++;
     state.reference.setActive(false);
     emitCloseIfDrained(this);
     return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return new Promise((resolve) => (this.listening ? this.close(() => resolve()) : resolve()));
   }
 
   getConnections(callback: (error: null, count: number) => void): this {
@@ -114,17 +158,28 @@ export class Server extends EventEmitter {
   }
 }
 
+// With `captureRejections`, a rejection in an asynchronous listener destroys its connection.
+Object.assign(Server.prototype, {
+  [EventEmitter.captureRejectionSymbol](this: Server, error: Error, event: string, socket: Socket) {
+    if (event === 'connection') socket.destroy(error);
+    else this.emit('error', error);
+  },
+});
+
 function bind(server: Server, address: string, wanted: number, path?: string): void {
   const { listeners, nic } = tcpStack();
   const { loop } = nic.owner;
   const port = wanted === 0 ? nic.freePort(listeners) : wanted;
   if (!nic.isOwn(address) || listeners.has(port)) {
     const code = nic.isOwn(address) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
-    const error = socketError(code, 'listen', { address, port });
+    const error = socketError(code, 'listen', path ? { address: path } : { address, port: wanted });
     return loop.nextTick(() => server.emit('error', error));
   }
   const state = stateOf(server);
-  listeners.set(port, { address, accept: (connection) => accept(server, connection, address) });
+  listeners.set(port, {
+    address,
+    accept: (connection) => state.inContext(() => accept(server, connection, address)),
+  });
   state.bound = { port, address: path ?? addressInfo(address, port) };
   state.reference.setActive(true);
   loop.nextTick(() => server.listening && server.emit('listening'));
@@ -132,17 +187,32 @@ function bind(server: Server, address: string, wanted: number, path?: string): v
 
 function accept(server: Server, connection: Connection, boundAddress: string): void {
   const { sockets } = stateOf(server);
-  if (sockets.size >= (server.maxConnections ?? Infinity)) {
-    connection.close();
-    return void server.emit('drop');
-  }
   const { nic } = tcpStack();
   // A socket that listens on all IPv6 addresses reports IPv4 addresses in their mapped form.
   const prefix = boundAddress === '::' ? '::ffff:' : '';
-  const local = connection.route.isLocal ? LOOPBACK : nic.address;
-  const socket = Object.assign(new Socket({ allowHalfOpen: server.allowHalfOpen }), { server });
-  Socket.adopt(socket, connection, [prefix + local, prefix + nic.addressOf(connection.route)]);
-  if (server.pauseOnConnect) socket.pause();
+  const local =
+    boundAddress === '::1'
+      ? boundAddress
+      : prefix + (connection.route.isLocal ? LOOPBACK : nic.address);
+  const remote = connection.route.isLocal ? local : prefix + nic.addressOf(connection.route);
+  if (sockets.size >= (server.maxConnections ?? Infinity)) {
+    connection.close();
+    const family = `IPv${isIP(local)}`;
+    return void server.emit('drop', {
+      ...{ localAddress: local, localPort: connection.localPort, localFamily: family },
+      ...{ remoteAddress: remote, remotePort: connection.remotePort, remoteFamily: family },
+    });
+  }
+  const { allowHalfOpen, highWaterMark } = server;
+  const socket = Object.assign(new Socket({ allowHalfOpen, highWaterMark }), {
+    server,
+    _server: server,
+  });
+  Socket.adopt(socket, connection, [local, remote]);
+  if (server.pauseOnConnect) {
+    socket.pause();
+    connection.pause();
+  }
   sockets.add(socket);
   socket.once(RELEASED, () => {
     sockets.delete(socket);

@@ -1,44 +1,50 @@
 import { isIP, type AddressInfo } from 'node:net';
-import { Duplex, type DuplexOptions } from 'node:stream';
+import { addAbortSignal, Duplex, type DuplexOptions } from 'node:stream';
 import { currentProcess } from '../runtime/current.ts';
-import { codedError, lookupError, socketError, validPort } from '../runtime/errors.ts';
+import { allowType, codedError, lookupError, rangeError, requireType } from '../runtime/errors.ts';
+import { socketError, validInteger, valueError } from '../runtime/errors.ts';
 import { LoopReference, type Scheduled } from '../runtime/event-loop.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
+import { rejectUse } from '../runtime/unsupported.ts';
 import { LOOPBACK, resolveHost } from './addresses.ts';
-import type { Connection } from './connection.ts';
+import type { Connection, ConnectionError } from './connection.ts';
+import { addressInfo, checkConnectOptions, invalidAddress, parseEndpoint } from './endpoint.ts';
+import type { Endpoint, Lookup } from './endpoint.ts';
 import { tcpStack } from './tcp.ts';
+
+interface Chunk {
+  readonly chunk: Buffer | string;
+  readonly encoding: BufferEncoding;
+}
+
+const bytesOf = ({ chunk, encoding }: Chunk): Buffer =>
+  typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
 
 type Done = (error?: Error | null) => void;
 
-/** The options of `connect` and of `listen`. */
-export interface Endpoint {
-  readonly port?: number | string | undefined;
-  readonly host?: string | undefined;
-  readonly path?: string | null | undefined;
-  readonly timeout?: number;
-  readonly signal?: AbortSignal;
+interface SocketOptions extends DuplexOptions {
+  /** Delivers data into the caller's buffer instead of through the stream. */
+  readonly onread?: {
+    readonly buffer: Uint8Array | (() => Uint8Array);
+    readonly callback: (size: number, buffer: Uint8Array) => unknown;
+  };
+  readonly fd?: number;
+  readonly readable?: boolean;
+  readonly writable?: boolean;
 }
 
-/** Parses the arguments of `connect` or `listen`: options, a path, or a port and a host. */
-export function parseEndpoint(args: readonly unknown[]): [Endpoint, (() => void) | undefined] {
-  const [first, second] = args;
-  const last = args.at(-1);
-  const callback = typeof last === 'function' ? (last as () => void) : undefined;
-  if (typeof first === 'object' && first !== null) return [first, callback];
-  if (typeof first === 'string' && Number.isNaN(Number(first))) return [{ path: first }, callback];
-  const port = typeof first === 'function' ? undefined : (first as number | undefined);
-  return [{ port, host: typeof second === 'string' ? second : undefined }, callback];
-}
-
-export function addressInfo(address: string, port: number): AddressInfo {
-  return { address, family: `IPv${isIP(address)}`, port };
-}
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** Simulates `net.Socket`. */
 export class Socket extends Duplex {
   connecting = false;
   bytesRead = 0;
-  bytesWritten = 0;
+  #bytesSent = 0;
+  /** The size of the write that waits for the connection. */
+  #bytesWaiting = 0;
+  #onread: SocketOptions['onread'];
+  /** Runs a callback in the asynchronous context in which the socket was connected. */
+  #inContext = currentProcess().loop.captureContext();
   timeout: number | undefined = undefined;
   readonly #owner: SimulatedProcess = currentProcess();
   readonly #reference = new LoopReference(this.#owner.loop);
@@ -46,14 +52,33 @@ export class Socket extends Duplex {
   #local: AddressInfo | undefined;
   #remote: AddressInfo | undefined;
   #activeMs = 0;
+  #hasEnded = false;
   #idleTimer: (Scheduled & { readonly dueMs: number }) | undefined;
 
-  constructor(options: DuplexOptions = {}) {
-    const { allowHalfOpen = false, highWaterMark = 65_536, signal } = options;
-    super({ allowHalfOpen, highWaterMark, signal, emitClose: false });
+  constructor(options: SocketOptions = {}) {
+    for (const name of ['objectMode', 'readableObjectMode', 'writableObjectMode'] as const) {
+      if (options[name]) throw valueError(`options.${name}`, options[name], 'is not supported');
+    }
+    if (options.fd !== undefined) {
+      validInteger(options.fd, 'fd', 0);
+      rejectUse('a socket on a file descriptor');
+    }
+    const { allowHalfOpen, highWaterMark, readableHighWaterMark, writableHighWaterMark } = options;
+    super({
+      ...{ readable: options.readable, writable: options.writable },
+      allowHalfOpen: Boolean(allowHalfOpen),
+      readableHighWaterMark: highWaterMark ?? readableHighWaterMark ?? 65_536,
+      writableHighWaterMark: highWaterMark ?? writableHighWaterMark ?? 65_536,
+      emitClose: false,
+      decodeStrings: false,
+    });
+    this.#onread = options.onread;
     this.on('end', () => {
       if (!this.allowHalfOpen) this.write = writeAfterFin;
     });
+    // An aborted signal destroys the socket at once, which needs the fields of this class.
+    if (options.signal?.aborted === true) process.nextTick(addAbortSignal, options.signal, this);
+    else if (options.signal) addAbortSignal(options.signal, this);
   }
 
   /** Makes `socket` the user of an open connection that a server has accepted. */
@@ -62,40 +87,56 @@ export class Socket extends Duplex {
   }
 
   connect(...args: unknown[]): this {
-    const [{ port, host, path, timeout }, callback] = parseEndpoint(args);
-    if (port === undefined && !path) {
-      const message = 'The "options" or "port" or "path" argument must be specified';
-      throw codedError('ERR_MISSING_ARGS', message, TypeError);
-    }
+    const [options, callback] = parseEndpoint(args);
+    checkConnectOptions(options);
+    const { port, host, path, timeout } = options;
     const stack = tcpStack(this.#owner);
-    const remotePort = path ? stack.portOfPath(path) : validPort(port);
     if (this.destroyed) this.#revive();
     if (callback !== undefined) this.once('connect', callback);
     if (timeout) this.setTimeout(timeout);
     this.connecting = true;
-    const name = path ? LOOPBACK : host || 'localhost';
+    this.#inContext = this.#owner.loop.captureContext();
     this.#owner.loop.operation(() => {
       if (!this.connecting) return;
-      if (path && !stack.listeners.has(remotePort)) {
-        return void this.destroy(Object.assign(socketError('ENOENT', 'connect'), { path }));
-      }
-      this.#connectTo(name, remotePort);
+      if (!path) return this.#lookUp(host || 'localhost', options, Number(port));
+      const remotePort = stack.portOfPath(path);
+      if (stack.listeners.has(remotePort)) this.#connectTo(LOOPBACK, remotePort, {});
+      else this.destroy(socketError('ENOENT', 'connect', { address: path }));
     });
     return this;
   }
 
-  #connectTo(name: string, port: number): void {
+  #lookUp(name: string, options: Endpoint, port: number): void {
+    const { world } = this.#owner;
+    if (isIP(name) !== 0) return this.#connectTo(resolveHost(world, name)!, port, options);
+    const done: Parameters<Lookup>[2] = (error, found) => {
+      const address = Array.isArray(found) ? found[0]?.address : found;
+      const family = isIP(address ?? '');
+      if (!this.connecting) return;
+      this.emit('lookup', error, address, family || undefined, name);
+      if (error || family === 0) this.destroy(error ?? invalidAddress(address));
+      else if (this.connecting) this.#connectTo(address!, port, options);
+    };
+    const { lookup, family, autoSelectFamily } = options;
+    if (lookup)
+      return lookup(name, { family, hints: 0, all: autoSelectFamily !== false && !family }, done);
+    const address = resolveHost(world, name);
+    done(address === undefined ? lookupError(name) : null, address);
+  }
+
+  #connectTo(address: string, port: number, { localAddress, localPort }: Endpoint): void {
     const stack = tcpStack(this.#owner);
-    const address = resolveHost(this.#owner.world, name);
-    if (address === undefined) return void this.destroy(lookupError(name));
-    if (isIP(name) === 0) this.emit('lookup', null, address, 4, name);
-    if (!this.connecting) return;
     const route = stack.nic.routeTo(address);
     if (route === undefined) {
       return void this.destroy(socketError('EHOSTUNREACH', 'connect', { address, port }));
     }
-    const own = route.isLocal ? LOOPBACK : stack.nic.address;
-    this.#attach(stack.connect(route, port), [own, address]);
+    const own =
+      localAddress || (address === '::1' ? address : route.isLocal ? LOOPBACK : stack.nic.address);
+    if (!stack.nic.isOwn(own) || (localPort && stack.listeners.has(localPort))) {
+      const code = stack.nic.isOwn(own) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
+      return void this.destroy(socketError(code, 'bind', { address: own, port: localPort ?? 0 }));
+    }
+    this.#attach(stack.connect(route, port, localPort), [own, address]);
   }
 
   #attach(connection: Connection, [local, remote]: readonly [string, string]): void {
@@ -103,28 +144,43 @@ export class Socket extends Duplex {
     this.#local = addressInfo(local, connection.localPort);
     this.#remote = addressInfo(remote, connection.remotePort);
     this.#reference.setActive(true);
-    connection.user = {
-      onOpen: () => {
-        this.connecting = false;
-        this.#touch();
-        this.emit('connect');
-        this.emit('ready');
-      },
-      onData: (data) => this.#received(data),
-      onError: (code) => {
-        const at = { address: remote, port: connection.remotePort };
-        this.destroy(
-          this.connecting ? socketError(code, 'connect', at) : socketError(code, 'read'),
-        );
-      },
+    const onOpen = (): void => {
+      this.connecting = false;
+      this.#touch();
+      this.emit('connect');
+      this.emit('ready');
+      // A socket that does not read does not keep the process alive.
+      if (this.isPaused() && this.writableLength === 0) this.#reference.setActive(false);
     };
+    const onError = (code: ConnectionError): void => {
+      const at = { address: remote, port: connection.remotePort };
+      this.destroy(this.connecting ? socketError(code, 'connect', at) : socketError(code, 'read'));
+    };
+    connection.user = {
+      onOpen: () => this.#inContext(onOpen),
+      onData: (data) => this.#inContext(() => this.#received(data)),
+      onError: (code) => this.#inContext(() => onError(code)),
+    };
+  }
+
+  /** Passes data to the `onread` callback. Returns false if the callback has paused the socket. */
+  #readInto({ buffer, callback }: NonNullable<SocketOptions['onread']>, data: Buffer): boolean {
+    for (let at = 0; at < data.length;) {
+      const target = typeof buffer === 'function' ? buffer() : buffer;
+      const size = data.copy(target, 0, at);
+      at += size;
+      if (callback.call(this, size, target) === false) this.pause();
+    }
+    return !this.isPaused();
   }
 
   #received(data: Buffer | null): boolean {
     this.#touch();
     this.bytesRead += data?.length ?? 0;
+    if (data !== null && this.#onread) return this.#readInto(this.#onread, data);
     const wantsMore = this.push(data);
     if (data !== null) return wantsMore || this.readableLength === 0;
+    this.#hasEnded = true;
     // A socket that has nothing left to read does not keep the process alive.
     if (this.writableLength === 0) this.#reference.setActive(false);
     this.read(0);
@@ -135,14 +191,23 @@ export class Socket extends Duplex {
   #revive(): void {
     (this as unknown as { _undestroy(): void })._undestroy();
     Reflect.deleteProperty(this, 'write');
-    this.bytesRead = this.bytesWritten = 0;
+    this.#hasEnded = false;
+    this.bytesRead = this.#bytesSent = 0;
+  }
+
+  override resume(): this {
+    if (this.#onread) this._read();
+    return super.resume();
   }
 
   override _read(): void {
+    if (this.#connection !== undefined && !this.#hasEnded) this.#reference.setActive(true);
     this.#connection?.resume();
   }
 
-  override _write(chunk: Buffer, encoding: BufferEncoding, done: Done): void {
+  override _write(data: Buffer | string, encoding: BufferEncoding, done: Done): void {
+    const chunk = typeof data === 'string' ? Buffer.from(data, encoding) : data;
+    this.#bytesWaiting = this.connecting ? chunk.length : 0;
     if (this.connecting) {
       const closed = (): void =>
         done(codedError('ERR_SOCKET_CLOSED_BEFORE_CONNECTION', CLOSED_BEFORE_CONNECTION));
@@ -154,12 +219,12 @@ export class Socket extends Duplex {
     if (connection === undefined) return done(codedError('ERR_SOCKET_CLOSED', 'Socket is closed'));
     if (connection.isBroken) return done(socketError('EPIPE', 'write'));
     this.#touch();
-    this.bytesWritten += chunk.length;
+    this.#bytesSent += chunk.length;
     connection.write(chunk, done);
   }
 
-  override _writev(chunks: { chunk: Buffer }[], done: Done): void {
-    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'latin1', done);
+  override _writev(chunks: Chunk[], done: Done): void {
+    this._write(Buffer.concat(chunks.map(bytesOf)), 'latin1', done);
   }
 
   override _final(done: Done): void {
@@ -182,7 +247,9 @@ export class Socket extends Duplex {
 
   resetAndDestroy(): this {
     if (this.connecting) return this.once('connect', () => this.resetAndDestroy());
-    this.#connection?.reset();
+    if (this.#connection === undefined)
+      return this.destroy(codedError('ERR_SOCKET_CLOSED', 'Socket is closed'));
+    this.#connection.reset();
     this.#connection = undefined;
     return this.destroy();
   }
@@ -195,6 +262,10 @@ export class Socket extends Duplex {
 
   setTimeout(ms: number, callback?: () => void): this {
     if (this.destroyed) return this;
+    requireType(ms, 'msecs', 'number');
+    if (ms < 0 || !Number.isFinite(ms))
+      throw rangeError('msecs', 'a non-negative finite number', ms);
+    allowType(callback, 'callback', 'function');
     this.timeout = ms;
     if (callback !== undefined) this[ms === 0 ? 'off' : 'once']('timeout', callback);
     this.#touch();
@@ -213,14 +284,18 @@ export class Socket extends Duplex {
   #armIdleTimer(ms: number): void {
     const { loop } = this.#owner;
     this.#idleTimer?.cancel();
-    const scheduled = loop.schedule(Math.min(ms, 2 ** 31), () => {
+    const scheduled = loop.schedule(Math.min(ms, MAX_TIMEOUT_MS), () => {
       this.#idleTimer = undefined;
       if (!this.timeout || this.#owner.hasEnded) return;
       const leftMs = this.#activeMs + this.timeout - this.#owner.monotonicMs;
       if (leftMs >= 0.01) this.#armIdleTimer(leftMs);
-      else this.emit('timeout');
+      else this.#inContext(() => this._onTimeout());
     });
     this.#idleTimer = { ...scheduled, dueMs: this.#owner.monotonicMs + ms };
+  }
+
+  _onTimeout(): void {
+    this.emit('timeout');
   }
 
   setNoDelay(): this {
@@ -243,6 +318,24 @@ export class Socket extends Duplex {
 
   address(): Partial<AddressInfo> {
     return { ...this.#local };
+  }
+
+  /** Includes the bytes that the stream still buffers. */
+  get bytesWritten(): number | undefined {
+    if (!(#bytesSent in this)) return undefined;
+    const buffered = (this as unknown as { writableBuffer: Chunk[] }).writableBuffer;
+    return buffered.reduce(
+      (sum, next) => sum + bytesOf(next).length,
+      this.#bytesSent + this.#bytesWaiting,
+    );
+  }
+
+  get _connecting(): boolean {
+    return this.connecting;
+  }
+
+  get localFamily(): string | undefined {
+    return this.#local?.family;
   }
 
   get pending(): boolean {

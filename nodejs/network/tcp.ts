@@ -37,8 +37,15 @@ export class TcpStack implements ConnectionHost {
   }
 
   /** Starts the handshake with a port of another node, or of this node. */
-  connect(route: Route, port: number): Connection {
-    return this.open(this.newName(), route, [this.nic.freePort(this.listeners), port]);
+  connect(route: Route, port: number, localPort?: number): Connection {
+    return this.open(this.newName(), route, [localPort || this.nic.freePort(this.listeners), port]);
+  }
+
+  /** Returns the established connections to other nodes, oldest first. */
+  established(): Connection[] {
+    return [...new Set(this.connections.values())].filter(
+      ({ isOpen, route, user }) => isOpen && !route.isLocal && user !== undefined,
+    );
   }
 
   forget(connection: Connection): void {

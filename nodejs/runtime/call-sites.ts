@@ -8,25 +8,40 @@ export interface SourcePlace {
   readonly column: number;
 }
 
-type Locate = (line: number, column: number) => SourcePlace | undefined;
+/** Maps the 1-based positions in a bundle to their origin. */
+interface BundleSources {
+  /** Returns the position in the original source, according to the source maps. */
+  readonly locate: (line: number, column: number) => SourcePlace | undefined;
+  /** Returns the file that Node.js would run, which may have been compiled from that source. */
+  readonly fileAt: (line: number) => string | undefined;
+}
 
-const bundles = new Map<string, Locate>();
+const bundles = new Map<string, BundleSources>();
 
-/** Registers the function that maps positions in a bundle to their sources. */
-export function addBundleSources(filename: string, locate: Locate): void {
-  bundles.set(filename, locate);
+/** Registers the functions that map positions in a bundle to their sources. */
+export function addBundleSources(filename: string, sources: BundleSources): void {
+  bundles.set(filename, sources);
 }
 
 /** Returns the source position of a stack frame, or undefined if it is not in a bundle. */
 export function sourceOfFrame(site: NodeJS.CallSite): SourcePlace | undefined {
-  const locate = bundles.get(site.getFileName() ?? '');
-  return locate?.(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+  const sources = bundles.get(site.getFileName() ?? '');
+  return sources?.locate(site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+}
+
+/** Returns the innermost bundled file on the call stack, if there is one. */
+export function runningFile(): string | undefined {
+  for (const site of callSites()) {
+    const file = bundles.get(site.getFileName() ?? '')?.fileAt(site.getLineNumber() ?? 1);
+    if (file !== undefined) return file;
+  }
+  return undefined;
 }
 
 function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.prepareStackTrace = (_error, sites) => sites;
-  Error.stackTraceLimit = 20;
+  Error.stackTraceLimit = below === undefined ? 60 : 1;
   const holder = { stack: [] as NodeJS.CallSite[] };
   Error.captureStackTrace(holder, below);
   const { stack } = holder;
@@ -34,13 +49,9 @@ function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
   return stack;
 }
 
-/** Returns the innermost position in bundled code on the call stack, if there is one. */
-export function bundledCaller(): SourcePlace | undefined {
-  for (const site of callSites()) {
-    const place = sourceOfFrame(site);
-    if (place !== undefined) return place;
-  }
-  return undefined;
+/** Returns the positions in bundled code that are on the call stack, innermost first. */
+export function bundledCallers(): SourcePlace[] {
+  return callSites().flatMap((site) => sourceOfFrame(site) ?? []);
 }
 
 /** Returns the path of the file that called `callee`, whether that file is bundled or not. */

@@ -1,6 +1,8 @@
 import { LeakError, World, type Host } from '../../sim/index.ts';
+import { enterProcess, isolateProcess, leaveProcess } from '../isolation/patches.ts';
 import { runningNode, type NodeRun, type RunningNode } from '../running-node.ts';
 import { followEvents } from './follow-events.ts';
+import { installHostHooks } from './host-hooks.ts';
 import { SimulatedProcess, type Launch } from './simulated-process.ts';
 import { installStandIns, isGuarded } from './stand-ins.ts';
 
@@ -53,9 +55,18 @@ export function startProcess(launch?: Launch): SimulatedProcess {
   own.current = started;
   if (own.started === 1) {
     processes.set(node, own);
-    followEvents(started, restoreStandIns, () => own.current?.settle());
+    const before = (): void => {
+      restoreStandIns();
+      if (own.current !== undefined) enterProcess(own.current);
+    };
+    followEvents(started, before, () => {
+      own.current?.settle();
+      leaveProcess(node.run);
+    });
     restoreStandIns();
+    installHostHooks(usesNode);
   }
+  isolateProcess(started);
   return started;
 }
 
@@ -96,6 +107,9 @@ function createInertProcess(): SimulatedProcess {
     world,
     count() {},
     refuse() {},
+    warn() {},
+    printed() {},
+    plan: { faultlab: '' },
   };
   let created!: SimulatedProcess;
   world.addNode('localhost', (env) => void (created = new SimulatedProcess({ env, run }, 1)));

@@ -24,6 +24,8 @@ export interface LoopOwner {
 /** Node's default limit. The host's limit differs between threads, and a program can observe it. */
 const STACK_FRAMES = 10;
 
+const runNow = <T>(work: () => T): T => work();
+
 /** A callback that is waiting in the event loop. */
 export interface Scheduled {
   cancel(): void;
@@ -51,21 +53,31 @@ export class EventLoop {
   private readonly buckets = new Map<number, TimerBucket>();
   private isInCallback = false;
 
+  /** A program's settings on `Error`, which apply during its callbacks. Undefined for a library. */
+  private readonly stackSettings:
+    Pick<ErrorConstructor, 'prepareStackTrace' | 'stackTraceLimit'> | undefined;
+
   constructor(owner: LoopOwner) {
     this.owner = owner;
+    const { launch } = owner;
+    this.stackSettings = launch && {
+      prepareStackTrace: launch.formatStack,
+      stackTraceLimit: STACK_FRAMES,
+    };
   }
 
   /** Runs a callback and everything that it queues. Call it only from the top of an event. */
   run(callback: () => void): void {
     const { prepareStackTrace, stackTraceLimit } = Error;
-    const { launch } = this.owner;
-    if (launch !== undefined) {
-      Error.prepareStackTrace = launch.formatStack;
-      Error.stackTraceLimit = STACK_FRAMES;
+    const own = this.stackSettings;
+    if (own !== undefined) {
+      Error.prepareStackTrace = own.prepareStackTrace;
+      Error.stackTraceLimit = own.stackTraceLimit;
     }
     this.isInCallback = true;
     try {
-      this.call(callback);
+      // A scope of its own keeps `AsyncLocalStorage.enterWith` from reaching later callbacks.
+      this.captureContext()(() => this.call(callback));
       do {
         this.runTicks();
         runMicrotasks(this.onRejection);
@@ -74,6 +86,10 @@ export class EventLoop {
       this.isInCallback = false;
       this.owner.onSettled();
     } finally {
+      if (own !== undefined) {
+        own.prepareStackTrace = Error.prepareStackTrace;
+        own.stackTraceLimit = Error.stackTraceLimit;
+      }
       Error.prepareStackTrace = prepareStackTrace;
       Error.stackTraceLimit = stackTraceLimit;
     }
@@ -139,6 +155,13 @@ export class EventLoop {
   /** Binds a callback to the current asynchronous context, if the process uses contexts. */
   inContext(callback: () => void): () => void {
     return this.tracksContext ? AsyncResource.bind(callback) : callback;
+  }
+
+  /** Returns a function that runs its argument in the asynchronous context of this call. */
+  captureContext(): <T>(work: () => T) => T {
+    if (!this.tracksContext) return runNow;
+    const resource = new AsyncResource('simulated');
+    return (work) => resource.runInAsyncScope(work);
   }
 
   private runTicks(): void {

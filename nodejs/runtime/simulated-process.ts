@@ -40,12 +40,15 @@ export interface Exit {
   readonly error?: unknown;
 }
 
+/** Node's exit code if the event loop is empty while the entry file still awaits a promise. */
+const UNSETTLED_AWAIT = 13;
+
 /** The state of Node.js on one incarnation of one node. A crash discards it. */
 export class SimulatedProcess implements LoopOwner {
   readonly run: NodeRun;
   readonly world: World;
   readonly life: Incarnation;
-  readonly loop: EventLoop = new EventLoop(this);
+  readonly loop: EventLoop;
   /** The base of the `process` object, on which the code listens for `exit` and other events. */
   readonly events: EventEmitter & { exitCode?: number | string } = new EventEmitter();
   /** The time of the process's start on the node's monotonic clock, in ms. */
@@ -60,6 +63,8 @@ export class SimulatedProcess implements LoopOwner {
   readonly nodeEnv: Env;
   /** Identifies the process within its run, such as `api#2.1`. */
   readonly name: string;
+  /** True while the entry file is suspended in a top-level `await`. */
+  isAwaitingMain = false;
   private exit: Exit | undefined = undefined;
   private isExiting = false;
   private hasEmittedExit = false;
@@ -71,6 +76,7 @@ export class SimulatedProcess implements LoopOwner {
   constructor({ env, run }: RunningNode, ordinal: number, launch?: Launch) {
     this.name = `${env.id}#${env.incarnation}.${ordinal}`;
     this.launch = launch;
+    this.loop = new EventLoop(this);
     this.nodeEnv = env;
     this.run = run;
     this.world = run.world;
@@ -166,7 +172,8 @@ export class SimulatedProcess implements LoopOwner {
       this.isExiting = true;
       loop.run(() => events.emit('beforeExit', this.exitCode));
       this.isExiting = false;
-      if (loop.references === 0) this.end({ code: this.exitCode, cause: 'finished' });
+      const code = this.exitCode || (this.isAwaitingMain ? UNSETTLED_AWAIT : 0);
+      if (loop.references === 0) this.end({ code, cause: 'finished' });
     }
     if (this.exit === undefined || this.hasReportedExit) return;
     this.hasReportedExit = true;

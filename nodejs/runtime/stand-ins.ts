@@ -17,7 +17,13 @@ interface StandIn {
 }
 
 const standIns: StandIn[] = [];
+const installed = new WeakSet<object>();
 let installedNextTick: unknown;
+
+/** Returns true for a function that {@link installStandIns} has put in place. */
+export function isStandIn(value: unknown): boolean {
+  return installed.has(value as object);
+}
 
 /** Registers simulated versions of some of an object's functions. */
 export function addStandIns(object: object, functions: Readonly<Record<string, unknown>>): void {
@@ -48,6 +54,7 @@ export function installStandIns(applies: () => boolean): void {
         : Reflect.construct(choose(), args, new.target === standIn ? choose() : new.target);
     };
     standIn.prototype = simulated.prototype as unknown;
+    installed.add(standIn);
     holder[name] = standIn;
   }
   installedNextTick = process.nextTick;

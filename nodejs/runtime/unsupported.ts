@@ -1,7 +1,30 @@
 /** Reports uses of the parts of Node.js that are not simulated. */
 import { relative } from 'node:path';
 import { runningNode } from '../running-node.ts';
-import { bundledCaller, packageOf } from './call-sites.ts';
+import { bundledCallers, packageOf } from './call-sites.ts';
+
+/** The advice for each kind of feature. The first pattern that matches applies. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [
+    /^(TLS|tls\.|https\.)/,
+    'Use an http: URL, or turn TLS off in the options of the client or server.',
+  ],
+  [/dispatcher/, 'Import fetch from the package undici instead.'],
+  [/^http2\./, 'Use HTTP/1.1.'],
+  [/^(child_process|cluster)\./, 'Run the other program as a node of its own, with nodeProgram.'],
+  [/^worker_threads\./, 'Do the work on the main thread, or in a node of its own.'],
+  [
+    /generateKey/,
+    'Generate the key beforehand, and pass it with the option "files" of nodeProgram.',
+  ],
+  [/random signature/, 'Sign with an RSA (PKCS #1 v1.5), Ed25519 or HMAC key.'],
+  [/^fs\..*watch/, 'Turn watching off, or poll with fs.stat.'],
+  [
+    /^/,
+    'Turn that feature off, or use the option "replace" of nodeProgram to load another package ' +
+      'or a file of your own instead of the package.',
+  ],
+];
 
 /** Thrown when code uses a part of Node.js that Faultlab does not simulate. */
 export class NotSimulatedError extends Error {
@@ -10,19 +33,23 @@ export class NotSimulatedError extends Error {
   /** @param feature the function or the add-on, such as `child_process.spawn` */
   constructor(feature: string) {
     super(
-      `${describeCaller()} uses ${feature}, which Faultlab does not simulate. Configure the code ` +
-        'to work without it. docs/node.md lists the simulated modules.',
+      `${describeCaller()} uses ${feature}, which Faultlab does not simulate. ` +
+        `${REMEDIES.find(([pattern]) => pattern.test(feature))![1]} See docs/node.md.`,
     );
     this.name = 'NotSimulatedError';
   }
 }
 
+/** Names the calling code, and the package through which the user's own code has reached it. */
 function describeCaller(): string {
-  const caller = bundledCaller();
+  const callers = bundledCallers();
+  const [caller] = callers;
   if (caller === undefined) return 'the code';
   const place = `${relative(process.cwd(), caller.file)}:${caller.line}:${caller.column}`;
   const name = packageOf(caller.file);
-  return name === undefined ? place : `the package ${name} (${place})`;
+  if (name === undefined) return place;
+  const installed = callers.map(({ file }) => packageOf(file)).findLast(Boolean);
+  return `the package ${name} (${place})${installed === name ? '' : `, called by ${installed},`}`;
 }
 
 /**

@@ -3,6 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll } from 'vitest';
+import type { Decisions } from '../../harness/define/plan.ts';
+import { defineScenario } from '../../harness/index.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
+import { Trace } from '../../sim/index.ts';
+import { runScenario } from '../../testing/index.ts';
+import { nodeProgram, type NodeProgramOptions } from '../index.ts';
 
 /** Writes files to a temporary folder. Returns a function that gives the path of one of them. */
 export function writeSources(files: Readonly<Record<string, string>>): (name: string) => string {
@@ -13,4 +20,45 @@ export function writeSources(files: Readonly<Record<string, string>>): (name: st
     writeFileSync(path.join(folder, name), text);
   }
   return (name) => path.join(folder, name);
+}
+
+interface SimulationOptions extends NodeProgramOptions {
+  readonly seed?: number;
+  /** Default: `main.cjs`. */
+  readonly entry?: string;
+  /** The version of Faultlab that the plan names as its writer. Default: the current one. */
+  readonly version?: string;
+}
+
+type Simulate = (
+  parts: readonly string[],
+  world?: Partial<Decisions>,
+  options?: SimulationOptions,
+) => Promise<{ lines: string[]; result: RunResult; labels: Set<string> }>;
+
+/**
+ * Returns a function that runs a program on the nodes `server` and `client` for 20 s. Each of its
+ * `parts` has the arguments for one node, separated by spaces.
+ */
+export function simulatorOf(file: (name: string) => string): Simulate {
+  return async (parts, world = {}, { seed = 1, entry = 'main.cjs', version, ...options } = {}) => {
+    const lines: string[] = [];
+    const onOutput = (line: string): void => void lines.push(line);
+    const trace = new Trace();
+    const scenario = defineScenario({
+      name: 'programs',
+      description: 'runs one or two programs',
+      world: { profile: 'steady', ...world },
+      setup(t) {
+        for (const [i, part] of parts.entries()) {
+          const settings = { args: part.split(' '), onOutput, ...options };
+          t.addNode(i === 0 ? 'server' : 'client', nodeProgram(file(entry), settings));
+        }
+      },
+      run: (t) => t.sleep(20_000),
+    });
+    const plan = { ...makePlan(scenario, String(seed), {}), ...(version && { faultlab: version }) };
+    const { result } = await runScenario(scenario, plan, { trace, repeat: false });
+    return { lines, result, labels: new Set([...trace].map(({ label }) => label)) };
+  };
 }

@@ -31,6 +31,7 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
     ...latencyLines(result.latency, 'latency'),
     ...lateLines(result.activity[ANSWERED_LATE], '  '),
     ...uncheckedLines(result.unchecked),
+    ...warningLines(result.warnings, '  '),
     `  digest ${digest}`,
     ...tableLines(result.table ?? []),
   ].join('\n');
@@ -43,6 +44,11 @@ function nameSuffix(result: RunResult): string {
 
 function uncheckedLines(invariants: readonly string[] = []): string[] {
   return invariants.map((invariant) => pc.yellow(`  not checked: ${clean(invariant)}`));
+}
+
+function warningLines(warnings: readonly string[] = [], indent: string): string[] {
+  const lines = warnings.flatMap((warning) => `warning: ${warning}`.split('\n'));
+  return lines.map((line) => pc.yellow(indent + visible(line)));
 }
 
 function bugLines(bug: string | undefined, indent: string): string[] {
@@ -112,6 +118,7 @@ export function failureBlock(
     ...reasonLines(result, width),
     ...notes.flatMap((note) => wrap(note, '   ', width)),
     ...bugLines(result.bug, '   '),
+    ...warningLines(result.warnings, '   '),
     ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
     pc.dim(`   ${at.padEnd(28)} digest ${result.digest || '-'}`),
   ];

@@ -135,7 +135,7 @@ class Ledger {
 }
 
 function isHarmful(kind: string): boolean {
-  return /^(crash|crash-point|pause|disk-.*)$/.test(kind) || damagesDisks(kind);
+  return /^(crash|crash-point|terminate|pause|disk-.*)$/.test(kind) || damagesDisks(kind);
 }
 
 /** Returns true if this kind of fault makes reads return something other than what was written. */

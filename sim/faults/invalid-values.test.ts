@@ -21,6 +21,8 @@ const whole: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   bandwidth: { bytesPerMs: 10 },
   crash: { node: 'a', wipe: true },
   'crash-point': { node: 'a', life: 1, call: 3, when: 'before', nth: 1, downMs: 5 },
+  terminate: { node: 'a', graceMs: 5 },
+  reset: { node: 'a', peer: 'b' },
   pause: { node: 'a' },
   slow: { node: 'a', stepMs: [1, 2] },
   'late-wakes': { lateMs: [1, 2] },

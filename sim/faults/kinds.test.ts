@@ -291,6 +291,12 @@ const rows: readonly Row[] = [
   },
   { entry: { ...at, kind: 'crash', node: 'b' }, see: numbers(), without: ON_TIME, with: LOST },
   {
+    entry: { ...at, kind: 'terminate', node: 'b', graceMs: 10 },
+    see: numbers(),
+    without: ON_TIME,
+    with: LOST,
+  },
+  {
     note: 'keeps the disk',
     entry: { ...at, kind: 'crash', node: 'b' },
     see: counting,
@@ -415,9 +421,9 @@ describe.each(['steady', 'lab-steady'])('under %s', (profile) => {
   });
 });
 
-test('every fault kind is tested here or with the disk faults', () => {
+test('every fault kind is tested here, with the disk faults or with Node.js programs', () => {
   const shown = new Set(rows.map(({ entry }) => entry.kind as string));
-  const disks = ['disk-', 'bit-rot', 'misdirected-write', 'stale-read'];
+  const others = ['reset', 'disk-', 'bit-rot', 'misdirected-write', 'stale-read'];
   const missing = faultKinds.filter((kind) => !shown.has(kind));
-  expect(missing.filter((kind) => !disks.some((name) => kind.startsWith(name)))).toEqual([]);
+  expect(missing.filter((kind) => !others.some((name) => kind.startsWith(name)))).toEqual([]);
 });

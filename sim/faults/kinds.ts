@@ -22,8 +22,10 @@ import { partition, type Partition } from './partition.ts';
 import { pause, type Pause } from './pause.ts';
 import { priorities, type Priorities } from './priorities.ts';
 import { reorder, type Reorder } from './reorder.ts';
+import { reset, type Reset } from './reset.ts';
 import { slow, type Slow } from './slow.ts';
 import { staleRead, type StaleRead } from './stale-read.ts';
+import { terminate, type Terminate } from './terminate.ts';
 
 /** One fault in a plan, with its kind, start and end times, targets and parameters. */
 export type FaultAction =
@@ -40,6 +42,8 @@ export type FaultAction =
   | Bandwidth
   | Crash
   | CrashPoint
+  | Terminate
+  | Reset
   | Pause
   | Slow
   | LateWakes
@@ -73,6 +77,8 @@ const kinds: { readonly [K in FaultAction['kind']]: FaultKind<Extract<FaultActio
     bandwidth,
     crash,
     'crash-point': crashPoint,
+    terminate,
+    reset,
     pause,
     slow,
     'late-wakes': lateWakes,

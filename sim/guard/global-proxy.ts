@@ -11,6 +11,13 @@ interface ProxiedFunction {
   readonly property: PropertyDescriptor | undefined;
 }
 
+const proxies = new WeakSet<object>();
+
+/** Returns true for a function that a guard has put in place of one of the host's. */
+export function isGuardProxy(value: unknown): boolean {
+  return proxies.has(value as object);
+}
+
 /**
  * Temporarily replaces a global function with a proxy. This happens several times per run for about
  * seventy functions, so the proxy is cached as long as the original function stays the same.
@@ -43,6 +50,7 @@ export class GlobalProxy {
       const real = there as Callable;
       const property = Object.getOwnPropertyDescriptor(object, name);
       this.found = { object, real, proxy: new Proxy(real, this.handler), property };
+      proxies.add(this.found.proxy);
     }
     const { proxy, property } = this.found;
     // Try assignment first, because it is much faster than defineProperty. Both fail silently on a

@@ -35,11 +35,18 @@ const LOCAL_TIMES = [
 /** Intl constructors that depend on the host's locale, in addition to those listed in `GUARDED`. */
 const LOCALES = ['PluralRules', 'RelativeTimeFormat', 'ListFormat', 'Segmenter', 'DisplayNames'];
 
+/** The functions of `Temporal.Now`, which read the host's clock or time zone. */
+const TEMPORAL_CLOCKS = [
+  ...['instant', 'timeZoneId', 'zonedDateTimeISO'],
+  ...['plainDateTimeISO', 'plainDateISO', 'plainTimeISO'],
+];
+
 const GUARDED: readonly Guarded[] = [
   { holder: ['Math'], name: 'random', instead: RANDOM },
   { holder: ['performance'], name: 'now', instead: CLOCK },
   { holder: ['crypto'], name: 'getRandomValues', instead: RANDOM },
   { holder: ['crypto'], name: 'randomUUID', instead: 'env.random.token()' },
+  ...TEMPORAL_CLOCKS.map((name) => ({ holder: ['Temporal', 'Now'], name, instead: CLOCK })),
   { holder: [], name: 'setTimeout', instead: TIMER },
   { holder: [], name: 'setInterval', instead: TIMER },
   { holder: [], name: 'setImmediate', instead: TIMER },

@@ -1,0 +1,15 @@
+/** The operating system of an incarnation that runs a Node.js program, as faults see it. */
+export interface OperatingSystem {
+  /**
+   * Sends SIGTERM to the process. The node's memory must be discarded only by calling `stop`.
+   * @param stop crashes the node, but keeps the data that the process has written
+   */
+  terminate(stop: () => void): void;
+  /** Passes the file changes that exist only in memory to the disk. */
+  writeBack(): void;
+  /** Returns the established TCP connections, oldest first. */
+  connections(): readonly { readonly peer: string; reset(): void }[];
+}
+
+/** The operating system of each incarnation that has one. */
+export const operatingSystems: WeakMap<object, OperatingSystem> = new WeakMap();
