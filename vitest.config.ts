@@ -17,12 +17,18 @@ const special = ['prop', 'e2e', 'deep', 'browser'].map((kind) => `**/*.${kind}.t
 const go = ['go/**/*.test.ts', 'cli/e2e/{course-tests,course-processes,go}.e2e.test.ts'];
 /**
  * The other suites that `npm run test:slow` runs, so that `npm test` stays short. They start many
- * processes or simulate long runs.
+ * processes, generate many cases or simulate long runs. In their place, smoke.e2e.test.ts runs
+ * every lab, system and command once.
  */
 const slow = [
-  'cli/e2e/{grade,manual,packs,shrink,suite,user-code}.e2e.test.ts',
-  'scenarios/planted-bugs.test.ts',
-  'scenarios/lab5-shardkv/{assertions,scripted/experiments}.test.ts',
+  ...named('.prop.test.ts'),
+  'cli/e2e/!(smoke).e2e.test.ts',
+  'testing/package.e2e.test.ts',
+  'scenarios/{lab*,regressions}/**/*.test.ts',
+  'scenarios/{lessons,planted-bugs,questions,system-examples}.test.ts',
+  'systems/!(parts)/*.test.ts',
+  'sim/node/memory.test.ts',
+  'viewer/{live/edits,model/message-labels}.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
 const buildAndCleanUp = ['./cli/bootstrap.mjs', './go/testing/node-temporary.ts'];
@@ -89,7 +95,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: named('.test.ts'),
-          // The examples are property tests. Skeletons fail until a user completes them.
+          // The examples have their own project. Skeletons fail until a user completes them.
           exclude: [...special, ...slow, ...go, 'examples/**'],
           isolate,
           testTimeout,
@@ -98,8 +104,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: 'prop',
-          include: [...named('.prop.test.ts'), 'examples/*.test.ts'],
+          name: 'examples',
+          include: ['examples/*.test.ts'],
           exclude: [...slow, ...go],
           isolate,
           testTimeout,
@@ -122,7 +128,7 @@ export default defineConfig({
         test: {
           name,
           include,
-          exclude: ['**/*.{deep,browser}.test.ts'],
+          exclude: ['**/*.{deep,browser}.test.ts', ...(name === 'slow' ? go : [])],
           isolate,
           testTimeout,
           globalSetup: buildAndCleanUp,

@@ -25,9 +25,14 @@ const commands = readdirSync(systems).flatMap((system) => {
   });
 });
 
+test("the systems' READMEs have commands that are said to fail", () => {
+  expect(commands.filter(({ exitCode }) => exitCode === 1).length).toBeGreaterThan(30);
+});
+
 test.each(commands)('$command', async ({ command, exitCode, quotes }) => {
   const { code, out, err } = await run(command, { cwd: folder });
 
   expect(code, `${out}${err}`).toBe(exitCode);
+  if (exitCode === 1) expect(out).toContain('VIOLATION');
   for (const quote of quotes) expect(out.replaceAll(/\s+/g, ' ')).toContain(quote);
 });

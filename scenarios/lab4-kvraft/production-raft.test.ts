@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Trace } from '../../sim/index.ts';
 import { overSeeds, runScenario } from '../../testing/index.ts';
 import { lab4 } from './pack.ts';
 
@@ -11,9 +12,15 @@ test("the service passes lab 4's checks on production Raft, with snapshots", asy
   expect(await overSeeds(chaos, { seeds: 5, params, atLeast })).toMatchObject({ verdict: 'pass' });
 });
 
-test('the parameter changes the run', async () => {
-  const production = await runScenario(chaos, 1, { params });
-  const lab = await runScenario(chaos, 1, { params: { ...params, raft: 'lab' } });
+test.each([
+  { raft: 'production', hasPreVotes: true },
+  { raft: 'lab', hasPreVotes: false },
+])('raft=$raft selects the Raft that the servers run', async ({ raft, hasPreVotes }) => {
+  const trace = new Trace('full');
 
-  expect(production.result.digest).not.toBe(lab.result.digest);
+  await runScenario(chaos, 1, { params: { ...params, raft }, trace });
+
+  const labels = new Set([...trace].map(({ label }) => label));
+  expect(labels).toContain('RequestVote');
+  expect(labels.has('PreVote')).toBe(hasPreVotes);
 });

@@ -13,6 +13,7 @@ import { decode, encode, FOUR_OF_FIVE } from './zone.ts';
 
 testSystem(lambda, { seeds: 1, slow: [fifthStripe.name] });
 testFake(lambda, 'lambda/lost-cache', plainCopies);
+testFake(lambda, 'lambda/burst', lazyLayers);
 
 // The figure's first points need about 100,000 reads, so test only the last point of each curve.
 const curves = fifthStripe.curves.map((curve) => ({ ...curve, points: curve.points.slice(-1) }));
@@ -101,12 +102,6 @@ test('every read of a simultaneous burst reaches the origin', async () => {
   });
 
   expect(result.activity).toMatchObject({ 'origin requests': 8 * 5, 'origin reads': 5 });
-});
-
-test('a worker that does not use the zone fails an essential check', async () => {
-  const { result } = await runScenario(scenarioOf('lambda/burst'), 1, { layers: lazyLayers });
-
-  expect(result.check).toBe('the cache servers absorb a burst of cold starts');
 });
 
 test.each([0, 1, 2, 3, 4])('a chunk is restored without stripe %i', (lost) => {

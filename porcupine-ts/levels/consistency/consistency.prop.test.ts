@@ -8,7 +8,7 @@ import { drawIntervals } from '../../testing/weak-histories.ts';
 import { consistencyLevels } from './anomalies.ts';
 import { checkConsistency } from './check-consistency.ts';
 
-const HISTORIES = 10_000;
+const HISTORIES = process.env['FAULTLAB_DEEP'] === '1' ? 10_000 : 2500;
 
 /**
  * A randomly generated operation whose result has not been chosen yet. If it is a write, it writes

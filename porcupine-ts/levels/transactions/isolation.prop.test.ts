@@ -15,8 +15,8 @@ import {
   type TransactionOperation,
 } from './isolation-level.ts';
 
-const HISTORIES = 10_000;
 const isDeep = process.env['FAULTLAB_DEEP'] === '1';
+const HISTORIES = isDeep ? 10_000 : 2000;
 
 /** Draws up to five transactions, and sometimes replaces a few results with arbitrary ones. */
 function drawHistory(random: RandomSource, write: 'w' | 'append'): TransactionOperation[] {
@@ -84,7 +84,7 @@ describe.each([
       counts.set(level, (counts.get(level) ?? 0) + 1);
     }
     for (const level of [...isolationLevels, 'none'])
-      expect(counts.get(level), `${level} histories`).toBeGreaterThan(50);
+      expect(counts.get(level), `${level} histories`).toBeGreaterThan(HISTORIES / 200);
   });
 
   test('the levels that are examined on request agree with brute force', () => {
