@@ -9,11 +9,11 @@ import { availableCores } from '../../harness/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../report/store/node-output-folder.ts';
 import { ExitCode, worstExitCode } from '../../report/exit-code.ts';
 import { MAX_RUNS } from '../../harness/shrink/shrink-plan.ts';
-import { outcomeText } from '../../report/text/outcome.ts';
 import { seconds, sweepBlock, verdictText, wrap } from '../../report/text/run.ts';
 import type { SweepSummary } from '../../report/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
+import { printOutcome } from '../terminal/outcome.ts';
 import { print, StatusLine, textWidth } from '../terminal/output.ts';
 import { Runs } from '../runs.ts';
 import { shrinkRuns } from './shrink/shrink-runs.ts';
@@ -21,11 +21,16 @@ import { sweep, sweepEach, wholeRange, type SweepJob } from './sweep/sweep-runs.
 import type { Reporter } from '../reporters/reporter.ts';
 import { sum } from '../../report/lists.ts';
 
+export interface DemoOptions {
+  /** Also runs the official tests, more seeds, and every system. */
+  readonly all?: boolean;
+}
+
 /**
- * Number of seeds per chaos scenario of a lab. It is a count rather than a time limit, so that the
- * digest is the same on every machine.
+ * Number of seeds per chaos scenario of a lab, without and with `--all`. It is a count rather than
+ * a time limit, so that the digest is the same on every machine.
  */
-const LAB_SEEDS = 10;
+const LAB_SEEDS = { short: 2, all: 10 };
 
 /** Number of seeds per system. The demo runs one chaos scenario of each system. */
 const SYSTEM_SEEDS = 3;
@@ -42,8 +47,11 @@ const JOBS = 1;
  */
 const PACKS_AT_ONCE = 2;
 
-/** The known bug that the demo finds, the scenario that triggers it, and the seeds to try. */
-const BUG = { id: 'LK1', scenario: 'lock/chaos', seeds: 40 };
+/**
+ * The known bug that the demo finds, the scenario that triggers it, and the seeds to try. The bug
+ * is an edit of a file in examples/, so the report cites its lines as it would cite a user's.
+ */
+const BUG = { id: 'R20', scenario: 'raft/chaos-5', seeds: 5 };
 
 const NEXT_STEPS = `
 Next steps:
@@ -51,22 +59,25 @@ Next steps:
   2. Test your own lab solution      npx faultlab grade ~/6.5840
   3. Open the playground             npx faultlab play`;
 
-/** `demo` (`npm start`): tests the labs and systems, then finds and shrinks a known bug. */
-export async function demoCommand(): Promise<number> {
+/** `demo` (`npm start`): tests the labs, and then finds, shrinks and explains a known bug. */
+export async function demoCommand({ all = false }: DemoOptions): Promise<number> {
   const interrupted = onInterrupt();
+  const labsText = all
+    ? `each official test once (${courseMinutes()} minutes in the course), ` +
+      `and ${LAB_SEEDS.all} seeds per chaos scenario`
+    : `${LAB_SEEDS.short} seeds per chaos scenario (--all adds the official tests and the systems)`;
   print(
     `${pc.bold(`faultlab ${VERSION}`)}   node ${process.versions.node}   ` +
-      `${pc.dim('Press Ctrl-C to stop early')}\n` +
-      `Labs: each official test once (${courseMinutes()} minutes in the course), ` +
-      `and ${LAB_SEEDS} seeds per chaos scenario\n`,
+      `${pc.dim('Press Ctrl-C to stop early')}\nLabs: ${labsText}\n`,
   );
   const labs = packs.filter(({ lab }) => lab !== undefined);
-  const summaries = await printTable('lab', labs, interrupted);
-  printTotals(summaries, interrupted.aborted);
-  if (!interrupted.aborted) {
+  const summaries = await printTable('lab', labs, (lab) => labSeeds(lab, all), interrupted);
+  printTotals(summaries, all, interrupted.aborted);
+  if (all && !interrupted.aborted) {
     print(`Systems from the course's reading list: ${SYSTEM_SEEDS} seeds of random faults each\n`);
-    const systems = packs.filter((pack) => !labs.includes(pack) && seedCounts(pack).size > 0);
-    summaries.push(...(await printTable('system', systems, interrupted)));
+    const systems = packs.filter((pack) => !labs.includes(pack) && systemSeeds(pack).size > 0);
+    summaries.push(...(await printTable('system', systems, systemSeeds, interrupted)));
+    print('');
   }
   const exitCodes = summaries.map(({ exitCode }) => exitCode);
   if (!interrupted.aborted) exitCodes.push(await demonstrateBug(interrupted));
@@ -80,15 +91,19 @@ function courseMinutes(): number {
   return Math.round(sum(times, (time) => time) / 60);
 }
 
-/** Returns the scenarios of a pack that the demo runs, with the number of seeds for each. */
-function seedCounts({ lab, scenarios }: Pack): Map<string, number> {
-  if (lab === undefined) {
-    const chaos = scenarios.filter(({ isChaos }) => isChaos === true);
-    const chosen = chaos.find(({ name }) => name.endsWith('/chaos')) ?? chaos[0];
-    return new Map(chosen === undefined ? [] : [[chosen.name, SYSTEM_SEEDS]]);
-  }
-  const shown = scenarios.filter(({ test, isChaos }) => test !== undefined || isChaos === true);
-  return new Map(shown.map(({ name, test }) => [name, test === undefined ? LAB_SEEDS : 1]));
+/** The number of seeds to run, by the name of the scenario. */
+type SeedCounts = ReadonlyMap<string, number>;
+
+function labSeeds({ scenarios }: Pack, isAll: boolean): SeedCounts {
+  const chaosSeeds = isAll ? LAB_SEEDS.all : LAB_SEEDS.short;
+  const shown = scenarios.filter(({ test, isChaos }) => (test === undefined ? isChaos : isAll));
+  return new Map(shown.map(({ name, test }) => [name, test === undefined ? chaosSeeds : 1]));
+}
+
+function systemSeeds({ scenarios }: Pack): SeedCounts {
+  const chaos = scenarios.filter(({ isChaos }) => isChaos === true);
+  const chosen = chaos.find(({ name }) => name.endsWith('/chaos')) ?? chaos[0];
+  return new Map(chosen === undefined ? [] : [[chosen.name, SYSTEM_SEEDS]]);
 }
 
 function firstSeeds(count: number): SweepJob {
@@ -99,6 +114,7 @@ function firstSeeds(count: number): SweepJob {
 async function printTable(
   heading: string,
   members: readonly Pack[],
+  seedsOf: (pack: Pack) => SeedCounts,
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
   print(pc.dim(`${row([heading, 'tests', 'chaos', 'simulated', 'wall'])}   verdict`));
@@ -107,7 +123,7 @@ async function printTable(
   const status = new StatusLine();
   const run = async (_lane: number, pack: Pack): Promise<readonly [Pack, SweepSummary[]]> => [
     pack,
-    await runPack(pack, status, interrupted),
+    await runPack(seedsOf(pack), status, interrupted),
   ];
   for await (const [pack, summaries] of inOrder(lanes, members, run)) {
     status.clear();
@@ -121,11 +137,10 @@ async function printTable(
 }
 
 async function runPack(
-  pack: Pack,
+  counts: SeedCounts,
   status: StatusLine,
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
-  const counts = seedCounts(pack);
   const reporter: Reporter = {
     result({ scenario }, { done }) {
       status.show(`${scenario}  ${done} of ${counts.get(scenario)}`);
@@ -168,7 +183,11 @@ function packRow(pack: Pack, summaries: readonly SweepSummary[], isInterrupted: 
   ])}   ${isInterrupted ? pc.yellow('interrupted') : verdict}`;
 }
 
-function printTotals(summaries: readonly SweepSummary[], isInterrupted: boolean): void {
+function printTotals(
+  summaries: readonly SweepSummary[],
+  isAll: boolean,
+  isInterrupted: boolean,
+): void {
   const digest = new Digest();
   for (const summary of summaries) digest.mix(hashString(summary.digest));
   const count = (name: string): number =>
@@ -179,11 +198,13 @@ function printTotals(summaries: readonly SweepSummary[], isInterrupted: boolean)
   const probes = summaries.flatMap((summary) => summary.probes);
   const reached = probes.filter(({ status }) => status === 'hit').length;
   const inconclusive = summaries.filter(({ verdict }) => verdict === 'unknown').length;
+  const coverage =
+    ` ${reached} of ${probes.length} coverage probes reached; ` +
+    `${inconclusive} scenarios inconclusive\n`;
   print(
     `\n ${count('operations')} operations checked, under ${count('crashes')} crashes, ` +
       `${count('lost')} lost messages and ${count('late')} late requests\n` +
-      ` ${reached} of ${probes.length} coverage probes reached; ` +
-      `${inconclusive} scenarios inconclusive\n` +
+      (isAll ? coverage : '') +
       (isInterrupted
         ? ` Interrupted. The results so far are in ${OUTPUT}/*/*/sweep.jsonl\n`
         : ` digest ${digest.hex()}   ` +
@@ -208,15 +229,15 @@ async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): 
   print(
     `Shrinking seed ${seed} reduces the run from ${before.events} events to ${after.events}:\n`,
   );
-  print(outcomeText(report, { width: textWidth(), maxFaultLines: Infinity }));
+  printOutcome(report, { maxFaultLines: Infinity });
   return true;
 }
 
 /** Enables a known bug to show what a violation looks like. */
 async function demonstrateBug(interrupted: AbortSignal): Promise<number> {
   const bug = packs.flatMap((pack) => bugsOf(pack)).find(({ id }) => id === BUG.id);
-  const intro = `Now the lock of lab 2 runs with known bug ${BUG.id} enabled: ${bug?.title}.`;
-  print(`\n${wrap(intro, '', textWidth()).join('\n')}`);
+  const intro = `Now a Raft runs with known bug ${BUG.id} enabled: ${bug?.title}.`;
+  print(wrap(intro, '', textWidth()).join('\n'));
   const runs = await Runs.open(BUG.scenario, { bug: BUG.id }, interrupted, JOBS);
   try {
     const { summary } = await sweep(runs, firstSeeds(BUG.seeds), interrupted, {});

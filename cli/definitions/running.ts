@@ -104,9 +104,10 @@ export function addList(root: Command): void {
 export function addDemo(root: Command): void {
   root
     .command('demo')
-    .description('test the labs and systems, then find a known bug (npm start)')
-    .action(async () => {
+    .description('test the labs, then find and explain a known bug (npm start)')
+    .option('--all', 'also run the official tests and every system, which takes about a minute')
+    .action(async (options) => {
       const { demoCommand } = await import('../commands/demo.ts');
-      process.exitCode = await demoCommand();
+      process.exitCode = await demoCommand(options);
     });
 }

@@ -1,4 +1,4 @@
-/** Compares the complete output of `npm start` with the README. */
+/** Compares the complete output of `npm start -- --all` with the README. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -10,7 +10,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the demo succeeds and prints what the README shows', async () => {
-  const { code, out } = await run('demo', { cwd: folder });
+  const { code, out } = await run('demo --all', { cwd: folder });
   expect(code).toBe(0);
   // Only wall-clock times differ between machines.
   const timeless = (text: string): string =>

@@ -20,7 +20,7 @@ const timeless = (text: string): string => text.replaceAll(/ +[\d.]+ (s|min)(?= 
 
 // The whole demo takes half a minute, so readme.deep.test.ts checks the rest.
 test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
-  const { child, done } = start('demo', { cwd: folder });
+  const { child, done } = start('demo --all', { cwd: folder });
   child.stdout?.on('data', (text: string) => text.includes('MapReduce') && child.kill('SIGINT'));
   const { code, out } = await done;
   const promised =
