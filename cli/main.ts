@@ -13,17 +13,21 @@ import { examplesOf } from './examples.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { exitCodeOfError, isUsage, UsageError } from './terminal/errors.ts';
 
-/** The commands, grouped and ordered as `faultlab --help` shows them. */
+/** The commands as `faultlab --help` shows them. The first groups are the README's three paths. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
-  'Main commands:': [addGrade, addRun, addSweep, addShrink, addView],
-  'Get started:': [addDemo, addPlay, addList, addBugs, addInit, addDoctor, addCompletion],
-  'Debug a run:': [addReplay, addDiff, addVerify],
-  'More ways to test:': [addTest, addSuite, addExplore, addCheck],
-  'Reports:': [addReport, addFigure],
+  'Test your lab solution:': [addTest, addGrade, addSuite],
+  'Learn or teach:': [addPlay, addInit, addList, addBugs, addFigure, addDemo],
+  'Find and debug a failure:': [addRun, addSweep, addShrink, addReplay, addView, addDiff],
+  'More ways to test:': [addCheck, addExplore, addVerify, addReport],
+  'Setup:': [addDoctor, addCompletion],
 };
 
 const GETTING_STARTED = `
-To test your lab solution:  faultlab grade ~/6.5840
+Three commands run the course's tests:
+  test    the course's own Go test files, on a solution in Go
+  suite   Faultlab's ports of those tests, with the course's timings next to them
+  grade   the official tests and then injected faults, with a score and hints
+
 To find and debug a bug:    faultlab sweep lock/chaos --bug LK1
                             faultlab shrink .faultlab/latest
                             faultlab view
@@ -46,7 +50,7 @@ function program(): Command {
     root.commandsGroup(heading);
     for (const addCommand of commands) addCommand(root);
   }
-  root.commandsGroup('Get started:').helpCommand('help [command]', 'show the help of a command');
+  root.commandsGroup('Setup:').helpCommand('help [command]', 'show the help of a command');
   root.hook('preAction', async (_root, command) => {
     const { pack } = command.opts<PackOptions>();
     if (pack !== undefined) await (await import('./load-packs.ts')).loadPacks(pack);

@@ -41,9 +41,7 @@ describe('help', () => {
 
     expect(code).toBe(0);
     const commands = [...out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
-    const main = /^Main commands:$[^]*?\n\n/m.exec(out)?.[0];
-    expect(main?.match(/(?<=^ {2})[a-z]+/gm)).toEqual(['grade', 'run', 'sweep', 'shrink', 'view']);
-    expect(commands[0]).toBe(/\n {2}([a-z]+) /.exec(main ?? '')?.[1]);
+    expect(commands.slice(0, 4)).toEqual(['test', 'grade', 'suite', 'play']);
     expect(commands).toEqual(expect.arrayContaining(['list', 'bugs', 'replay', 'suite', 'check']));
     expect(out).not.toContain('specimen');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
