@@ -25,6 +25,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
   replay: [
     ['replay .faultlab/latest', 'print the trace of the last run'],
     ['replay .faultlab/latest --step', 'step forwards and backwards, and try other faults'],
+    ['replay .faultlab/latest --debug', 'stop a debugger in your code, at the failure'],
     ['replay kv/chaos --seed 7 --why 120', 'show the events that caused event 120'],
     ['replay .faultlab/latest --node s0 --until 800', 'follow s0 for the first 800 ms'],
   ],

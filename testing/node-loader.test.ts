@@ -110,6 +110,17 @@ describe('a seed that does not repeat', () => {
     expect(await verdictOf(() => randomBytes(8).toString('hex'))).toBe('crash');
   });
 
+  test('is off under a debugger, which would stop at each breakpoint twice', async () => {
+    vi.stubEnv('FAULTLAB_REPEAT', undefined);
+    vi.stubEnv('NODE_OPTIONS', '--inspect');
+    let runs = 0;
+    await runScenario(
+      scenarioOf(() => void runs++),
+      1,
+    );
+    expect(runs).toBe(1);
+  });
+
   test('costs a correct scenario one extra run in 25', async () => {
     vi.stubEnv('FAULTLAB_REPEAT', undefined);
     let runs = 0;

@@ -3,6 +3,7 @@
  * host's modules, and the globals that it saved before the guards replaced them.
  */
 import { createHook } from 'node:async_hooks';
+import { isDebugged } from '../harness/debug/node-is-debugged.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { signatureOf } from '../harness/judge/verdict.ts';
 import type { Run } from '../harness/run/run-plan.ts';
@@ -71,7 +72,8 @@ export async function runRepeatably(
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.
   const isSuspect = own.hasDiffered || check === 'deadlock';
-  const isDefault = process.env['FAULTLAB_REPEAT'] !== '0' && (isSampled || isSuspect);
+  const isDefault =
+    process.env['FAULTLAB_REPEAT'] !== '0' && (isSampled || isSuspect) && !isDebugged();
   if (!(repeat ?? isDefault)) return first;
   // Let the host's clock advance, so that code that reads it sees another value.
   await new Promise((resolve) => hostSetTimeout(resolve, 2));

@@ -34,12 +34,21 @@ export function addReplay(root: Command): void {
     .option('--all', 'also show timers and wake-ups; with --why, show the whole chain')
     .option('--lines', 'print one line per record instead of one column per node')
     .option('--step', 'step through the run interactively (type "help" at the prompt)')
+    .option('--debug', 'stop in your TypeScript or JavaScript, and wait for VS Code or Chrome')
+    .option('--stop-at <time>', 'with --debug: stop at a virtual time (default: "failure")')
+    .option('--server <name>', 'with --debug: stop in this node, such as s1')
+    .option('--listen <port>', 'with --debug: the port for the debugger (default: 9229)')
     .option('--metrics', 'print message, latency and event metrics instead of the trace')
     .option('--perfetto <file>', 'export the trace for Perfetto instead of printing it')
     .option('--shiviz <file>', 'export the trace for ShiViz, with vector clocks')
     .option('--json', 'print one line of JSON per event')
     .addHelpText('after', EXPORT_HELP);
   withTargetOptions(command).action(async (what, options) => {
+    if ((options.debug ?? options.stopAt ?? options.server ?? options.listen) !== undefined) {
+      const { debugCommand } = await import('../commands/debug/debug.ts');
+      process.exitCode = await debugCommand(what, options);
+      return;
+    }
     if (options.step === true) {
       const { stepCommand } = await import('../commands/replay/step.ts');
       process.exitCode = await stepCommand(what, options);

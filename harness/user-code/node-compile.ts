@@ -6,6 +6,7 @@ import { dirname, resolve } from 'node:path';
 import { Script } from 'node:vm';
 import type { Message, Plugin } from 'esbuild';
 import { NODE_DEFINES, usesNode } from '../../nodejs/load/global-names.ts';
+import { sourceMapComment } from '../../nodejs/load/source-map-comment.ts';
 import type { Edit } from '../define/known-bug.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
 import { UserCodeError } from './user-code-error.ts';
@@ -53,7 +54,7 @@ export async function compile(
     });
     return plain === undefined || (maySimulate && usesNode(plain.code))
       ? await compileForNode(file, name, modules)
-      : compilePlain(plain, await importAll(plain.imported, name, modules));
+      : compilePlain(plain, dirname(file), await importAll(plain.imported, name, modules));
   } catch (error) {
     const errors = errorsOf(error);
     if (errors.length === 0) throw error;
@@ -93,11 +94,13 @@ function unknownModule(module: string, modules: UserModules): string {
 
 function compilePlain(
   { code, map }: { code: string; map: string },
+  folder: string,
   provided: ReadonlyMap<string, unknown>,
 ): CompiledCode {
   const hash = createHash('sha256').update(code).digest('hex').slice(0, 12);
   const filename = `bundle-${hash}.js`;
-  const script = new Script(`(function (module, exports, require) {${code}\n})`, { filename });
+  const source = `(function (module, exports, require) {${code}\n})`;
+  const script = new Script(source + sourceMapComment(map, folder), { filename });
   const require = (name: string): unknown => provided.get(name);
   const evaluate = (): Record<string, unknown> => {
     const module = { exports: {} as Record<string, unknown> };

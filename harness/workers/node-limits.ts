@@ -1,3 +1,4 @@
+import { isDebugged } from '../debug/node-is-debugged.ts';
 import { memoryMbOf } from './node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
 import type { WatchdogReader } from './node-watchdog.ts';
@@ -69,7 +70,8 @@ export function watchLimits(
 
   function excess(): Excess | undefined {
     const heldMs = watchdog.heldMs(time.look());
-    const isLate = heldMs >= nextHeldMs;
+    // Code that a debugger has paused has not returned either.
+    const isLate = heldMs >= nextHeldMs && !isDebugged();
     const isLarge = process.memoryUsage.rss() > memoryMb * 2 ** 20;
     if (!isLate && !(isLarge && performance.now() >= nextMemoryMs)) return undefined;
     const takenMb = memoryMbOf(threadId);

@@ -16,6 +16,7 @@ import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bu
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
 import { ModuleTable, type Module } from './module-table.ts';
 import { sectionsOf, splitByMode, type Section } from './sections.ts';
+import { sourceMapComment } from './source-map-comment.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
 export type ProvidedModules = ReadonlyMap<string, unknown>;
@@ -48,19 +49,18 @@ export class CompiledBundle {
     );
     const lines = code.split('\n');
     this.sections = sectionsOf(bundle, lines);
+    const comment = sourceMapComment(bundle.map, dirname(bundle.entry));
+    // The code starts on the script's first line, so that its lines are those of the source map.
     const compile = (keyword: string, body: string): Body => {
       const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
       const source = `(${keyword} (${parameters}) {${body}\n})`;
-      return new Script(source, {
-        filename: this.filename,
-        lineOffset: -1,
-      }).runInThisContext() as Body;
+      return new Script(source + comment, { filename: this.filename }).runInThisContext() as Body;
     };
     const split =
       bundle.scripts.length > 0 ? splitByMode(lines, this.sections, bundle.scripts) : undefined;
     const keyword = bundle.isAsync ? 'async function' : 'function';
-    this.body = compile(keyword, `\n${split?.strict.join('\n') ?? code}`);
-    this.scripts = split && compile('function', `return [\n${split.sloppy.join('\n')}]`);
+    this.body = compile(keyword, split?.strict.join('\n') ?? code);
+    this.scripts = split && compile('function', `return [${split.sloppy.join('\n')}]`);
   }
 
   /**
