@@ -94,8 +94,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly stricter?: readonly string[] | undefined;
   /**
    * For each activity counter, the minimum that its median over a sweep's runs must reach. If a
-   * sweep with the default settings stays below a minimum, its verdict is `vacuous`: too little
-   * happened for a pass to mean anything.
+   * sweep with the default settings stays further below a minimum than chance can explain, its
+   * verdict is `vacuous`: too little happened for a pass to mean anything.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
   /**

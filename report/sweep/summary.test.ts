@@ -230,15 +230,11 @@ describe('minimum medians', () => {
   });
 
   test.each([
-    [6, ' (6 of 20 runs had enough; try more seeds)'],
-    [5, ''],
-  ])('suggest more seeds only if chance can explain that %i runs had enough', (enough, advice) => {
-    const results = [...runs(20 - enough, 9), ...runs(enough, 10)];
-
-    expect(summarise('s', results, [], false, { operations: 10 })).toMatchObject({
-      verdict: 'vacuous',
-      tooLow: [`the median run had 9 "operations", but at least 10 must occur${advice}`],
-    });
+    [6, 20, 'pass'],
+    [6, 100, 'vacuous'],
+  ])('allow for chance: if %i of %i runs had enough, the verdict is %s', (enough, all, verdict) => {
+    const results = [...runs(all - enough, 9), ...runs(enough, 10)];
+    expect(summarise('s', results, [], false, { operations: 10 }).verdict).toBe(verdict);
   });
 
   test('are inclusive, and do not apply to small sweeps', () => {

@@ -3,6 +3,7 @@ import type { ProbeBound } from '../../harness/judge/check.ts';
 import type { Latencies, Latency } from '../../harness/define/latency.ts';
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
+import { isTooRare } from './chance.ts';
 import { Distribution } from './distribution.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../exit-code.ts';
 import {
@@ -173,15 +174,12 @@ export class SweepTally {
     if (distribution.size < size) distribution.add(0, size - distribution.size);
   }
 
-  /** Describes the counters whose medians are too low, and says if chance can explain that. */
+  /** Describes the counters whose medians are lower than chance can explain. */
   private describeLowActivity(activity: readonly ActivityRow[]): string[] {
     const { seeds, distributions } = this;
     return Object.entries(this.demands.atLeast).flatMap(([name, least]) => {
       const reached = distributions.get(name)?.countAtLeast(least) ?? 0;
-      // If half of all seeds reach the minimum, this allows for two standard deviations.
-      const isClose = reached >= seeds / 2 - Math.sqrt(seeds);
-      const advice = isClose ? ` (${reached} of ${seeds} runs had enough; try more seeds)` : '';
-      return belowBounds(activity, { [name]: least }).map((text) => text + advice);
+      return isTooRare(reached, seeds) ? belowBounds(activity, { [name]: least }) : [];
     });
   }
 
