@@ -25,7 +25,10 @@ export type AutoFaultKind = (typeof autoFaultKinds)[number];
 export interface AutoFaults extends Partial<
   Readonly<Record<AutoFaultKind, boolean | readonly string[]>>
 > {
-  /** The maximum number of faults that are added to one run. Default: 4. */
+  /**
+   * The maximum number of faults that are added to one run. Default: 4, each of which may also be a
+   * series of up to 12 instant restarts.
+   */
   readonly maxFaults?: number;
   /** The maximum number of servers that are crashed or paused at once. Default: no limit. */
   readonly maxDown?: number;

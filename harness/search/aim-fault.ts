@@ -30,6 +30,12 @@ interface Aim {
   readonly id: string;
   /** The duration of the fault. */
   readonly ms: number;
+  /** The longest duration that a fault may have. */
+  readonly limitMs: number;
+  /** The start of the previous aimed fault, or 0. */
+  readonly fromUs: number;
+  /** The messages that were sent since then. */
+  readonly messages: readonly SentMessage[];
   /** The nodes that this kind of fault may affect. */
   readonly allowed: readonly string[];
   readonly all: readonly string[];
@@ -38,7 +44,7 @@ interface Aim {
   step(): Observer['steps'][number] | undefined;
 }
 
-type Recipe = (aim: Aim) => FaultAction | undefined;
+type Recipe = (aim: Aim) => FaultAction | FaultAction[] | undefined;
 
 /** Returns the times of a fault that starts at `atUs`. */
 function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
@@ -73,12 +79,53 @@ interface Link {
   readonly types: string[] | undefined;
 }
 
+/**
+ * Selects all messages from the start of the run or of the previous fault. A race among many
+ * messages is found sooner by disturbing each a little than by aiming at one.
+ */
+function allMessages(aim: Aim): (ReturnType<typeof lasting> & { id: string }) | undefined {
+  const { id, allowed, all, fromUs, limitMs } = aim;
+  return allowed.length < all.length ? undefined : { id, ...lasting(fromUs, limitMs) };
+}
+
+const delayAll: Recipe = (aim) => {
+  const { random, ms } = aim;
+  const messages = allMessages(aim);
+  const maxMs = random.chance(1, 2) ? ms : logUniform(ms, random);
+  return messages && { ...messages, kind: 'delay', extraMs: [0, maxMs] };
+};
+
+/** The maximum number of crashes in {@link restartsAfterSending}. */
+const MAX_RESTARTS = 12;
+
+/**
+ * Restarts nodes for a microsecond each time that they have sent certain types of message. This
+ * barely changes a run, unless a node has promised something that it has not saved.
+ */
+function restartsAfterSending(aim: Aim): FaultAction[] | undefined {
+  const { random, id, allowed, messages } = aim;
+  const first = aim.message();
+  if (first === undefined) return undefined;
+  const types = [...new Set(messages.map(({ type }) => type))];
+  const chosen = types.filter((type) => type === first.type || random.chance(1, 3));
+  const fromUs = random.chance(1, 2) ? 0 : first.atUs;
+  const sent = messages.filter(
+    ({ from, type, atUs }) => atUs >= fromUs && allowed.includes(from) && chosen.includes(type),
+  );
+  // A broadcast needs only one restart.
+  const once = [...new Map(sent.map((one) => [`${one.from} ${one.atUs}`, one])).values()];
+  if (once.length === 0) return undefined;
+  return once.slice(0, MAX_RESTARTS).map(({ from, atUs }, i) => {
+    return { id: `${id}.${i + 1}`, kind: 'crash', node: from, ...lasting(atUs + 1, 0.001) };
+  });
+}
+
 const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
   crash(aim) {
     const { random, id, allowed } = aim;
     // A quick restart lets a node meet the messages and leases of its previous incarnation.
     const ms = random.chance(1, 3) ? Math.min(aim.ms, random.between(1, 5)) : aim.ms;
-    const step = random.chance(1, 3) ? aim.step() : undefined;
+    const step = random.chance(1, 2) ? aim.step() : undefined;
     if (step !== undefined) {
       const { node, life, call, atUs } = step;
       const place = { node, life, call, when: random.pick(['before', 'after'] as const) };
@@ -106,14 +153,21 @@ const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
     return { id, kind: 'partition', groups: [inside, outside], ...lasting(atUs, ms) };
   },
   loss(aim) {
+    const noise = aim.random.chance(1, 4) ? allMessages(aim) : undefined;
+    if (noise !== undefined) return { ...noise, kind: 'loss', ppm: drawShare(aim.random) };
     const messages = messagesAt(aim);
     return messages && { ...messages, kind: 'loss', ppm: 1_000_000 };
   },
   delay(aim) {
+    const noise = aim.random.chance(1, 4) ? delayAll(aim) : undefined;
+    if (noise !== undefined) return noise;
     const messages = messagesAt(aim);
     return messages && { ...messages, kind: 'delay', extraMs: [aim.ms, aim.ms] };
   },
   duplicate(aim) {
+    const noise = aim.random.chance(1, 4) ? allMessages(aim) : undefined;
+    if (noise !== undefined)
+      return { ...noise, kind: 'duplicate', ppm: drawShare(aim.random), laterMs: [0, aim.ms] };
     const messages = messagesAt(aim);
     const laterMs = [aim.ms, aim.ms] as const;
     return messages && { ...messages, kind: 'duplicate', ppm: 1_000_000, laterMs };
@@ -129,7 +183,7 @@ const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
 const ATTEMPTS = 40;
 
 /**
- * Returns the plan with one more fault, or undefined if the run offers nothing to aim at.
+ * Returns the plan with one more fault or series of restarts, or undefined if the run offers nothing to aim at.
  * @param kinds the kinds to choose from
  */
 export function withAimedFault(
@@ -141,19 +195,27 @@ export function withAimedFault(
   const all = nodes.map(({ id }) => id);
   // A fault before the previous one would change the run that the previous one was aimed at.
   const previous = plan.faults.at(-1);
-  const fromUs = previous?.id.startsWith(AIMED) === true ? previous.atMs * 1000 : 0;
-  const isOpen = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs < healedMs * 1000;
+  const isFirst = previous?.id.startsWith(AIMED) !== true;
+  const fromUs = isFirst ? 0 : Math.round(previous.atMs * 1000);
+  const isOpen = ({ atUs }: { atUs: number }): boolean =>
+    atUs >= fromUs && atUs < healedMs * 1000;
   const [messages, steps] = [seen.messages.filter(isOpen), seen.steps.filter(isOpen)];
   const id = `${AIMED}${plan.faults.length + 1}`;
   const message = pickerOf(messages, random);
   const step = pickerOf(steps, random);
+  const timersMs = [...seen.timersMs].toSorted((a, b) => b - a);
+  const limitMs = settings.maxMs ?? Math.min(60_000, Math.max(5000, 3 * (timersMs[0] ?? 0)));
   for (let attempt = 0; attempt < ATTEMPTS && kinds.length > 0; attempt++) {
-    const kind = random.pick(kinds);
+    // Random delays reorder the whole run, which gives later faults more races to be aimed at.
+    const startsWithDelays = isFirst && attempt === 0 && random.chance(1, 3);
+    const kind = startsWithDelays ? 'delay' : random.pick(kinds);
     const allowed = nodes.filter((node) => mayAffect(settings, kind, node)).map((node) => node.id);
-    const ms = drawDuration([...seen.timersMs], settings.maxMs, random);
-    const fault = RECIPES[kind]({ random, id, ms, allowed, all, message, step });
-    if (fault === undefined) continue;
-    const faults = [...plan.faults, fault];
+    const ms = drawDuration(timersMs, limitMs, random);
+    const isSeries = kind === 'crash' && settings.maxFaults === undefined && random.chance(1, 3);
+    const recipe = startsWithDelays ? delayAll : isSeries ? restartsAfterSending : RECIPES[kind];
+    const added = recipe({ random, id, ms, limitMs, fromUs, allowed, all, messages, message, step });
+    if (added === undefined) continue;
+    const faults = plan.faults.concat(added);
     if (areTolerated(faults, settings, nodes, budget)) return { ...plan, faults };
   }
   return undefined;
@@ -182,13 +244,18 @@ function pickerOf<T extends { readonly type: string }>(
 /**
  * Draws a duration in ms. Some are a little longer than one of the run's timers. The others cover
  * all scales, because a deadline that the code compares with a clock has no timer.
+ * @param timersMs the durations of the run's timers, longest first
  */
-function drawDuration(timersMs: number[], maxMs: number | undefined, random: Random): number {
-  const longestMs = timersMs.reduce((a, b) => Math.max(a, b), 0);
-  const limitMs = maxMs ?? Math.min(60_000, Math.max(5000, 3 * longestMs));
+function drawDuration(timersMs: readonly number[], limitMs: number, random: Random): number {
+  const [longestMs = 0] = timersMs;
   if (longestMs === 0 || random.chance(2, 3)) return logUniform(limitMs, random);
   const timerMs = random.chance(1, 2) ? longestMs : random.pick(timersMs);
   return Math.min(limitMs, timerMs + logUniform(2 * Math.min(timerMs, limitMs), random));
+}
+
+/** Draws a share of all messages, in parts per million. */
+function drawShare(random: Random): number {
+  return random.pick([100_000, 250_000, 400_000]);
 }
 
 /** Draws an integer from 1 to `max`. Each power of two is equally likely. */

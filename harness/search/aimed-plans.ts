@@ -67,6 +67,8 @@ export function drawKinds(
   random: Random,
 ): readonly AutoFaultKind[] {
   const kinds = autoFaultKinds.filter((kind) => nodes.some((n) => mayAffect(settings, kind, n)));
+  // Crashes are drawn twice as often, because they have the most places to be aimed at.
+  if (kinds.includes('crash')) kinds.push('crash');
   if (kinds.length === 0 || random.chance(1, 2)) return kinds;
   return [random.pick(kinds), random.pick(kinds)];
 }
