@@ -10,4 +10,5 @@ export type { ClientPlan, Intent, Plan } from './define/plan.ts';
 export { defineScenario, type Scenario } from './define/scenario.ts';
 export type { InjectedFault, Tester } from './define/tester.ts';
 export { linearizable } from './judge/linearizable.ts';
+export { oneRunIn } from './judge/probes.ts';
 export { drawClients } from './workload/clients.ts';

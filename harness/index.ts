@@ -99,7 +99,7 @@ export { consistent, isolated } from './judge/levels.ts';
 export { linearizable } from './judge/linearizable.ts';
 export { namingAnomalies, type RegisterView } from './judge/name-anomaly.ts';
 export { judgedOn } from './judge/part-of-history.ts';
-export { chaosProbes, seen, withFault } from './judge/probes.ts';
+export { chaosProbes, oneRunIn, seen, withFault } from './judge/probes.ts';
 export type { Check } from './judge/check.ts';
 export { witnessed, type Witnessed } from './judge/witness.ts';
 export { defineSystem } from './system/define-system.ts';

@@ -50,7 +50,8 @@ export interface CheckedHistory {
 
 /**
  * A probe is a named situation that measures coverage. If no run reaches the probe in `within`
- * seeds, the sweep's verdict is `vacuous` instead of `pass`.
+ * seeds, the sweep's verdict is `vacuous` instead of `pass`. `oneRunIn` computes a `within` that
+ * chance is unlikely to exceed.
  */
 export interface ProbeBound {
   readonly name: string;

@@ -10,6 +10,16 @@ export function withFault(...kinds: readonly FaultAction['kind'][]): NonNullable
   return ({ faults }) => faults.some(({ kind }) => kinds.includes(kind));
 }
 
+/**
+ * Returns {@link Probe.within} for a probe that one run in `n` reaches. Fewer than one in 10,000
+ * sweeps of that size miss the probe by chance.
+ */
+export function oneRunIn(n: number): number {
+  let seeds = 0;
+  for (let missed = 1; missed >= 1e-4; missed *= 1 - 1 / n) seeds++;
+  return seeds;
+}
+
 /** Ready-made {@link Probe.seen} functions for events that the simulator counts in every run. */
 export const seen = {
   crash: ({ world }: RunState): boolean => world.crashes > 0,
@@ -25,5 +35,5 @@ export const seen = {
 /** The standard probes for a chaos scenario in which servers crash. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'a server crashed', within: 20, when: withFault('crash'), seen: seen.crash },
-  { name: 'a message was lost', within: 5, seen: seen.lost },
+  { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
 ];

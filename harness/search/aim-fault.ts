@@ -183,7 +183,8 @@ const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
 const ATTEMPTS = 40;
 
 /**
- * Returns the plan with one more fault or series of restarts, or undefined if the run offers nothing to aim at.
+ * Returns the plan with one more fault or series of restarts, or undefined if the run offers
+ * nothing to aim at.
  * @param kinds the kinds to choose from
  */
 export function withAimedFault(
@@ -197,8 +198,7 @@ export function withAimedFault(
   const previous = plan.faults.at(-1);
   const isFirst = previous?.id.startsWith(AIMED) !== true;
   const fromUs = isFirst ? 0 : Math.round(previous.atMs * 1000);
-  const isOpen = ({ atUs }: { atUs: number }): boolean =>
-    atUs >= fromUs && atUs < healedMs * 1000;
+  const isOpen = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs < healedMs * 1000;
   const [messages, steps] = [seen.messages.filter(isOpen), seen.steps.filter(isOpen)];
   const id = `${AIMED}${plan.faults.length + 1}`;
   const message = pickerOf(messages, random);
@@ -213,7 +213,18 @@ export function withAimedFault(
     const ms = drawDuration(timersMs, limitMs, random);
     const isSeries = kind === 'crash' && settings.maxFaults === undefined && random.chance(1, 3);
     const recipe = startsWithDelays ? delayAll : isSeries ? restartsAfterSending : RECIPES[kind];
-    const added = recipe({ random, id, ms, limitMs, fromUs, allowed, all, messages, message, step });
+    const added = recipe({
+      random,
+      id,
+      ms,
+      limitMs,
+      fromUs,
+      allowed,
+      all,
+      messages,
+      message,
+      step,
+    });
     if (added === undefined) continue;
     const faults = plan.faults.concat(added);
     if (areTolerated(faults, settings, nodes, budget)) return { ...plan, faults };

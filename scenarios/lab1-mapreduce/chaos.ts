@@ -9,7 +9,7 @@ import {
   type MapReduceLayers,
 } from '../../mapreduce/index.ts';
 import type { Probe } from '../../harness/judge/check.ts';
-import { seen, withFault } from '../../harness/judge/probes.ts';
+import { oneRunIn, seen, withFault } from '../../harness/judge/probes.ts';
 import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import {
@@ -102,18 +102,18 @@ function withCpuTime(app: Application, { mapMs, reduceMs }: Params): MakeApplica
   });
 }
 
-const CRASHED: Probe = { name: 'a worker crashed', within: 5, seen: seen.crash };
-const AGAIN: Probe = { name: 'a map task was done again', within: 5 };
+const CRASHED: Probe = { name: 'a worker crashed', within: oneRunIn(2), seen: seen.crash };
+const AGAIN: Probe = { name: 'a map task was done again', within: oneRunIn(2) };
 
 const probes: readonly Probe[] = [
   CRASHED,
   AGAIN,
-  { name: 'an output was refused', within: 20 },
+  { name: 'an output was refused', within: oneRunIn(8) },
   { name: 'a request arrived late', within: 20, when: withFault('delay'), seen: seen.late },
-  { name: 'a message was lost', within: 5, seen: seen.lost },
+  { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
   {
     name: 'a crash point was reached',
-    within: 20,
+    within: oneRunIn(8),
     when: withFault('crash-point'),
     seen: seen.crashPoint,
   },

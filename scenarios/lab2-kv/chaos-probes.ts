@@ -1,10 +1,10 @@
 import type { Probe } from '../../harness/judge/check.ts';
-import { seen, withFault } from '../../harness/judge/probes.ts';
+import { oneRunIn, seen, withFault } from '../../harness/judge/probes.ts';
 
 /** The network faults that must occur during a sweep. */
 export const networkProbes: readonly Probe[] = [
   { name: 'a request arrived late', within: 20, when: withFault('delay'), seen: seen.late },
-  { name: 'a message was lost', within: 5, seen: seen.lost },
+  { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
   { name: 'a message was held', within: 20, when: withFault('clog'), seen: seen.held },
 ];
 
@@ -14,7 +14,7 @@ export const chaosProbes: readonly Probe[] = [
   ...networkProbes,
   {
     name: 'a crash point was reached',
-    within: 20,
+    within: oneRunIn(8),
     when: withFault('crash-point'),
     seen: seen.crashPoint,
   },

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { seen } from '../../harness/judge/probes.ts';
+import { oneRunIn, seen } from '../../harness/judge/probes.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { finishAfterHealing, phaseFields, settableMs } from '../../harness/define/phases.ts';
 import { keysOf, readBack } from '../../harness/workload/keyed.ts';
@@ -66,6 +66,6 @@ export const kvCrashPoints: Scenario = kvScenario({
   name: 'kv/crash-points',
   description: 'the server crashes repeatedly, before or after a random step of its code',
   atLeast: { operations: 150, 'under faults': 10, crashes: 5 },
-  probes: [{ name: 'a crash point was reached', within: 5, seen: seen.crashPoint }],
+  probes: [{ name: 'a crash point was reached', within: oneRunIn(2), seen: seen.crashPoint }],
   draw: drawCrashPoints,
 });

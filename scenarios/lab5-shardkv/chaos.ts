@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { shardOf } from '../../shardkv/index.ts';
 import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
-import { withFault } from '../../harness/judge/probes.ts';
+import { oneRunIn, withFault } from '../../harness/judge/probes.ts';
 import { defineScenario, type Scenario, type Selector } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { keysOf } from '../../harness/workload/keyed.ts';
@@ -105,12 +105,12 @@ export function shardChaos(groups: number): Scenario {
     atLeast: MIN_ACTIVITY,
     probes: [
       { name: 'a shard moved', within: 2 },
-      { name: 'a shard came back', within: 10 },
-      { name: 'a change was refused', within: 10 },
-      { name: 'a half-done change was finished', within: 10 },
+      { name: 'a shard came back', within: oneRunIn(3) },
+      { name: 'a change was refused', within: oneRunIn(3) },
+      { name: 'a half-done change was finished', within: oneRunIn(3) },
       { name: 'a controller crashed in a change', within: 20, when: withFault('crash') },
       ...steps.map((step) => ({ name: `a controller crashed while ${step}`, within: 60 })),
-      { name: 'a put answered ErrMaybe', within: 10 },
+      { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
       { name: 'a snapshot was installed', within: 20 },
     ],
     plan: drawShardChaos,

@@ -8,6 +8,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { drawClients } from '../../harness/workload/clients.ts';
 import { runKeyed } from '../../harness/workload/keyed.ts';
 import { drawGetsAndPuts, getAndPut, kvIntent } from '../../harness/workload/versioned-kv.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { waitForConvergence } from './convergence.ts';
 import { isCtrler } from './chaos-plan.ts';
@@ -73,7 +74,7 @@ export const scale: Scenario = defineScenario({
   layers: shardLayers,
   checks: [kvIsLinearizable],
   atLeast: { operations: 1000, OK: 300, changes: 10, 'shards moved': 120, 'snapshots taken': 10 },
-  probes: [{ name: 'a shard came back', within: 5 }],
+  probes: [{ name: 'a shard came back', within: oneRunIn(2) }],
   plan: (stream, own) => ({ profile: 'lan', clients: clientsOf(stream, own) }),
   setup: prepare,
   async run(t, stage) {

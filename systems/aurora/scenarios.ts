@@ -16,6 +16,7 @@ import {
   transactionsAreSerializable,
   transfer,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { runFailovers } from './failovers.ts';
@@ -111,7 +112,7 @@ export const scenarios: readonly AuroraScenario[] = [
     atLeast: { 'under faults': 5, recoveries: 2 },
     probes: [
       ...chaosProbes,
-      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+      { name: 'a crash point was reached', within: oneRunIn(8), seen: seen.crashPoint },
     ],
   },
   {

@@ -11,6 +11,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { chainRules } from './chain.ts';
 import type { ChainEvent } from './contract.ts';
@@ -29,7 +30,7 @@ export const scenarios: readonly ChainScenario[] = [
     name: 'chain/chaos',
     probes: [
       ...chaosProbes,
-      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+      { name: 'a crash point was reached', within: oneRunIn(8), seen: seen.crashPoint },
     ],
   },
   {

@@ -6,6 +6,7 @@ import {
   transactionsText,
   transfer,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type ChardonnayScenario, layoutOf, replicasOf } from './cluster.ts';
 import { clientCrashPoints, rangeCrashPoints } from './contract.ts';
@@ -30,7 +31,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
     // failover therefore loses its locks at the other ranges, which exercises aborts.
     defaults: { clients: 6, keys: 4, operations: 10, giveUpMs: 100 },
     atLeast: { commits: 30, aborts: 2, snapshots: 50, crashes: 3 },
-    probes: [{ name: 'a message was lost', within: 5, seen: seen.lost }],
+    probes: [{ name: 'a message was lost', within: oneRunIn(2), seen: seen.lost }],
   },
   { name: 'chardonnay/outage', defaults: { hasObserver: false } },
   {

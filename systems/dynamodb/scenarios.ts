@@ -10,6 +10,7 @@ import {
   type Transact,
   transactionsAreSerializable,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { Env, FaultAction } from '../../sim/index.ts';
 import { TableClient } from './client.ts';
 import { type Params, tableOf, type TableScenario } from './cluster.ts';
@@ -42,9 +43,9 @@ const chaos: TableScenario = {
   name: 'dynamodb/chaos',
   atLeast: { operations: 100, commits: 40, cancels: 10, crashes: 3 },
   probes: [
-    { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
-    { name: 'a message was lost', within: 5, seen: seen.lost },
-    { name: TAKEN_ON, within: 5 },
+    { name: 'a crash point was reached', within: oneRunIn(3), seen: seen.crashPoint },
+    { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
+    { name: TAKEN_ON, within: oneRunIn(3) },
     { name: FOUND_PENDING, within: 60 },
   ],
 };

@@ -14,6 +14,7 @@ import {
   Traffic,
   transfer,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import { type ClusterParams, connectToSurvivor, layoutOf, outagesOf } from './cluster.ts';
 import {
@@ -294,7 +295,7 @@ export const scenarios: readonly FarmScenario[] = [
     description: 'each region loses one replica, while some records are delayed',
     defaults: { machines: 6, backups: 1, clients: 6, keys: 8, operations: 18 },
     atLeast: { operations: 90, recoveries: 2, crashes: 2 },
-    probes: [{ name: 'a crash point was reached', within: 5, seen: seen.crashPoint }],
+    probes: [{ name: 'a crash point was reached', within: oneRunIn(2), seen: seen.crashPoint }],
     plan: planFailures,
     run,
   },

@@ -9,6 +9,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import { makeInvalidCalls } from './invalid-calls.ts';
 import { type FrangipaniObserver, fsckIsClean } from './invariants.ts';
 import { LOCKS } from './lock-service.ts';
@@ -54,7 +55,7 @@ export const scenarios: readonly FrangipaniScenario[] = [
     atLeast: { 'under faults': 5, recoveries: 1 },
     probes: [
       ...chaosProbes,
-      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+      { name: 'a crash point was reached', within: oneRunIn(8), seen: seen.crashPoint },
     ],
   },
   {

@@ -11,6 +11,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { GfsEvent } from './contract.ts';
 import type { GfsObserver } from './invariants.ts';
@@ -38,7 +39,7 @@ export const scenarios: readonly GfsScenario[] = [
     atLeast: { 'under faults': 5, 'chunk versions': 4 },
     probes: [
       ...chaosProbes,
-      { name: 'a crash point was reached', within: 20, seen: seen.crashPoint },
+      { name: 'a crash point was reached', within: oneRunIn(8), seen: seen.crashPoint },
     ],
   },
   {
@@ -190,7 +191,7 @@ export const scenarios: readonly GfsScenario[] = [
     description: "one chunkserver's disk flips bits, which the checksums must detect",
     defaults: { chunkservers: 3 },
     isGraded: false,
-    probes: [{ name: 'a checksum did not match', within: 5 }],
+    probes: [{ name: 'a checksum did not match', within: oneRunIn(2) }],
     plan: () => ({ faults: [{ id: 'rot', kind: 'bit-rot', node: 's1', ppm: 200_000, atMs: 50 }] }),
     run: (_, cluster) => cluster.healAndFinish(),
   },

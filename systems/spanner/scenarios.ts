@@ -11,6 +11,7 @@ import {
   tellCrashes,
   transfer,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { connect, type Params, replicasOf, type SpannerScenario, universeOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';
@@ -61,9 +62,9 @@ export const scenarios: readonly SpannerScenario[] = [
     name: 'spanner/chaos',
     atLeast: { commits: 25, aborts: 5, crashes: 3 },
     probes: [
-      { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
-      { name: 'a message was lost', within: 5, seen: seen.lost },
-      { name: BLOCKED, within: 5 },
+      { name: 'a crash point was reached', within: oneRunIn(5), seen: seen.crashPoint },
+      { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
+      { name: BLOCKED, within: oneRunIn(2) },
     ],
   },
   {

@@ -8,6 +8,7 @@ import {
   tellCrashes,
   transfer,
 } from '../../harness/index.ts';
+import { oneRunIn } from '../../harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { halfCommitted } from './atomicity.ts';
 import {
@@ -48,8 +49,8 @@ const plain: readonly CommitScenario[] = [
     defaults: { chaosMs: 3000, thinkMs: 80 },
     atLeast: { commits: 100, aborts: 20, blocked: 2, crashes: 3 },
     probes: [
-      { name: 'a crash point was reached', within: 5, seen: seen.crashPoint },
-      { name: 'a message was lost', within: 5, seen: seen.lost },
+      { name: 'a crash point was reached', within: oneRunIn(2), seen: seen.crashPoint },
+      { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
     ],
   },
   // Use more clients than the default to keep the system busy. This scenario holds messages for

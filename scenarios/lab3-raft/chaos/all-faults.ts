@@ -3,7 +3,7 @@ import { damagesDisks, type FaultAction } from '../../../sim/index.ts';
 import { settableMs, type Phases } from '../../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { Probe } from '../../../harness/judge/check.ts';
-import { seen, withFault } from '../../../harness/judge/probes.ts';
+import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { viewField } from '../../../harness/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
@@ -26,27 +26,27 @@ function isOutage({ id }: FaultAction): boolean {
 
 const REFUSED: Probe = {
   name: 'a server refused to start',
-  within: 20,
+  within: oneRunIn(4),
   when: ({ faults }) => faults.some(({ kind }) => damagesDisks(kind)),
 };
 
 /** Events that must occur during a sweep with all fault kinds enabled. */
 export const everythingProbes: readonly Probe[] = [
-  { name: 'a server crashed', within: 5, when: withFault('crash'), seen: seen.crash },
+  { name: 'a server crashed', within: oneRunIn(2), when: withFault('crash'), seen: seen.crash },
   {
     name: 'a server ended because its disk failed',
-    within: 10,
+    within: oneRunIn(2),
     when: withFault('disk-error', 'disk-full'),
   },
   REFUSED,
   {
     name: 'a whole zone was down',
-    within: 5,
+    within: oneRunIn(2),
     when: ({ faults }) => faults.some(isOutage),
     seen: ({ world }) => world.faultsStarted.some(isOutage),
   },
   snapshotInstalled,
-  { name: 'an entry was overwritten', within: 20 },
+  { name: 'an entry was overwritten', within: oneRunIn(4) },
 ];
 
 /** Network profiles that lose so many messages that they count as a fault. */

@@ -3,7 +3,7 @@ import { logModel } from '../../../porcupine-ts/index.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
 import { linearizable } from '../../../harness/judge/linearizable.ts';
 import type { Check, Probe } from '../../../harness/judge/check.ts';
-import { seen } from '../../../harness/judge/probes.ts';
+import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
 import { NO_ANSWER, NO_EFFECT } from '../../../harness/define/history.ts';
 import { phaseFields, settableMs, throughPhases } from '../../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
@@ -83,8 +83,8 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     atLeast: { operations: 40, 'under faults': 15, crashes: 2, leaders: 2, truncations: 1 },
     probes: [
       snapshotInstalled,
-      { name: 'a server crashed', within: 5, seen: seen.crash },
-      { name: 'an entry was overwritten', within: 10 },
+      { name: 'a server crashed', within: oneRunIn(2), seen: seen.crash },
+      { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
     sizes: ['servers'],
     selectors: { leader },

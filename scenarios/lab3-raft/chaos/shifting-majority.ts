@@ -3,7 +3,7 @@ import { drawWorld } from '../../../harness/define/chaos.ts';
 import { phaseFields, settableMs } from '../../../harness/define/phases.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import { seen } from '../../../harness/judge/probes.ts';
+import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
 import { viewField } from '../../../harness/define/params.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
@@ -50,8 +50,8 @@ export function raftHunt(servers: number): Scenario {
     atLeast: { rounds: 10, leaders: 5, truncations: 1, operations: 10 },
     probes: [
       snapshotInstalled,
-      { name: 'a server crashed', within: 5, seen: seen.crash },
-      { name: 'an entry was overwritten', within: 10 },
+      { name: 'a server crashed', within: oneRunIn(2), seen: seen.crash },
+      { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
     sizes: ['servers'],
     selectors: { leader },

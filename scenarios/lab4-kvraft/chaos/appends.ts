@@ -4,6 +4,7 @@ import type { Env } from '../../../sim/index.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { readBack } from '../../../harness/workload/keyed.ts';
+import { oneRunIn } from '../../../harness/judge/probes.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from '../cluster.ts';
 import { throughTroubles } from '../fault-round.ts';
@@ -49,7 +50,7 @@ export const kvAppends: Scenario = defineScenario({
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],
   atLeast: { operations: 250, 'under faults': 120, appends: 40 },
-  probes: [{ name: 'a put answered ErrMaybe', within: 5 }],
+  probes: [{ name: 'a put answered ErrMaybe', within: oneRunIn(2) }],
   sizes: ['servers'],
   plan: (_stream, { clients, unreliable, thinkMs }) => ({
     profile: unreliable ? 'lab-unreliable' : 'lab-reliable',

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import type { Probe } from '../../../harness/judge/check.ts';
-import { seen, withFault } from '../../../harness/judge/probes.ts';
+import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
 import {
   expectClientsDone,
   phaseFields,
@@ -53,8 +53,8 @@ export function maxRaftStateOf({
 
 /** Events that must each occur at least once when a chaos scenario is run with many seeds. */
 export const chaosProbes: readonly Probe[] = [
-  { name: 'a server crashed', within: 10, when: withFault('crash'), seen: seen.crash },
-  { name: 'an entry was overwritten', within: 20 },
+  { name: 'a server crashed', within: oneRunIn(2), when: withFault('crash'), seen: seen.crash },
+  { name: 'an entry was overwritten', within: oneRunIn(4) },
   { name: 'a snapshot was installed', within: 20 },
 ];
 

@@ -12,6 +12,7 @@ import { settableMs } from '../../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import { canGiveUp } from '../../../harness/workload/clients.ts';
 import { drawGetsAndPuts } from '../../../harness/workload/versioned-kv.ts';
+import { oneRunIn } from '../../../harness/judge/probes.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
 import {
   addKvClients,
@@ -102,7 +103,7 @@ export function kvRaftChaos(servers: number): Scenario {
       'snapshots installed': 1,
       ErrMaybe: 3,
     },
-    probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: 10 }],
+    probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: oneRunIn(3) }],
     sizes: ['servers'],
     selectors: { leader },
     plan(stream, params) {

@@ -4,6 +4,7 @@ import type { Env } from '../../../sim/index.ts';
 import { settableMs } from '../../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import { countedClerk } from '../../../harness/workload/versioned-kv.ts';
+import { oneRunIn } from '../../../harness/judge/probes.ts';
 import { lockIsExclusive } from '../../lab2-kv/checks.ts';
 import { addHolders, drawHolderPauses, drawHolds } from '../../lab2-kv/hold-in-turn.ts';
 import { holder } from '../../lab2-kv/recorded-lock.ts';
@@ -45,7 +46,7 @@ export const replicatedLockChaos: Scenario = defineScenario({
   probes: [
     ...chaosProbes,
     { name: 'a lock was acquired', within: 1 },
-    { name: 'a put answered ErrMaybe', within: 10 },
+    { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
   ],
   sizes: ['servers'],
   selectors: { leader, holder },

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { joined, left, shardOf, type ShardCtrler } from '../../../shardkv/index.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import { seen } from '../../../harness/judge/probes.ts';
+import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { expectServed, leftOver } from '../convergence.ts';
@@ -53,8 +53,8 @@ export const ctrlerCrash: Scenario = defineScenario({
   checks: [kvIsLinearizable],
   atLeast: { crashes: 1, 'keys checked': 120, 'keys of half a change': SHARDS },
   probes: [
-    { name: 'a half-done change was finished', within: 10 },
-    { name: 'a controller crashed in a change', within: 10, seen: seen.crash },
+    { name: 'a half-done change was finished', within: oneRunIn(2) },
+    { name: 'a controller crashed in a change', within: oneRunIn(2), seen: seen.crash },
   ],
   plan: (stream) => ({
     faults: [
