@@ -83,6 +83,65 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npx vitest run --project go
 
+  go-tools:
+    name: go with Delve and the race detector
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+          cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
+      - run: go install github.com/go-delve/delve/cmd/dlv@latest
+      # The tests would be skipped without Delve, so fail here instead.
+      - run: dlv version
+      # Delve attaches to a running server, which Ubuntu allows only for a parent process.
+      - run: sudo sysctl kernel.yama.ptrace_scope=0
+      - run: npm ci --no-audit --no-fund
+      - run: npm run test:deep -- cli/e2e/course-tools.deep.test.ts
+
+  go-macos:
+    name: faultlab test on macOS
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+          cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
+      - run: npm ci --no-audit --no-fund
+      - run: npm run build
+      - run: node cli/faultlab.js test go/testing/processes --lab 3A --count 3
+
+  # Simulated Node.js builds on the host's own modules, which differ between versions.
+  nodejs:
+    name: simulated Node.js on node ${{ matrix.node }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        # The main tests cover Node 20.
+        node: [22, 24, 26]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npx vitest run nodejs/
+
   # The test suites need Linux, for its signals and devices. The other systems build the command,
   # and must produce the same runs with it.
   platform:
@@ -93,7 +152,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest]
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
         include:
           - { os: macos-latest, node: 22 }
           - { os: windows-latest, node: 22 }
@@ -109,7 +168,7 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - name: Run the demo
         run: |
-          npm start | tee screen.txt
+          npm start -- --all | tee screen.txt
           grep -m1 -Eo 'digest [0-9a-f]{16}' screen.txt > digest.txt
       - run: node cli/faultlab.js doctor
       - uses: actions/upload-artifact@v7
