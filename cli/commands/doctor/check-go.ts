@@ -1,13 +1,15 @@
 import { tmpdir } from 'node:os';
 import { deterministicRuntime } from '../../../go/course/node-runtime-patches.ts';
 import { patchedLibrary } from '../../../go/wasm/node-patches.ts';
-import { findToolchain } from '../../../go/build/node-toolchain.ts';
+import { compareVersions, findToolchain, SUPPORTED_GO } from '../../../go/build/node-toolchain.ts';
 import { isUsage } from '../../terminal/errors.ts';
 
 /** The state of the Go installation. Go is optional, so a problem does not fail `doctor`. */
 export interface GoCheck {
   readonly version?: string;
   readonly problem?: string;
+  /** Set if Go can be used, but is newer than every release that Faultlab is tested with. */
+  readonly warning?: string | undefined;
 }
 
 /** Checks that Go is installed, and that both sets of Faultlab's runtime patches apply to it. */
@@ -16,9 +18,20 @@ export async function checkGo(): Promise<GoCheck> {
     const toolchain = await findToolchain(tmpdir());
     deterministicRuntime(toolchain);
     patchedLibrary(toolchain);
-    return { version: toolchain.version };
+    return { version: toolchain.version, warning: untestedWarning(toolchain.version) };
   } catch (error) {
     if (!isUsage(error)) throw error;
     return { problem: error.message };
   }
+}
+
+/** Returns a warning if a version of Go is newer than the supported ones. */
+export function untestedWarning(version: string): string | undefined {
+  const { oldest, newest } = SUPPORTED_GO;
+  // Every patch release of the newest version is supported.
+  if (compareVersions(version, `${newest}.999`) <= 0) return undefined;
+  return (
+    `${version} is newer than the supported releases, Go ${oldest} to ${newest}. Faultlab's ` +
+    'patches apply to it, but if a seed gives different runs, use a supported release.'
+  );
 }

@@ -104,10 +104,11 @@ function printAbout({ faultlab, source, node, platform, cores, unwritable: why, 
   print(`${pc.bold(`faultlab ${faultlab}`)}  ${source}`);
   print(`node ${node}  ${platform}, ${cores} ${cores === 1 ? 'core' : 'cores'}`);
   print(why === undefined ? `${OUTPUT} is writable` : pc.red(`${OUTPUT}: ${why}`));
+  const goNote = go.problem ?? go.warning;
   print(
-    go.problem === undefined
+    goNote === undefined
       ? `${go.version} is installed and can run Go solutions`
-      : pc.yellow(`Labs in Go: ${go.problem}`),
+      : pc.yellow(`Labs in Go: ${goNote}`),
   );
   print('\nSeed 1, in the main thread and twice in a worker:');
 }
