@@ -17,8 +17,31 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'Untrusted nodes': 'What can still be guaranteed if some of the participants lie?',
 };
 
+const WAYS_TO_TEST = [
+  {
+    href: 'docs/go.html',
+    title: 'Your labs in Go',
+    text: "Run MIT 6.5840's own tests on your unchanged solution, and repeat a failure at will.",
+  },
+  {
+    href: 'docs/testing.html',
+    title: 'Your protocol in TypeScript',
+    text: 'Write a property test that generates the faults, and shrinks what it finds.',
+  },
+  {
+    href: 'docs/node.html',
+    title: 'Your Node.js service',
+    text: 'Run it unmodified, with simulated timers, sockets and files.',
+  },
+  {
+    href: CHECK,
+    title: 'A recorded history',
+    text: 'Check it for linearizability or a weaker level, here in your browser.',
+  },
+] as const;
+
 /**
- * Renders the home page: a running Raft cluster, followed by a gallery of all systems.
+ * Renders the home page: what Faultlab is for, a running Raft cluster, and a gallery of systems.
  * @param sketches the picture of each system that has one
  */
 export function frontPage(
@@ -27,7 +50,17 @@ export function frontPage(
 ): string {
   const groups = byTopic(packs);
   const body = html`<header class="home">
-      <h1>Break a distributed system</h1>
+      <h1>Find the rare bugs in a distributed system</h1>
+      <p class="lead">
+        Faultlab runs all nodes in one process, on a virtual clock, while it crashes them and drops,
+        delays and partitions their messages. Every failure can be reproduced from its seed, and
+        shrunk to the few steps that cause it.
+      </p>
+    </header>
+    <h2 class="chapter">Test your own code</h2>
+    <div class="gallery ways">${WAYS_TO_TEST.map(wayCard)}</div>
+    <header class="home">
+      <h2 class="chapter">Break a running system</h2>
       <p class="lead">
         These servers are running Raft in your browser, on a simulated network. Click the leader to
         crash it, and watch the others elect a new one.
@@ -45,18 +78,15 @@ export function frontPage(
         ${groups.map(({ topic }) => html`<a href="#${anchorOf(topic)}">${topic}</a> `)}
       </p>
     </header>
-    ${groups.map(({ topic, systems }) => topicSection(topic, systems, sketches))}
-    <section class="prose">
-      <h2 class="chapter">Test your own code</h2>
-      <p>
-        Faultlab runs your lab solution, in Go or TypeScript, in the same simulator. Every failure
-        can be reproduced from its seed, and shrunk to the few faults that cause it. Start with
-        <a href="docs/tutorial.html">the tutorial</a>, or with
-        <a href="docs/go.html">your labs in Go</a>. You can also
-        <a href="${CHECK}">check a history</a> from a lecture, an exam or your own system.
-      </p>
-    </section>`;
-  return layout({ title: 'Faultlab: break a distributed system', body, up: '' });
+    ${groups.map(({ topic, systems }) => topicSection(topic, systems, sketches))}`;
+  return layout({ title: 'Faultlab: a simulator for distributed systems', body, up: '' });
+}
+
+function wayCard({ href, title, text }: (typeof WAYS_TO_TEST)[number]): Markup {
+  return html`<a class="lesson-card" href="${href}">
+    <h3>${title}</h3>
+    <p>${text}</p>
+  </a>`;
 }
 
 function topicSection(

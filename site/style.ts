@@ -69,6 +69,7 @@ const GALLERY = `
   display: grid; gap: 1.3rem; margin-top: 1.2rem;
   grid-template-columns: repeat(auto-fill, minmax(min(19rem, 100%), 1fr));
 }
+.gallery.ways { grid-template-columns: repeat(auto-fit, minmax(min(15rem, 100%), 1fr)); }
 .gallery > a {
   padding: 0 1.1rem .8rem; border: 1px solid var(--line); border-radius: .8rem;
   background: var(--card); color: var(--text); text-decoration: none;
