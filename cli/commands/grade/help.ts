@@ -10,6 +10,9 @@ seed. An official test counts by the course's rules. If it fails only a stricter
 it is shown as passed with a bug found. The checks on the events that a system reports count as one
 test. A solution that lacks the main idea of its protocol, such as replication, scores at most 50.
 
+Some of Faultlab's own scenarios, such as those of the systems, run a multiple of the seeds that
+--count or --seeds selects.
+
 --lab uses the current lab names, in which Raft is lab 3. The older names 2A to 2D select Raft too.
 With several solutions, each gets a report in .faultlab/grade. One that could not be run
 has no score.

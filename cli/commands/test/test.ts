@@ -155,11 +155,14 @@ function heading({ suite, unstarted }: Selection, go: string, options: TestOptio
   const untested = missingTestFiles(suite);
   const tester =
     options.tests === undefined ? 'its own test files' : `the tests in ${options.tests}`;
+  const isEveryLab = options.lab === undefined && options.run === undefined;
+  const lacksLab1 = isEveryLab && module.edition < 2026 && module.started.includes('mr');
   return [
     `Testing ${relative('.', module.root) || '.'} (${aboutOf(module)}) with ${tester} and ${go}`,
     ...(untested === ''
       ? []
       : [`Some tests cannot run, because these files are missing: ${untested}`]),
+    ...(lacksLab1 ? ['Not run, because its test is a shell script: lab 1 (use "grade")'] : []),
     ...(unstarted.length > 0 ? [`Not run, because not started: ${unstarted.join(', ')}`] : []),
   ].join('\n');
 }
