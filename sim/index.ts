@@ -16,6 +16,7 @@ export {
   placeOf,
   type Failure,
   type Problem,
+  type Subject,
   withKind,
 } from './kernel/failure.ts';
 export { asciiBytes } from './kernel/ascii.ts';
@@ -110,6 +111,7 @@ export type { Meter, MeterSource } from './metrics/meter.ts';
 export type { CounterRow, MeasureRow, MetricKey, MetricsData } from './metrics/metrics.ts';
 export { RunMetrics, type FaultTime } from './metrics/run-metrics.ts';
 export { Trace } from './trace/trace.ts';
+export { isEvent } from './trace/record.ts';
 export type { EventKindName, NoteKind, TraceRecord, TraceSink } from './trace/record.ts';
 export type { TraceColumns } from './trace/columns.ts';
 export { traceLevels, type TraceLevel } from './trace/level.ts';

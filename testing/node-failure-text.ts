@@ -8,6 +8,7 @@ import type { SweepSummary } from '../report/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { failureKey } from '../harness/shrink/trials.ts';
 import { familyOf } from './failure-keeping.ts';
+import { explanationOfFile } from './node-explanation.ts';
 import { keepPlan } from './node-kept-plan.ts';
 import type { ScenarioRun } from './run-scenario.ts';
 
@@ -24,14 +25,19 @@ export function resultOf(judged: Judged): RunResult {
  */
 export function failureText(judged: Judged): string {
   const result = resultOf(judged);
-  const text = plain(failureBlock({ ...result, repro: againLine(judged) }, undefined));
+  const { repro, file } = saved(judged);
+  const text = plain(failureBlock({ ...result, repro }, undefined));
   // If the report shows the check's title, also print the check's stored name before the reason.
   // Users' tests match the message against that name.
   const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
-  return withRelatives(
+  const all = withRelatives(
     judged,
     text.replace('\n', () => `${name}\n`),
   );
+  // While fast-check shrinks, every candidate fails with a message, and most are never shown.
+  const isFinal = familyOf(judged) === undefined;
+  const hasPlan = file !== undefined && 'plan' in judged;
+  return isFinal && hasPlan ? all + plain(explanationOfFile(file, judged.plan)) : all;
 }
 
 /** Appends the other failures that a property has met while it shrank the same plan. */
@@ -51,21 +57,23 @@ export function sweepText(summary: SweepSummary): string {
   return plain(sweepBlock(summary));
 }
 
-function againLine(judged: Judged): string {
+/** Saves the plan, and returns how to run it again. `file` is set if the command can replay it. */
+function saved(judged: Judged): { readonly repro: string; readonly file?: string } {
   const { repro } = resultOf(judged);
-  if (!('plan' in judged)) return repro || '(not available: the result does not include its plan)';
+  if (!('plan' in judged)) {
+    return { repro: repro || '(not available: the result does not include its plan)' };
+  }
   try {
     const file = keepPlan(judged.plan, judged.result);
-    if (repro !== '') return repro;
     const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
     // The command needs no `--impl` or `--bug`, because the plan records which code it was run
     // with.
-    if (isKnown) return replayLine(file, {}, judged.plan.code?.hash);
-    return `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))`;
+    if (isKnown) return { repro: repro || replayLine(file, {}, judged.plan.code?.hash), file };
+    return { repro: repro || `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))` };
   } catch (error) {
     // Do not throw, because a full disk must not hide the test's real failure.
-    if (error instanceof FileError) return repro || `(could not save the plan: ${error.message})`;
-    throw error;
+    if (!(error instanceof FileError)) throw error;
+    return { repro: repro || `(could not save the plan: ${error.message})` };
   }
 }
 

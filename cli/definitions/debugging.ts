@@ -28,10 +28,11 @@ export function addReplay(root: Command): void {
       collect,
     )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
-    .option('--event <n|n..m>', 'show only these events, with their full payloads')
+    .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
+    .option('--explain', 'print only the explanation of the failure')
     .option('--why <event>', 'show only the chain of events that caused this event')
     .option('--state', 'print the state of every node at the end')
-    .option('--all', 'also show timers and wake-ups; with --why, show the whole chain')
+    .option('--all', 'also show timers and repeated messages; with --why, show the whole chain')
     .option('--lines', 'print one line per record instead of one column per node')
     .option('--step', 'step through the run interactively (type "help" at the prompt)')
     .option('--debug', 'stop in your TypeScript or JavaScript, and wait for VS Code or Chrome')

@@ -40,6 +40,12 @@ export function defaultReporter(): Reporter {
       status.clear();
       print(sweepBlock(summary, folders, textWidth()));
     },
+    async explain({ summary }, explain) {
+      for (const { smallest } of summary.groups) {
+        const lines = await explain(smallest);
+        if (lines.length > 0) print(['', `Why seed ${smallest.seed} failed:`, ...lines].join('\n'));
+      }
+    },
   };
 }
 

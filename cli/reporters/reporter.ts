@@ -20,6 +20,8 @@ export interface Reporter {
   /** Called with each result, in seed order. */
   result?(result: RunResult, progress: Progress): void;
   end?(sweep: EndedSweep): void;
+  /** Called after `end`. `explain` replays a failure, and returns the lines that explain it. */
+  explain?(sweep: EndedSweep, explain: (result: RunResult) => Promise<string[]>): Promise<void>;
   /** Called after the last sweep. */
   close?(): void;
 }
@@ -31,6 +33,9 @@ export function together(reporters: readonly Reporter[]): Reporter {
     goOn: (done) => reporters.forEach((one) => one.goOn?.(done)),
     result: (result, progress) => reporters.forEach((one) => one.result?.(result, progress)),
     end: (sweep) => reporters.forEach((one) => one.end?.(sweep)),
+    async explain(sweep, explain) {
+      for (const one of reporters) await one.explain?.(sweep, explain);
+    },
     close: () => reporters.forEach((one) => one.close?.()),
   };
 }

@@ -16,7 +16,7 @@ export interface SourceFile {
  * - `condition`: the values are the result (`true` or `false`), then a comparison's two operands.
  * - `assignment`: a field or an element was set. The values are the old one and the new one.
  * - `variable`: a local variable was set. The value is the new one.
- * - `call`: a statement that only calls a function. It has no values.
+ * - `call`: a statement that only calls a function. The values are its arguments, if known.
  * - `return`: the value is the result, if there is one.
  * - `wait`: the code starts to wait for a promise, channel or condition. It has no values.
  * - `resume`: the wait on the same line has ended. It has no values.
@@ -63,6 +63,8 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of this event and all earlier ones were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
+  /** Why some of the code could not be recorded. */
+  readonly problems?: readonly string[] | undefined;
 }
 
 export const NO_RECORDING: Recording = { files: [], sites: [], events: [] };

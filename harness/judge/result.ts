@@ -1,3 +1,4 @@
+import type { Subject } from '../../sim/index.ts';
 import type { Latencies } from '../define/latency.ts';
 import { signatureOf, type StoryLine, type Verdict, type ViolationClass } from './verdict.ts';
 
@@ -26,6 +27,8 @@ export interface RunResult {
   readonly checkTitle?: string | undefined;
   readonly signature?: string | undefined;
   readonly reason?: string | undefined;
+  /** The data that the failure is about, if the check has named it. */
+  readonly subject?: Subject | undefined;
   /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
   readonly where?: string | undefined;

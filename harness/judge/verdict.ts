@@ -1,3 +1,4 @@
+import type { Subject } from '../../sim/index.ts';
 import { storedCheckName } from './stored-check-names.ts';
 
 /** The possible verdicts of a run, a sweep or a check. */
@@ -40,6 +41,8 @@ export interface Finding {
   readonly note?: string | undefined;
   /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
   readonly kind?: string | undefined;
+  /** The data that the failure is about. By default it is taken from the message. */
+  readonly subject?: Subject | undefined;
   /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
   /** The node, incarnation and virtual time at which the failure happened. */

@@ -10,12 +10,14 @@ import {
 import type { HistoryLine } from '../define/history.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
+import type { Recording } from '../explain/recording.ts';
+import type { StepLog } from '../explain/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
-import { runPlan, type Picture, type RunOptions } from './run-plan.ts';
+import { runPlan, type Picture, type Run, type RunOptions } from './run-plan.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Implementation } from '../define/implementation.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -86,6 +88,10 @@ export interface Job extends Pick<RunOptions, 'recordFates' | 'isPictured' | 'st
   readonly isTraced: boolean;
   /** The trace's level of detail, if it is recorded. Default: `full`. */
   readonly traceLevel?: TraceLevel;
+  /** Whether to record the user's code. Requires a full trace. Default: false. */
+  readonly isRecorded?: boolean | undefined;
+  /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
+  readonly tracesConsole?: boolean | undefined;
   /** Whether to collect metrics. Default: false. */
   readonly isMetered?: boolean;
   /** Whether to record every env call of every node. Requires `recordFates`. Default: false. */
@@ -123,6 +129,8 @@ export interface JobReport {
   /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
+  /** The steps of the user's code. Set only if the job set `isRecorded`. */
+  readonly recording?: Recording | undefined;
   /** The run's metrics. Set only if the job set `isMetered`. */
   readonly metrics?: MetricsData | undefined;
   /**
@@ -159,31 +167,35 @@ export interface Killed {
 export interface Platform extends Pick<RunOptions, 'host' | 'heapBytes' | 'readInput'> {
   /** Returns wall-clock time in ms. Used only for reports, never inside a run. */
   readonly clockMs: () => number;
+  /** Implements {@link Job.tracesConsole}. */
+  readonly withConsoleIn?: <T>(trace: Trace, work: () => Promise<T>) => Promise<T>;
 }
 
 /** The scenario and code to run, and the callbacks that monitor the run. */
 export interface JobRun extends Pick<RunOptions, 'isStrict' | 'hasBudget' | 'monitor' | 'judging'> {
   readonly scenario: Scenario;
   readonly implementation: Implementation;
+  /** Receives the steps of instrumented code, and must be told which event is running. */
+  readonly steps?: StepLog | undefined;
 }
 
 /** Runs a plan on any platform, and returns the recordings that the job asks for. */
 export async function runJob(
-  { scenario, ...code }: JobRun,
+  { scenario, steps, ...code }: JobRun,
   plan: Plan,
   job: Omit<Job, 'from'>,
-  { clockMs, ...platform }: Platform,
+  { clockMs, withConsoleIn, ...platform }: Platform,
 ): Promise<JobReport & { readonly plan: Plan }> {
   const { isTraced, isMetered, traceLevel = 'full', ...shared } = job;
   const calls: EnvCall[] = [];
   const trace = new Trace(isTraced ? traceLevel : 'off');
   const metrics = isMetered === true ? new RunMetrics() : undefined;
   const startedAt = clockMs();
-  const run = await runPlan(scenario, plan, {
+  const options: RunOptions = {
     ...shared,
     ...code,
     ...platform,
-    trace: trace.level === 'off' ? undefined : trace,
+    trace: trace.level === 'off' ? undefined : (steps?.following(trace) ?? trace),
     metrics,
     recordCalls:
       job.recordCalls === true
@@ -191,7 +203,9 @@ export async function runJob(
         : undefined,
     // Do not measure the heap while tracing, because the trace's own memory would be counted.
     heapBytes: isTraced ? () => undefined : platform.heapBytes,
-  });
+  };
+  const work = (): Promise<Run> => runPlan(scenario, plan, options);
+  const run = await (job.tracesConsole === true && withConsoleIn ? withConsoleIn(trace, work) : work());
   const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;
   return {
     plan: run.plan,

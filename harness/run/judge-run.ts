@@ -56,6 +56,7 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
     check: failure.rule,
     message: failure.message,
     kind: failure.problemKind,
+    subject: failure.subject,
     event: failure.event,
     where: placeOf(failure),
     // A failed assertion is explained by its message, so only a crash needs a stack.

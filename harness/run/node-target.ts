@@ -13,6 +13,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describeThrown, PlanError, type Monitor } from '../../sim/index.ts';
 import { withBug, type Implementation } from '../define/implementation.ts';
+import type { Pack } from '../define/pack.ts';
 import { ParamsError, parseParams } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import { Registry } from '../define/registry.ts';
@@ -26,6 +27,7 @@ import { aimedRuns } from '../search/aimed-plans.ts';
 import { scenarioOf } from '../user-code/node-exported-scenario.ts';
 import { runPlan } from './run-plan.ts';
 import { makePlan } from './make-plan.ts';
+import { withConsoleIn } from './node-console.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
 import { packageFile } from '../files/node-package-file.ts';
@@ -67,6 +69,8 @@ export class Target {
   private readonly spec: TargetSpec;
   private readonly implementation: Implementation;
   private readonly code: readonly UserCode[];
+  /** Evaluates the user's scenario again, so that a recording sees its code too. */
+  private reloadScenario = (): Scenario => this.scenario;
 
   private constructor(
     spec: TargetSpec,
@@ -144,6 +148,11 @@ export class Target {
         isChosen ? `using ${needs.param}=${needs.value}, because ${needs.why}` : undefined,
       ].filter((remark) => remark !== undefined),
     );
+    target.reloadScenario = () => {
+      if (own !== undefined) return scenarioOf(own, spec.scenarioName);
+      const fresh = packs.flatMap((pack) => (pack.code.load()['default'] as Pack).scenarios);
+      return fresh.find(({ name }) => name === scenario.name) ?? scenario;
+    };
     // Draw one plan now, so that invalid parameters fail before the first run.
     target.draw('1');
     return target;
@@ -158,7 +167,9 @@ export class Target {
     const { scenario, spec } = this;
     const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
-    const report = await this.runJob(run, plan, job);
+    const report = await (job.isRecorded === true
+      ? this.record(run, plan, job)
+      : this.runJob(run, plan, job));
     for (const code of this.code) code.rejectUnsupported?.(report.result);
     // Report faults that had no effect only if the user supplied the faults. It is normal for a
     // randomly drawn fault to have no effect.
@@ -170,6 +181,21 @@ export class Target {
       result: { ...report.result, ...this.mapped(report.result), ...idle },
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };
+  }
+
+  private async record(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+    // Import the parser lazily, because only a failure needs it.
+    const { CodeRecorder } = await import('../explain/node-code-recorder.ts');
+    const recorder = new CodeRecorder();
+    const { log: steps } = recorder;
+    const judging = (): void => {
+      steps.isOpen = false;
+      run.judging?.();
+    };
+    const report = await recorder.during(() =>
+      this.runJob({ ...run, scenario: this.reloadScenario(), steps, judging }, plan, job),
+    );
+    return { ...report, recording: recorder.finish() };
   }
 
   private async runJob(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
@@ -235,6 +261,7 @@ const PLATFORM: Omit<Platform, 'host'> = {
   clockMs: () => performance.now(),
   heapBytes: collectedHeapBytes,
   readInput,
+  withConsoleIn,
 };
 
 /** Returns true if a scenario argument is a file path rather than a scenario name. */

@@ -353,6 +353,7 @@ function failureFields(finding: Finding, { checkTitles }: Scenario): Partial<Run
     where: finding.where,
     stack: finding.stack,
     story: finding.story,
+    ...(finding.subject !== undefined && { subject: finding.subject }),
     ...(finding.note !== undefined && { note: finding.note }),
   };
 }

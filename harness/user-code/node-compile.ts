@@ -3,10 +3,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { Script } from 'node:vm';
 import type { Message, Plugin } from 'esbuild';
+import { bundleBody, type BundleText } from '../../nodejs/load/bundle-script.ts';
 import { NODE_DEFINES, usesNode } from '../../nodejs/load/global-names.ts';
-import { sourceMapComment } from '../../nodejs/load/source-map-comment.ts';
 import type { Edit } from '../define/known-bug.ts';
 import { isUtf16 } from '../files/node-read-text.ts';
 import { UserCodeError } from './user-code-error.ts';
@@ -54,7 +53,10 @@ export async function compile(
     });
     return plain === undefined || (maySimulate && usesNode(plain.code))
       ? await compileForNode(file, name, modules)
-      : compilePlain(plain, dirname(file), await importAll(plain.imported, name, modules));
+      : compilePlain(
+          { ...plain, folder: dirname(file) },
+          await importAll(plain.imported, name, modules),
+        );
   } catch (error) {
     const errors = errorsOf(error);
     if (errors.length === 0) throw error;
@@ -92,20 +94,17 @@ function unknownModule(module: string, modules: UserModules): string {
   return `unknown module "${module}"; choose one of ${Object.keys(modules).join(', ')}`;
 }
 
-function compilePlain(
-  { code, map }: { code: string; map: string },
-  folder: string,
-  provided: ReadonlyMap<string, unknown>,
-): CompiledCode {
+function compilePlain(text: BundleText, provided: ReadonlyMap<string, unknown>): CompiledCode {
+  const { code, map } = text;
   const hash = createHash('sha256').update(code).digest('hex').slice(0, 12);
   const filename = `bundle-${hash}.js`;
-  const source = `(function (module, exports, require) {${code}\n})`;
-  const script = new Script(source + sourceMapComment(map, folder), { filename });
+  const body = bundleBody(text, filename, (inner, run) => {
+    return run(`(function (module, exports, require) {${inner}\n})`) as (...args: unknown[]) => void;
+  });
   const require = (name: string): unknown => provided.get(name);
   const evaluate = (): Record<string, unknown> => {
     const module = { exports: {} as Record<string, unknown> };
-    const run = script.runInThisContext() as (...args: unknown[]) => void;
-    run(module, module.exports, require);
+    body()(module, module.exports, require);
     return module.exports;
   };
   return { code, map, hash, filename, evaluate, evaluateShared: evaluate };

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { Script } from 'node:vm';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { builtinModule } from '../builtin-modules.ts';
 import { APP_FOLDER, realPathOf } from '../disk/file-system.ts';
@@ -12,11 +11,11 @@ import { addBundleSources, runningFile, type SourcePlace } from '../runtime/call
 import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
 import { NotSimulatedError } from '../runtime/unsupported.ts';
+import { bundleBody } from './bundle-script.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
 import { ModuleTable, type Module } from './module-table.ts';
 import { sectionsOf, splitByMode, type Section } from './sections.ts';
-import { sourceMapComment } from './source-map-comment.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
 export type ProvidedModules = ReadonlyMap<string, unknown>;
@@ -26,15 +25,19 @@ type Body = (...args: unknown[]) => unknown;
 /** Matches esbuild's function that wraps a CommonJS file, whose `module` has only `exports`. */
 const COMMONJS_HELPER = /^(var __commonJS\d* = )\(cb, mod\) => [^]*?^\};$/m;
 
+interface Bodies {
+  readonly body: Body;
+  /** Returns the bundle's files that run in sloppy mode, if the others run in strict mode. */
+  readonly scripts: Body | undefined;
+}
+
 /** A bundle that is compiled once, and evaluated in each process that needs it. */
 export class CompiledBundle {
   readonly bundle: Bundle;
   readonly hash: string;
   /** The bundle's name in stack traces. */
   readonly filename: string;
-  private readonly body: Body;
-  /** Returns the bundle's files that run in sloppy mode, if the others run in strict mode. */
-  private readonly scripts: Body | undefined;
+  private readonly bodies: () => Bodies;
   private readonly sections: readonly Section[];
   private readonly paths = new Map<string, string>();
   private map: TraceMap | undefined = undefined;
@@ -43,24 +46,28 @@ export class CompiledBundle {
     this.bundle = bundle;
     this.hash = createHash('sha256').update(bundle.code).digest('hex').slice(0, 12);
     this.filename = `bundle-${this.hash}.js`;
-    const code = bundle.code.replace(
+    this.sections = sectionsOf(bundle, bundle.code.split('\n'));
+    const text = { code: bundle.code, map: bundle.map, folder: dirname(bundle.entry) };
+    this.bodies = bundleBody(text, this.filename, (code, run) => this.compile(code, run));
+  }
+
+  private compile(original: string, run: (source: string) => unknown): Bodies {
+    const { scripts, isAsync } = this.bundle;
+    const code = original.replace(
       COMMONJS_HELPER,
       (helper, start: string) => `${start}${FILE_SCOPE}.define;${helper.replaceAll(/[^\n]/g, '')}`,
     );
-    const lines = code.split('\n');
-    this.sections = sectionsOf(bundle, lines);
-    const comment = sourceMapComment(bundle.map, dirname(bundle.entry));
+    const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
     // The code starts on the script's first line, so that its lines are those of the source map.
-    const compile = (keyword: string, body: string): Body => {
-      const parameters = `module, exports, require, ${GLOBALS}, ${FILE_SCOPE}`;
-      const source = `(${keyword} (${parameters}) {${body}\n})`;
-      return new Script(source + comment, { filename: this.filename }).runInThisContext() as Body;
-    };
+    const compile = (keyword: string, body: string): Body =>
+      run(`(${keyword} (${parameters}) {${body}\n})`) as Body;
     const split =
-      bundle.scripts.length > 0 ? splitByMode(lines, this.sections, bundle.scripts) : undefined;
-    const keyword = bundle.isAsync ? 'async function' : 'function';
-    this.body = compile(keyword, split?.strict.join('\n') ?? code);
-    this.scripts = split && compile('function', `return [${split.sloppy.join('\n')}]`);
+      scripts.length > 0 ? splitByMode(code.split('\n'), this.sections, scripts) : undefined;
+    const keyword = isAsync ? 'async function' : 'function';
+    return {
+      body: compile(keyword, split?.strict.join('\n') ?? code),
+      scripts: split && compile('function', `return [${split.sloppy.join('\n')}]`),
+    };
   }
 
   /**
@@ -104,8 +111,9 @@ export class CompiledBundle {
     };
     const scope = Object.assign(fileScope(isMain ? entry : undefined), { define });
     const args = [module, module.exports, requireFor(provided, table), globals, scope];
-    Object.assign(scope, { scripts: this.scripts?.apply(module.exports, args) });
-    const done = this.body.apply(module.exports, args) as Promise<void> | undefined;
+    const { body, scripts } = this.bodies();
+    Object.assign(scope, { scripts: scripts?.apply(module.exports, args) });
+    const done = body.apply(module.exports, args) as Promise<void> | undefined;
     module.loaded = true;
     return { exports: module.exports, done };
   }

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Trace, type TraceRecord } from '../../sim/index.ts';
+import { isEvent, Trace, type TraceRecord } from '../../sim/index.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
-import { isEvent } from '../trace/event-groups.ts';
 import { perfettoJson, type RecordedRun } from './perfetto.ts';
 import type { TraceEvent } from './trace-event.ts';
 import { NodeStatuses } from '../trace/statuses.ts';

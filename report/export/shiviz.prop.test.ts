@@ -1,11 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Trace, type TraceRecord } from '../../sim/index.ts';
+import { isEvent, Trace, type TraceRecord } from '../../sim/index.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { messageOf } from '../trace/messages.ts';
-import { isEvent } from '../trace/event-groups.ts';
 import { hostName, shivizText } from './shiviz.ts';
 
 /** Only this many lines at the start of a trace are compared pairwise. */

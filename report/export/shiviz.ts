@@ -1,11 +1,11 @@
-import type { Trace, TraceRecord } from '../../sim/index.ts';
+import { isEvent, type Trace, type TraceRecord } from '../../sim/index.ts';
 import { byName } from '../lists.ts';
 import { messageOf } from '../trace/messages.ts';
 import { milliseconds } from '../text/gutter.ts';
 import { clean, cut } from '../text/fold.ts';
 import { wordsOf } from '../trace/words.ts';
 import { SHIVIZ_REGEXP } from './shiviz-regexp.ts';
-import { eventGroups, isEvent, nodesOf, type EventGroup } from '../trace/event-groups.ts';
+import { eventGroups, nodesOf, type EventGroup } from '../trace/event-groups.ts';
 
 /** Maximum length of an event's description, in columns. */
 const TEXT = 160;

@@ -85,6 +85,8 @@ export interface FailureKind {
   readonly folder?: string | undefined;
   /** The time from which to print the saved run, in ms. Set if the whole trace is very long. */
   readonly fromMs?: number | undefined;
+  /** The lines that explain the shrunk run. */
+  readonly explanation?: readonly string[] | undefined;
   /** Why the failure could not be shrunk or saved. */
   readonly shrinkError?: string | undefined;
   /** The number of faults in the plan before and after shrinking. */

@@ -1,18 +1,44 @@
 import pc from 'picocolors';
-import type { Trace, TraceRecord } from '../../sim/index.ts';
+import { codeLines } from '../../harness/explain/code-lines.ts';
+import { NO_RECORDING, type Recording } from '../../harness/explain/recording.ts';
+import { isEvent, type Trace, type TraceRecord } from '../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../trace/messages.ts';
+import { codeText } from './explanation.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
 
-/** Formats a range of events with all of their notes and full payloads. */
-export function eventLines(trace: Trace, first: number, last: number, width: number): string[] {
+/** Formats a range of events with all of their notes, their full payloads and their code. */
+export function eventLines(
+  trace: Trace,
+  first: number,
+  last: number,
+  width: number,
+  recording: Recording = NO_RECORDING,
+): string[] {
   const records = eventRecords(trace, first, last);
   const form = new LineForm(records, width, new Messages(trace));
   return [
     form.header(),
-    ...records.flatMap((record) => [...form.rows(record), ...more(record, width)]),
+    ...records.flatMap((record) => [
+      ...form.rows(record),
+      ...more(record, width),
+      ...(isEvent(record) ? code(recording, record.event, width) : []),
+    ]),
   ];
+}
+
+function code(recording: Recording, event: number, width: number): string[] {
+  const indent = ' '.repeat(8);
+  if (event <= (recording.droppedUntil ?? 0)) {
+    return [pc.yellow(`${indent}To limit memory, the code of this event was not kept.`)];
+  }
+  return recording.events
+    .filter((recorded) => recorded.event === event)
+    .flatMap(({ steps, omitted }) => [
+      ...codeText(codeLines(recording, steps), indent, width),
+      ...(omitted ? [pc.yellow(`${indent}${omitted} steps in the middle were not kept.`)] : []),
+    ]);
 }
 
 /** Returns the records of a range of events. */

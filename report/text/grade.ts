@@ -261,7 +261,7 @@ function kindLines(kind: FailureKind, number: number, width: number): string[] {
     lines.push(...field('not shrunk', oneLine(kind.shrinkError), width));
   }
   lines.push(`    rerun      ${smallest.repro}`);
-  return lines;
+  return [...lines, ...(kind.explanation ?? []).map((line) => ` ${line}`)];
 }
 
 function field(name: string, text: string, width: number): string[] {

@@ -1,8 +1,11 @@
+import pc from 'picocolors';
 import type { TraceRecord } from '../../sim/index.ts';
 import { byName } from '../lists.ts';
 import { Messages } from '../trace/messages.ts';
 import { ColumnForm } from './columns.ts';
+import { clean } from './fold.ts';
 import { LineForm } from './lines.ts';
+import { counted } from './run.ts';
 import type { TraceForm } from './trace-form.ts';
 
 /** The header is repeated after this many lines. */
@@ -13,6 +16,8 @@ export interface TracePageOptions {
   readonly width: number;
   /** Forces the narrow layout even if there is room for one column per node. */
   readonly isLines?: boolean | undefined;
+  /** Selects the records of periodic messages, which are counted instead of printed. */
+  readonly isFolded?: ((record: TraceRecord) => boolean) | undefined;
 }
 
 /**
@@ -29,15 +34,30 @@ export function* tracePage(
   const shown = [...trace].filter(isShown);
   const form = formOf(trace, shown, options);
   let lines = 0;
+  const folded: TraceRecord[] = [];
   for (const record of trace) {
     form.see(record);
     if (!isShown(record)) continue;
+    if (options.isFolded?.(record) === true) {
+      folded.push(record);
+      continue;
+    }
+    yield* foldedLines(folded.splice(0));
     if (lines >= PAGE_LINES) lines = 0;
     if (lines === 0) yield form.header();
     const rows = form.rows(record);
     yield* rows;
     lines += rows.length;
   }
+  yield* foldedLines(folded);
+}
+
+/** Counts the periodic messages that arrived between two printed records. */
+function foldedLines(records: readonly TraceRecord[]): string[] {
+  const arrivals = records.filter(({ kind }) => kind !== 'send');
+  if (arrivals.length === 0) return [];
+  const types = clean([...new Set(arrivals.map(({ label }) => label))].join(', '));
+  return [pc.dim(`      ... ${counted(arrivals.length, 'repeated message')} (--all): ${types}`)];
 }
 
 function formOf(

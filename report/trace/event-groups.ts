@@ -1,4 +1,4 @@
-import type { EventKindName, TraceRecord, Trace } from '../../sim/index.ts';
+import { isEvent, type TraceRecord, type Trace } from '../../sim/index.ts';
 
 /** A trace event with its notes, which are the records of what happened while the event ran. */
 export interface EventWithNotes {
@@ -10,22 +10,6 @@ export interface EventWithNotes {
 export interface EventGroup {
   readonly event?: TraceRecord | undefined;
   readonly notes: readonly TraceRecord[];
-}
-
-/** All kinds of event. The type makes compilation fail if a new kind is missing. */
-const EVENTS: Readonly<Record<EventKindName, true>> = {
-  start: true,
-  timer: true,
-  wake: true,
-  message: true,
-  answer: true,
-  invoke: true,
-  action: true,
-};
-
-/** Returns true if a record is an event, as opposed to a note within an event. */
-export function isEvent({ kind }: TraceRecord): boolean {
-  return kind in EVENTS;
 }
 
 /** Yields the events of a trace in order, each with its notes. */

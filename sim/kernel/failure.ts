@@ -5,7 +5,16 @@ import { formatUs } from './time.ts';
  * `kind` if it is given, and otherwise by the message with names and numbers removed. Saved
  * regressions contain the `kind`, so it must never change, whereas `message` can be reworded.
  */
-export type Problem = string | { readonly kind: string; readonly message: string };
+export type Problem =
+  | string
+  | { readonly kind: string; readonly message: string; readonly subject?: Subject | undefined };
+
+/**
+ * The data that a violation is about, such as `{ key: 'x' }` or `{ index: 137 }`. The explanation
+ * of the failure follows it through the run. A number is found only in fields and variables whose
+ * names contain its own.
+ */
+export type Subject = Readonly<Record<string, string | number>>;
 
 /** The failure that ended a run early. */
 export interface Failure {
@@ -19,6 +28,7 @@ export interface Failure {
   readonly message: string;
   /** A fixed string that is used instead of the message to group failures. See {@link Problem}. */
   readonly problemKind?: string | undefined;
+  readonly subject?: Subject | undefined;
   /** Node and incarnation whose code was running, if any. */
   readonly node?: string | undefined;
   readonly incarnation?: number | undefined;
@@ -37,11 +47,13 @@ export class InvariantViolation extends Error {
   readonly rule: string;
   /** A fixed string that is used instead of the message to group failures. See {@link Problem}. */
   readonly kind: string | undefined;
+  readonly subject: Subject | undefined;
   constructor(rule: string, problem: Problem) {
     super(typeof problem === 'string' ? problem : problem.message);
     this.name = 'InvariantViolation';
     this.rule = rule;
     this.kind = typeof problem === 'string' ? undefined : problem.kind;
+    this.subject = typeof problem === 'string' ? undefined : problem.subject;
   }
 }
 

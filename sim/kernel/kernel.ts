@@ -242,7 +242,7 @@ export class Kernel {
     this.observed = undefined;
     if (owner === undefined || !owner.alive) return;
     try {
-      owner.afterwards?.();
+      this.observe(owner);
     } catch (error) {
       this.thrown(owner, error);
     }
@@ -254,7 +254,13 @@ export class Kernel {
    */
   private notifyObserver(owner: Owner): void {
     if (!owner.synchronous) this.observed = owner;
-    else if (owner.alive) owner.afterwards?.();
+    else if (owner.alive) this.observe(owner);
+  }
+
+  private observe(owner: Owner): void {
+    this.trace?.observing?.(true);
+    owner.afterwards?.();
+    this.trace?.observing?.(false);
   }
 
   /**
@@ -382,6 +388,7 @@ export class Kernel {
       rule,
       message: messageOf(rule, reason),
       problemKind: isA(reason, InvariantViolation) ? reason.kind : uncaughtKind,
+      ...(isA(reason, InvariantViolation) && reason.subject && { subject: reason.subject }),
       node: owner?.id,
       incarnation: owner?.incarnation,
       timeUs: this.now,

@@ -49,6 +49,24 @@ export interface TraceSink {
   record(record: TraceRecord): void;
   /** Sets the receiving incarnation of the most recently recorded message event. */
   entered(incarnation: number): void;
+  /** Called with true before a node's state is observed and checked, and with false afterwards. */
+  observing?(isObserving: boolean): void;
   /** Discards all records, for when a run starts over. */
   restart?(): void;
+}
+
+/** All kinds of event. The type makes compilation fail if a new kind is missing. */
+const EVENTS: Readonly<Record<EventKindName, true>> = {
+  start: true,
+  timer: true,
+  wake: true,
+  message: true,
+  answer: true,
+  invoke: true,
+  action: true,
+};
+
+/** Returns true if a record is an event, as opposed to a note within an event. */
+export function isEvent({ kind }: TraceRecord): boolean {
+  return kind in EVENTS;
 }

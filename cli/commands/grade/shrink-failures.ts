@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { packs } from '../../packs.ts';
 import { hintOn } from '../../../harness/grade/grading.ts';
 import type { Hint } from '../../../harness/define/pack.ts';
@@ -7,6 +8,7 @@ import type { FailureKind } from '../../../report/grade/grade-rows.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { keptFolder } from './class/kept.ts';
 import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
+import { explanationOf } from '../../terminal/explanation.ts';
 import { Runs } from '../../runs.ts';
 import { shrinkRuns } from '../shrink/shrink-runs.ts';
 import { describeThrown } from '../../../sim/index.ts';
@@ -81,9 +83,10 @@ async function shrinkFailure(
     writeRun(folder, report);
     const faults = [shrunk.before.faults, shrunk.after.faults] as const;
     const { events: length, simMs } = report.result;
-    if (length <= MAX_PRINTED_EVENTS) return { ...kind, folder, faults };
+    const explanation = (await explanationOf(runs, report)).map(stripVTControlCharacters);
+    if (length <= MAX_PRINTED_EVENTS) return { ...kind, folder, faults, explanation };
     const fromMs = Math.floor(simMs * (1 - MAX_PRINTED_EVENTS / length));
-    return { ...kind, folder, faults, fromMs };
+    return { ...kind, folder, faults, fromMs, explanation };
   } finally {
     await runs.close();
   }

@@ -7,12 +7,13 @@ import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { explanationOf, printExplanation, recordRun } from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from '../run/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
-import { validateView, viewData, viewLines, viewOf, type ViewOptions } from './trace-view.ts';
+import { validateView, viewData, viewLines, viewOf, type View, type ViewOptions } from './trace-view.ts';
 import { savedTestRun } from '../test/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
@@ -22,6 +23,7 @@ import { runtimeDifferences } from '../../../harness/define/code-runtime.ts';
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions {
   readonly json?: boolean;
   readonly step?: boolean;
+  readonly explain?: boolean;
 }
 
 /** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
@@ -43,11 +45,12 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
     if (!isTraced) rejectExports(runs.info.name, options);
-    const report = await runs.run({ ...job, isTraced, isMetered }).catch(blaming(file));
+    const order = { ...job, isTraced, isMetered, tracesConsole: isTraced };
+    const report = await runs.run(order).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
-    printReplay(report, view, options);
+    await printRun(runs, report, view, options);
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     if (drift === undefined) return exitCodeOf(result);
     process.stderr.write(`${pc.yellow(drift.text)}\n`);
@@ -57,9 +60,28 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   }
 }
 
+/** Prints the trace, and then the user's code: that of the chosen events, or of the failure. */
+async function printRun(
+  runs: Runs,
+  report: JobReport,
+  view: View,
+  options: ReplayOptions,
+): Promise<void> {
+  if (options.explain === true) {
+    for (const line of await explanationOf(runs, report)) print(line);
+    return;
+  }
+  const isText = options.json !== true && hasPage(options);
+  const hasCode = isText && view.events !== undefined && runs.info.codeHash !== undefined;
+  const recorded = hasCode ? await recordRun(runs, report) : undefined;
+  printReplay(typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report, view, options);
+  if (typeof recorded === 'string') print(pc.yellow(`The code is not shown: ${recorded}.`));
+  if (isText && (view.events ?? view.why) === undefined) await printExplanation(runs, report);
+}
+
 function printReplay(
   report: JobReport,
-  view: ReturnType<typeof viewOf>,
+  view: View,
   options: ReplayOptions,
 ): void {
   const trace = Trace.from(report.trace);
@@ -67,7 +89,7 @@ function printReplay(
   const isJson = options.json === true;
   const hasTrace = hasPage(options);
   if (isJson && hasTrace) for (const item of viewData(trace, view)) printJson(item);
-  else if (!isJson) printText(report, hasTrace ? viewLines(trace, view, pageWidth()) : []);
+  else if (!isJson) printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
   for (const written of writeExports(options, report)) {
     if (isJson) printJson(written);
     else print(`  ${written.kind}: ${written.file}`);

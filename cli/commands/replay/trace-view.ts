@@ -1,4 +1,6 @@
 import { topics, type Topic, type Trace } from '../../../sim/index.ts';
+import type { Recording } from '../../../harness/explain/recording.ts';
+import { periodicMessages } from '../../../report/trace/periodic.ts';
 import { causesOf } from '../../../report/trace/event-groups.ts';
 import { statesAt } from '../../../report/trace/state-at.ts';
 import { eventLines, eventRecords } from '../../../report/text/event.ts';
@@ -79,12 +81,15 @@ export function validateView(view: View, trace: Trace, events: number): void {
 }
 
 /** Yields the selected part of the trace as lines of text. */
-export function* viewLines(trace: Trace, view: View, width: number): Generator<string, undefined> {
+export function* viewLines(trace: Trace, view: View, width: number, recording?: Recording): Generator<string, undefined> {
   const { filter, why, events, hasState, isLines } = view;
   const { isComplete } = filter;
   if (why !== undefined) yield* whyLines(trace, why, { width, isComplete });
-  else if (events !== undefined) yield* eventLines(trace, events[0], events[1], width);
-  else yield* tracePage(trace, (record) => matches(record, filter), { width, isLines });
+  else if (events !== undefined) yield* eventLines(trace, events[0], events[1], width, recording);
+  else {
+    const isFolded = isComplete === true ? undefined : periodicMessages(trace);
+    yield* tracePage(trace, (record) => matches(record, filter), { width, isLines, isFolded });
+  }
   if (!hasState) return;
   yield '';
   yield* stateLines(trace, momentUs(trace, view), width);

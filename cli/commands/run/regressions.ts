@@ -15,6 +15,7 @@ import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
 import { exitCodeOfError, isUsage } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
+import { printExplanation } from '../../terminal/explanation.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { saveRegression } from '../shrink/regressions.ts';
@@ -101,6 +102,7 @@ export async function checkFixed(
     printOutcome(traced, { folder });
     const offer = `   To save this plan in its place: npx faultlab run ${quoted(file)} --update`;
     print(update === true ? `   saved in ${file}` : offer);
+    await printExplanation(runs, traced);
   }
   return { tried, exitCode: exitCodeOf(traced.result) };
 }

@@ -9,6 +9,7 @@ import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { printExplanation } from '../../terminal/explanation.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson, textWidth } from '../../terminal/output.ts';
 import { checkFixed, regressionsIn, runEach, type NearbyOptions } from './regressions.ts';
@@ -79,6 +80,7 @@ async function runOnce(
       printJson({ ...result, folder, ...(remarks.length === 0 ? {} : { remarks }) });
     } else {
       printOutcome(report, { folder: isTraced ? folder : undefined });
+      await printExplanation(runs, report);
       if (isAsExpected(result)) print(`  saved in ${folder}`);
     }
     if (options.json !== true && report.spans.length > 0) {

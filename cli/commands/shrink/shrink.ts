@@ -10,6 +10,7 @@ import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
+import { printExplanation } from '../../terminal/explanation.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { regressionName, saveRegression } from './regressions.ts';
@@ -55,6 +56,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
+    if (options.json !== true) await printExplanation(runs, report);
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {
     await runs.close();

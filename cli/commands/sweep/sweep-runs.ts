@@ -13,6 +13,7 @@ import {
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { earlierSweep, failedSeeds } from './saved-sweep.ts';
+import { explanationOf } from '../../terminal/explanation.ts';
 import { Runs } from '../../runs.ts';
 import { sweepHeader, type SweepPart } from './header.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
@@ -105,6 +106,7 @@ export async function sweep(
     : await recordFailures(runs, sum);
   file?.end(summary);
   const ended = progress.end(summary, folders);
+  if (!interrupted.aborted) await reporter.explain?.(ended, (result) => explanationOf(runs, { result }));
   runs.reportInterruptedSeeds();
   return ended;
 }

@@ -1,0 +1,65 @@
+/** Replays a failure with its code recorded, and prints the explanation. */
+import pc from 'picocolors';
+import { explain } from '../../harness/explain/explain.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import type { Job, JobReport } from '../../harness/run/job.ts';
+import { explanationLines } from '../../report/text/explanation.ts';
+import { wrap } from '../../report/text/run.ts';
+import { describeThrown, Trace } from '../../sim/index.ts';
+import type { Runs } from '../runs.ts';
+import { print, textWidth } from './output.ts';
+
+/** A run that can be repeated, from its plan or else from its seed. */
+interface Repeatable {
+  readonly result: RunResult;
+  readonly plan?: Plan | undefined;
+}
+
+/**
+ * Repeats a run with its code recorded. Never throws, because the run's verdict stands either way.
+ * @returns the reason if the code cannot be recorded, or undefined if interrupted
+ */
+export async function recordRun(
+  runs: Runs,
+  { result, plan }: Repeatable,
+  more: Pick<Job, 'isPictured'> = {},
+): Promise<JobReport | string | undefined> {
+  try {
+    const from = plan === undefined ? { seed: result.seed } : { plan };
+    const again = await runs.run({ from, isTraced: true, isRecorded: true, tracesConsole: true, ...more });
+    const isSame = again === undefined || identityOf(again.result) === identityOf(result);
+    return isSame ? again : 'the run changed when its code was recorded';
+  } catch (error) {
+    return describeThrown(error).message;
+  }
+}
+
+/** Prints how the user's code came to fail. Prints nothing if there is no such failure. */
+export async function printExplanation(runs: Runs, run: Repeatable): Promise<void> {
+  const lines = await explanationOf(runs, run);
+  if (lines.length > 0) print(['', ...lines].join('\n'));
+}
+
+/** Returns the lines that {@link printExplanation} prints. */
+export async function explanationOf(runs: Runs, run: Repeatable): Promise<string[]> {
+  const { result } = run;
+  const isFailure = result.verdict === 'violation' || result.verdict === 'crash';
+  // A run without a digest has hung or killed its worker, and would do so again.
+  const isRepeatable = !runs.info.once && result.digest !== '';
+  if (!isFailure || isAsExpected(result) || !isRepeatable) return [];
+  if (runs.info.codeHash === undefined) return [];
+  const recorded = await recordRun(runs, run);
+  if (recorded === undefined) return [];
+  if (typeof recorded === 'string') return unexplained(recorded);
+  try {
+    const explanation = explain({ ...recorded, trace: Trace.from(recorded.trace) });
+    return explanationLines(explanation, textWidth());
+  } catch (error) {
+    return unexplained(`internal error: ${describeThrown(error).message}`);
+  }
+}
+
+function unexplained(why: string): string[] {
+  return wrap(`No explanation: ${why}.`, '   ', textWidth()).map(pc.yellow);
+}

@@ -1,0 +1,36 @@
+/** The story of the last few events that led to a failure. */
+import { TESTER } from '../run/scenario-tester.ts';
+import type { Candidate, Draft } from './choose-steps.ts';
+import type { RunEvent, RunIndex } from './run-index.ts';
+
+/** The search for causes that ran the user's code ends after this many events. */
+const DEPTH_MAX = 40;
+
+/** Each step back in the chain makes an event's code this much less interesting. */
+const DISTANCE = 0.25;
+
+/** Returns the failing event and its nearest causes, or undefined if there is no such event. */
+export function causesStory(
+  index: RunIndex,
+  failing: RunEvent | undefined,
+  count: number,
+): Draft | undefined {
+  const hasCode = index.recording.events.length > 0;
+  const candidates: Candidate[] = [];
+  const paths = new Set<string>();
+  let depth = 0;
+  for (const event of index.causesOf(failing)) {
+    if (candidates.length === count || depth++ === DEPTH_MAX) break;
+    const path = index.pathOf(event);
+    // A timer that renews itself would otherwise fill the story.
+    if (paths.has(path) || (hasCode && event.steps.length === 0)) continue;
+    paths.add(path);
+    const isLast = candidates.length === 0;
+    // The tester's own code only detects the failure.
+    const bonus = event.node === TESTER ? -3 : 1 - candidates.length * DISTANCE;
+    const state = isLast ? index.stateBefore(event) : undefined;
+    candidates.unshift({ event, state, bonus: () => bonus });
+  }
+  if (candidates.length === 0) return undefined;
+  return { kind: 'causes', title: 'The events that led to the failure', candidates };
+}

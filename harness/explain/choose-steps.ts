@@ -1,0 +1,111 @@
+/** Chooses the lines of code that a short story has room for. */
+import { groupBy } from '../group-by.ts';
+import { codeLine, placeOf } from './code-lines.ts';
+import type { Moment, Story, StoryKind } from './explanation.ts';
+import type { SiteKind, Step } from './recording.ts';
+import type { RunEvent, RunIndex } from './run-index.ts';
+
+/** An event that a story wants to show. */
+export interface Candidate extends Pick<Moment, 'times' | 'others' | 'state'> {
+  readonly event: RunEvent;
+  /** Returns a number to add to a step's interest. -Infinity hides the step. */
+  readonly bonus?: ((step: Step) => number) | undefined;
+}
+
+/** A story whose lines are not chosen yet. */
+export interface Draft {
+  readonly kind: StoryKind;
+  readonly title: string;
+  readonly candidates: readonly Candidate[];
+}
+
+/** Decisions and changes tell the most. A function's name is already beside each of its lines. */
+const INTEREST: Readonly<Record<SiteKind, number>> = {
+  condition: 2.5,
+  assignment: 2,
+  call: 1.5,
+  variable: 1.5,
+  return: 1.5,
+  function: 0,
+  wait: 0,
+  resume: -Infinity,
+};
+
+/** Each further line of one event is worth this much less, so that every event gets some. */
+const DECAY = 0.1;
+
+/** A line that an earlier choice already shows is worth this much less. */
+const REPETITION = 2;
+
+/** A line gets this share of the lead of its function's best line, to keep that line in context. */
+const CONTEXT = 0.4;
+
+/** Matches a statement that only copies a variable or a field, such as `{ log } = this`. */
+const COPY = /^(return|[^=]+ =) [\w$.#]+$|^console\./;
+
+/** One source line in one event. */
+interface Line {
+  readonly owner: Candidate;
+  readonly place: string;
+  readonly steps: readonly Step[];
+  score: number;
+}
+
+/** Fills the drafts with the most interesting code, so that they take about `room` lines. */
+export function chooseSteps(index: RunIndex, drafts: readonly Draft[], room: number): Story[] {
+  const candidates = drafts.flatMap((draft) => draft.candidates);
+  const lines = candidates.flatMap((one) => linesOf(index, one));
+  const count = Math.max(room - drafts.length - candidates.length, candidates.length);
+  const chosen = bestOf(lines, count);
+  return drafts.map(({ kind, title, candidates: own }) => {
+    const moments = own.map((candidate): Moment => {
+      const { event, times, others, state } = candidate;
+      const code = lines
+        .filter((line) => line.owner === candidate && chosen.has(line))
+        .map(({ steps }) => codeLine(index.recording, steps));
+      const { record, node, notes } = event;
+      return { event: { ...record, node }, notes, code, times, others, state };
+    });
+    return { kind, title, moments };
+  });
+}
+
+function bestOf(lines: readonly Line[], count: number): Set<Line> {
+  const left = new Set(lines.filter(({ score }) => score > -Infinity));
+  const chosen = new Set<Line>();
+  while (chosen.size < count && left.size > 0) {
+    const best = [...left].reduce((a, b) => (b.score > a.score ? b : a));
+    left.delete(best);
+    chosen.add(best);
+    for (const line of left) {
+      if (line.owner === best.owner) line.score -= DECAY;
+      else if (line.place === best.place) line.score -= REPETITION;
+    }
+  }
+  return chosen;
+}
+
+/** Returns the lines that an event ran, in the order of their first step. */
+function linesOf(index: RunIndex, owner: Candidate): Line[] {
+  const scoreOf = (step: Step): number => interestOf(index, step) + (owner.bonus?.(step) ?? 0);
+  const byPlace = groupBy(owner.event.steps, (step) => placeOf(index.siteOf(step)));
+  const lines = [...byPlace].map(([place, steps]): Line => {
+    return { owner, place, steps, score: Math.max(...steps.map(scoreOf)) };
+  });
+  for (const own of groupBy(lines, ({ steps }) => index.siteOf(steps[0]!).within).values()) {
+    const best = Math.max(...own.map(({ score }) => score));
+    for (const line of own) if (line.score > -Infinity) line.score += CONTEXT * (best - line.score);
+  }
+  return lines;
+}
+
+/** A step is more interesting if it changes a field, and if its outcome is rare in the run. */
+function interestOf(index: RunIndex, step: Step): number {
+  const { kind, text } = index.siteOf(step);
+  const rarity = 1 - Math.log(index.countOf(step)) / Math.log(index.events.length + 1);
+  // A constructor that stores a function or a service tells nothing about the data.
+  const isWiring = kind !== 'condition' && /^(function|[A-Z]\w*)$|: function\b/.test(step.at(-1) as string);
+  const isCopy = kind !== 'assignment' && kind !== 'condition' && COPY.test(text);
+  const change = isWiring || isCopy ? -2.5 : Number(index.isChange(step));
+  return INTEREST[kind] + change + 3 * rarity;
+}

@@ -1,0 +1,71 @@
+/** Explains a failure from its trace and the recording of its code, for any protocol. */
+import type { TraceRecord } from '../../sim/index.ts';
+import type { RunResult } from '../judge/result.ts';
+import { causesStory } from './causes.ts';
+import { chooseSteps, type Draft } from './choose-steps.ts';
+import { dataStory } from './data.ts';
+import type { Explanation } from './explanation.ts';
+import { loopStory, stoppedStory, stuckEvents, waitsStory } from './loop.ts';
+import { raftStage } from './raft-stage.ts';
+import { NO_RECORDING, type Recording } from './recording.ts';
+import { hasNote, RunIndex, type RunEvent } from './run-index.ts';
+import { dataOf } from './subjects.ts';
+import { unsavedStory } from './unsaved.ts';
+
+/** The default length of an explanation, in lines. */
+const LINES = 36;
+
+/** A failed run. */
+export interface ExplainedRun {
+  readonly result: RunResult;
+  readonly trace: Iterable<TraceRecord>;
+  /** Without a recording, the stories consist of events only. */
+  readonly recording?: Recording | undefined;
+}
+
+/** @param lines about how many titles, events and steps the stories may have together */
+export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
+  const { result, trace, recording = NO_RECORDING } = run;
+  const index = new RunIndex(trace, recording, result.event);
+  const isStuck = result.class === 'liveness' || result.class === 'performance';
+  const drafts = isStuck ? stuckDrafts(index) : violationDrafts(index, result);
+  const stories = chooseSteps(
+    index,
+    drafts.filter((draft) => draft !== undefined),
+    lines,
+  );
+  const stage = result.class === 'liveness' ? raftStage(index) : undefined;
+  const { droppedUntil, problems = [] } = recording;
+  const dropped = `to limit memory, the code of events 1 to ${droppedUntil} was not kept`;
+  return {
+    findings: stage === undefined ? [] : [stage],
+    stories,
+    limits: [...new Set(problems), ...(droppedUntil === undefined ? [] : [dropped])],
+  };
+}
+
+function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
+  const stuck = stuckEvents(index);
+  const loop = loopStory(index, stuck, 3);
+  return [stoppedStory(index, stuck, loop === undefined ? 4 : 2), loop, waitsStory(index, 2)];
+}
+
+function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] {
+  const causes = causesStory(index, failingEvent(index, result), 3);
+  const unsaved = unsavedStory(index);
+  const shown = [causes, unsaved].flatMap((draft) => draft?.candidates ?? []);
+  const events = new Set(shown.map(({ event }) => event));
+  return [unsaved, dataStory(index, dataOf(result, index), unsaved ? 2 : 4, events), causes];
+}
+
+/** A check of the history runs after the last event, but its story says which operation failed. */
+function failingEvent(index: RunIndex, { event, story = [] }: RunResult): RunEvent | undefined {
+  if (event !== undefined) return index.at(event);
+  const culprit = story.findLast(({ isCulprit }) => isCulprit === true);
+  return index.events.find(
+    (one) =>
+      one.node === culprit?.who &&
+      one.record.timeUs >= (culprit?.timeUs ?? Infinity) &&
+      hasNote(one, 'completion'),
+  );
+}

@@ -1,0 +1,121 @@
+/** The stories of a run that makes no progress: what repeats, what has stopped, and what waits. */
+import { groupBy } from '../group-by.ts';
+import type { Candidate, Draft } from './choose-steps.ts';
+import type { Step } from './recording.ts';
+import { hasNote, type RunEvent, type RunIndex } from './run-index.ts';
+
+/** The loop is looked for in this last part of the run, in µs. */
+const WINDOW_US = 5_000_000;
+
+/** A path counts as a loop if it was taken at least this often. */
+const REPEATS_MIN = 3;
+
+/** Returns the events at the end of the run, after the last operation that completed. */
+export function stuckEvents({ events }: RunIndex): RunEvent[] {
+  const endUs = events.at(-1)?.record.timeUs ?? 0;
+  // If the run has only just started, leave out its first half, in which it may have progressed.
+  const fromUs = Math.max(endUs - WINDOW_US, endUs / 2);
+  return events.filter(({ record }) => record.timeUs >= fromUs);
+}
+
+/** Returns the paths that repeat. Those that were rare before the run got stuck come first. */
+export function loopStory(
+  index: RunIndex,
+  stuck: readonly RunEvent[],
+  count: number,
+): Draft | undefined {
+  const hasCode = index.recording.events.length > 0;
+  const shown = stuck.filter(({ steps, record }) =>
+    hasCode ? steps.length > 0 : record.kind === 'message' || record.kind === 'answer',
+  );
+  const novelty = noveltyOf(index);
+  const loops = [...groupBy(shown, (event) => index.pathOf(event)).values()]
+    .filter((same) => same.length >= REPEATS_MIN)
+    .map((same) => {
+      const event = same.at(-1)!;
+      // A timer that sends nothing ticks in a healthy run too.
+      const isTimer = event.record.from === undefined && !hasNote(event, 'send');
+      const worth = Math.log(same.length) + 3 * Math.max(0, ...event.steps.map(novelty));
+      return { same, event, worth: worth - (isTimer ? 6 : 2 * Number(event.record.from === undefined)) };
+    })
+    .toSorted((a, b) => b.worth - a.worth);
+  // Take one path of each type of event before a second path of any.
+  const byLabel = [...groupBy(loops, ({ event }) => event.record.label).values()];
+  const chosen = [0, 1].flatMap((i) => byLabel.flatMap((paths) => paths[i] ?? [])).slice(0, count);
+  if (chosen.length === 0) return undefined;
+  const isIdle = (step: Step): boolean =>
+    index.siteOf(step).kind === 'assignment' && !index.isChange(step);
+  const candidates = chosen.map(({ same, event }): Candidate => {
+    const others = new Set(same.flatMap(({ node }) => (node === event.node ? [] : (node ?? []))));
+    const bonus = (step: Step): number => novelty(step) + Number(isIdle(step));
+    return { event, state: index.stateBefore(event), times: same.length, others: [...others], bonus };
+  });
+  const seconds = (stuck.at(-1)!.record.timeUs - stuck[0]!.record.timeUs) / 1e6;
+  return { kind: 'loop', title: `What repeats in the last ${seconds.toFixed(1)} s`, candidates };
+}
+
+/** Returns a function that is 1 for an outcome that occurred only after the last progress. */
+function noveltyOf(index: RunIndex): (step: Step) => number {
+  const progress = index.events.findLastIndex((event) => hasNote(event, 'completion'));
+  const before = new Map<number, number>();
+  for (const { steps } of index.events.slice(0, progress + 1)) {
+    for (const outcome of new Set(steps.map((step) => index.outcomeOf(step)))) {
+      before.set(outcome, (before.get(outcome) ?? 0) + 1);
+    }
+  }
+  return (step) => 1 - (before.get(index.outcomeOf(step)) ?? 0) / index.countOf(step);
+}
+
+/** Returns the last events that changed a field which no event changes any more. */
+export function stoppedStory(
+  index: RunIndex,
+  stuck: readonly RunEvent[],
+  count: number,
+): Draft | undefined {
+  const changes = ({ steps }: RunEvent): number[] =>
+    steps.filter((step) => index.isChange(step)).map(([site]) => site);
+  const seen = new Set(stuck.flatMap(changes));
+  const candidates: Candidate[] = [];
+  for (const event of index.events.slice(0, -stuck.length).toReversed()) {
+    const last = new Set(changes(event).filter((site) => !seen.has(site)));
+    if (last.size === 0) continue;
+    for (const site of last) seen.add(site);
+    candidates.unshift({ event, bonus: ([site]) => (last.has(site) ? 1 : -0.5) });
+    if (candidates.length === count) break;
+  }
+  if (candidates.length === 0) return undefined;
+  return { kind: 'stopped', title: 'The last changes before the run got stuck', candidates };
+}
+
+/** Returns the waits that have not ended, one for each line, the longest first. */
+export function waitsStory(index: RunIndex, count: number): Draft | undefined {
+  const open = new Map<string | undefined, { event: RunEvent; step: Step }[]>();
+  for (const event of index.events) {
+    for (const { kind, node } of event.notes) if (kind === 'crash') open.delete(node);
+    const waits = open.get(event.node) ?? [];
+    open.set(event.node, waits);
+    for (const step of event.steps) {
+      const { kind, file, line } = index.siteOf(step);
+      if (kind === 'wait') waits.push({ event, step });
+      if (kind !== 'resume') continue;
+      const ended = waits.findIndex((wait) => {
+        const site = index.siteOf(wait.step);
+        return site.file === file && site.line === line;
+      });
+      if (ended >= 0) waits.splice(ended, 1);
+    }
+  }
+  const endUs = index.events.at(-1)?.record.timeUs ?? 0;
+  const long = [...open.values()].flat().filter(({ event }) => event.record.timeUs <= endUs * 0.9);
+  const candidates = [...groupBy(long, ({ step }) => step[0]).values()]
+    .map((same): Candidate => {
+      const { event, step } = same[0]!;
+      const others = new Set(same.flatMap((one) => one.event.node ?? []));
+      others.delete(event.node ?? '');
+      return { event, others: [...others], bonus: (one) => (one === step ? 9 : -1) };
+    })
+    .toSorted((a, b) => b.event.record.event - a.event.record.event)
+    .slice(0, count);
+  if (candidates.length === 0) return undefined;
+  return { kind: 'waits', title: 'Code that has been waiting since', candidates };
+}

@@ -1,0 +1,86 @@
+/** Records the TypeScript and JavaScript code that runs in one replay. */
+import { readFileSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import {
+  setBundleRewriter,
+  type BundleText,
+  type RewrittenCode,
+} from '../../nodejs/load/bundle-script.ts';
+import { describeThrown } from '../../sim/index.ts';
+import { instrument, RECORDER } from './instrument.ts';
+import { StepRecorder } from './node-step-recorder.ts';
+import type { Recording, Site, SourceFile } from './recording.ts';
+import { SiteTable } from './site-table.ts';
+import { StepLog } from './step-log.ts';
+
+/** Matches the sources of a package, and those that a bundler's plugin made up. */
+const FOREIGN = /(^|\/)node_modules\/(?!faultlab\/examples\/)|^[\w-]+:|^<|\.json$/;
+
+export class CodeRecorder {
+  readonly log: StepLog = new StepLog();
+  /** Why some code could not be recorded. */
+  readonly problems: string[] = [];
+  readonly files: SourceFile[] = [];
+  readonly sites: Site[] = [];
+  private readonly indexes = new Map<string, number | undefined>();
+  private readonly recorder = new StepRecorder(this.log);
+
+  /** Instruments every bundle that is evaluated until `work` has finished. */
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    setBundleRewriter((bundle) => this.rewrite(bundle));
+    try {
+      return await work();
+    } finally {
+      setBundleRewriter(undefined);
+    }
+  }
+
+  finish(): Recording {
+    const { files, sites, problems } = this;
+    return { files, sites, problems, ...this.log.finish() };
+  }
+
+  private rewrite(bundle: BundleText): RewrittenCode | undefined {
+    const { code, map } = bundle;
+    try {
+      const fileOf = (source: string): number | undefined => this.fileOf(bundle, source);
+      const table = new SiteTable(code, map, this.sites, fileOf);
+      return { code: instrument(code, table), variable: RECORDER, value: this.recorder };
+    } catch (error) {
+      this.problems.push(`the code cannot be instrumented: ${describeThrown(error).message}`);
+      return undefined;
+    }
+  }
+
+  private fileOf({ folder, map }: BundleText, source: string): number | undefined {
+    const key = `${folder}\n${source}`;
+    if (this.indexes.has(key)) return this.indexes.get(key);
+    // Source maps store their sources as URLs.
+    const name = decodeURIComponent(source);
+    const file = resolve(folder, name);
+    const path = relative(process.cwd(), file);
+    let index: number | undefined = this.files.findIndex((known) => known.path === path);
+    if (FOREIGN.test(name)) index = undefined;
+    else if (index === -1) {
+      index = this.files.push({ path, text: bundledText(map, name) ?? readText(file) }) - 1;
+    }
+    this.indexes.set(key, index);
+    return index;
+  }
+}
+
+/** Returns the text that was bundled, which differs from the file if a known bug has edited it. */
+function bundledText(map: string, name: string): string | undefined {
+  const { sources, sourcesContent } = JSON.parse(map) as Record<string, (string | null)[]>;
+  const index = sources!.findIndex((source) => decodeURIComponent(source ?? '') === name);
+  return sourcesContent?.[index] ?? undefined;
+}
+
+function readText(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    // The steps are still useful without the source around them.
+    return '';
+  }
+}

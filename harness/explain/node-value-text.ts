@@ -1,0 +1,95 @@
+/** Formats a value for a recording, without running a getter, a proxy's trap or `toString`. */
+import { types } from 'node:util';
+
+/** An object's text is cut after the entry that passes this many characters. */
+const WIDTH = 110;
+const STRING_MAX = 80;
+const DEPTH_MAX = 3;
+
+/** The text of a value that cannot be read without running the user's code. */
+export const UNREADABLE = '?';
+
+export function valueText(value: unknown, room: number = WIDTH, depth: number = 0): string {
+  switch (typeof value) {
+    case 'string':
+      return JSON.stringify(value.length > STRING_MAX ? ends(value) : value);
+    case 'function':
+      return 'function';
+    case 'object':
+      return value === null ? 'null' : objectText(value, room, depth);
+    case 'bigint':
+    case 'boolean':
+    case 'number':
+    case 'symbol':
+    case 'undefined':
+      return String(value);
+  }
+}
+
+/** Returns the text of a property, or {@link UNREADABLE} if only the user's code could supply it. */
+export function propertyText(object: unknown, key: unknown): string {
+  if (Object(key) === key) return UNREADABLE;
+  for (let at = object; Object(at) === at; at = Object.getPrototypeOf(at)) {
+    if (types.isProxy(at)) return UNREADABLE;
+    const property = Object.getOwnPropertyDescriptor(at, key as PropertyKey);
+    if (property !== undefined) return 'value' in property ? valueText(property.value) : UNREADABLE;
+  }
+  return 'undefined';
+}
+
+/** Keeps both ends of a long string, because a value that grows changes at its end. */
+function ends(text: string): string {
+  return `${text.slice(0, STRING_MAX / 2)}…${text.slice(-STRING_MAX / 2)}`;
+}
+
+function objectText(object: object, room: number, depth: number): string {
+  if (types.isProxy(object)) return 'Proxy';
+  const isShallow = depth >= DEPTH_MAX || room <= 0;
+  const own = (key: string | number, left: number): string => {
+    const property = Object.getOwnPropertyDescriptor(object, key);
+    return property?.get ? UNREADABLE : valueText(property?.value, left, depth + 1);
+  };
+  if (Array.isArray(object)) {
+    const { length } = object;
+    const items = isShallow ? '…' : listed(Array.prototype.keys.call(object), room, own);
+    return length === 0 ? '[]' : `[${items}${items.endsWith('…') ? ` ${length} in all` : ''}]`;
+  }
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  if (prototype === Object.prototype || prototype === null) {
+    if (isShallow) return '{…}';
+    return `{${listed(Object.keys(object), room, (key, left) => `${key}: ${own(key, left)}`)}}`;
+  }
+  const inner = (value: unknown, left: number): string => valueText(value, left, depth + 1);
+  if (types.isMap(object)) {
+    const entry = ([key, value]: unknown[], left: number): string =>
+      `${inner(key, left)} => ${inner(value, left)}`;
+    return `Map {${listed(Map.prototype.entries.call(object), isShallow ? 0 : room, entry)}}`;
+  }
+  if (types.isSet(object)) {
+    return `Set {${listed(Set.prototype.values.call(object), isShallow ? 0 : room, inner)}}`;
+  }
+  const name = classOf(prototype);
+  return types.isNativeError(object) ? `${name} ${own('message', room)}` : name;
+}
+
+function listed<T>(
+  items: Iterable<T>,
+  room: number,
+  textOf: (item: T, left: number) => string,
+): string {
+  let text = '';
+  for (const item of items) {
+    const separator = text === '' ? '' : ', ';
+    if (text.length >= room) return `${text}${separator}…`;
+    text += separator + textOf(item, room - text.length);
+  }
+  return text;
+}
+
+function classOf(prototype: object): string {
+  if (types.isProxy(prototype)) return 'object';
+  const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  if (typeof maker !== 'function' || types.isProxy(maker)) return 'object';
+  const name: unknown = Object.getOwnPropertyDescriptor(maker, 'name')?.value;
+  return typeof name === 'string' && name !== '' ? name.replace(/^_/, '') : 'object';
+}

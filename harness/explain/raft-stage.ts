@@ -1,0 +1,67 @@
+/** Names the stage at which a Raft cluster stopped, from the state that its servers published. */
+import { groupBy } from '../group-by.ts';
+import type { RunIndex } from './run-index.ts';
+
+/** A condition must have lasted this long to count, so that a command under way is not blamed. */
+const STUCK_US = 1_000_000;
+
+const FIELDS = ['role', 'term', 'lastIndex', 'commitIndex', 'lastApplied'] as const;
+
+interface Server extends Record<Exclude<(typeof FIELDS)[number], 'role'>, number> {
+  readonly name: string;
+  readonly role: string;
+  /** The time at which each field last changed, in µs. */
+  readonly changedUs: Record<string, number>;
+}
+
+/** Returns one sentence for the first Raft group that is stuck, or undefined if none is. */
+export function raftStage({ events }: RunIndex): string | undefined {
+  const servers = new Map<string, Server>();
+  for (const { kind, node = '', payload, timeUs } of events.flatMap(({ notes }) => notes)) {
+    if (kind === 'crash') servers.delete(node);
+    if (kind !== 'state') continue;
+    const server = servers.get(node) ?? ({ name: node, changedUs: {} } as Server);
+    servers.set(node, Object.assign(server, payload, { name: node }));
+    for (const field of Object.keys(payload as object)) server.changedUs[field] = timeUs;
+  }
+  const rafts = [...servers.values()].filter((server) => FIELDS.every((field) => field in server));
+  const endUs = events.at(-1)?.record.timeUs ?? 0;
+  // The servers of a group have names such as g1.s0 and g1.s1.
+  return [...groupBy(rafts, ({ name }) => name.replace(/\d+$/, '')).values()]
+    .map((group) => stageOf(group, endUs))
+    .find((stage) => stage !== undefined);
+}
+
+function stageOf(group: readonly Server[], endUs: number): string | undefined {
+  const isStuck = (server: Server, field: string): boolean =>
+    endUs - server.changedUs[field]! >= STUCK_US;
+  const since = (server: Server, field: string): string =>
+    `since ${(server.changedUs[field]! / 1e6).toFixed(3)} s`;
+  const slow = group.find((one) => one.commitIndex > one.lastApplied && isStuck(one, 'lastApplied'));
+  if (slow !== undefined && isStuck(slow, 'commitIndex')) {
+    return (
+      `Raft stopped at applying: ${slow.name} has had commitIndex ${slow.commitIndex} ` +
+      `${since(slow, 'commitIndex')}, but lastApplied is ${slow.lastApplied}.`
+    );
+  }
+  const term = Math.max(...group.map((server) => server.term));
+  const leader = group.find((server) => server.role === 'leader' && server.term === term);
+  if (leader === undefined) return `Raft stopped at the election: term ${term} has no leader.`;
+  if (!isStuck(leader, 'role')) return `Raft's leader is new: ${leader.name} has led term ${term} only ${since(leader, 'role')}.`;
+  if (!isStuck(leader, 'commitIndex')) return undefined;
+  const { name, commitIndex, lastIndex } = leader;
+  const listed = (field: 'lastIndex' | 'commitIndex'): string =>
+    group.map((server) => `${server.name} ${server[field]}`).join(', ');
+  if (lastIndex > commitIndex) {
+    const isCopied = 2 * group.filter((one) => one.lastIndex > commitIndex).length > group.length;
+    return (
+      `Raft stopped at ${isCopied ? 'the commit' : 'replication'}: leader ${name} has had ` +
+      `commitIndex ${commitIndex} ${since(leader, 'commitIndex')}. Last indexes: ${listed('lastIndex')}.`
+    );
+  }
+  if (group.every((server) => server.commitIndex === commitIndex)) return undefined;
+  const lags = group.some((server) => server.lastIndex < lastIndex);
+  return lags
+    ? `Raft stopped at replication: ${name} leads. Last indexes: ${listed('lastIndex')}.`
+    : `Raft stopped at announcing the commit: ${name} leads. Commit indexes: ${listed('commitIndex')}.`;
+}

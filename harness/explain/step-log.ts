@@ -1,0 +1,90 @@
+/** Collects the steps of a replay, event by event, within a limit on memory. */
+import { isEvent, type TraceSink } from '../../sim/index.ts';
+import type { RecordedEvent, Step } from './recording.ts';
+
+/** A long event keeps this many of its first steps, and as many of its last. */
+const END_STEPS = 150;
+
+/** When there are more steps than this, the older half is dropped. */
+const STEPS_MAX = 600_000;
+
+export class StepLog {
+  /** Steps are ignored while this is false. */
+  isOpen = false;
+  private events: RecordedEvent[] = [];
+  private droppedUntil: number | undefined = undefined;
+  private total = 0;
+  private event = 0;
+  private node: string | undefined = undefined;
+  private steps: Step[] = [];
+  private omitted = 0;
+  private readonly stepsMax: number;
+
+  constructor(stepsMax: number = STEPS_MAX) {
+    this.stepsMax = stepsMax;
+  }
+
+  /** Returns a sink that forwards to a trace, and attributes each step to the running event. */
+  following(trace: Required<Omit<TraceSink, 'observing'>>): TraceSink {
+    return {
+      record: (record) => {
+        if (isEvent(record)) this.begin(record.event, record.node);
+        trace.record(record);
+      },
+      entered: (incarnation) => trace.entered(incarnation),
+      observing: (isObserving) => {
+        this.isOpen = !isObserving;
+      },
+      restart: () => {
+        this.restart();
+        trace.restart();
+      },
+    };
+  }
+
+  /** Attributes the following steps to an event and a node. */
+  begin(event: number, node: string | undefined): void {
+    this.flush();
+    this.event = event;
+    this.node = node;
+    this.isOpen = true;
+  }
+
+  add(step: Step): void {
+    if (this.isOpen && this.steps.push(step) === 4 * END_STEPS) this.shorten();
+  }
+
+  /** Discards all steps, for when a run starts over. */
+  restart(): void {
+    this.flush();
+    this.events = [];
+    this.total = 0;
+    this.droppedUntil = undefined;
+    this.isOpen = false;
+  }
+
+  finish(): { events: readonly RecordedEvent[]; droppedUntil: number | undefined } {
+    this.flush();
+    this.isOpen = false;
+    return { events: this.events, droppedUntil: this.droppedUntil };
+  }
+
+  private shorten(): void {
+    this.omitted += this.steps.splice(END_STEPS, this.steps.length - 2 * END_STEPS).length;
+  }
+
+  private flush(): void {
+    if (this.steps.length === 0) return;
+    if (this.steps.length > 2 * END_STEPS) this.shorten();
+    const { event, node, steps, omitted } = this;
+    this.events.push(omitted === 0 ? { event, node, steps } : { event, node, steps, omitted });
+    this.steps = [];
+    this.omitted = 0;
+    this.total += steps.length;
+    if (this.total <= this.stepsMax) return;
+    let dropped = 0;
+    while (this.total > this.stepsMax / 2) this.total -= this.events[dropped++]!.steps.length;
+    this.droppedUntil = this.events[dropped - 1]!.event;
+    this.events = this.events.slice(dropped);
+  }
+}

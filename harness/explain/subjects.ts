@@ -1,0 +1,86 @@
+/** Finds out which data a failure is about, and which steps and messages mention it. */
+import type { Subject } from '../../sim/index.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { Site, Step } from './recording.ts';
+import type { RunEvent, RunIndex } from './run-index.ts';
+
+/** One piece of data, such as an order's ID or a log index. */
+export interface Datum {
+  /** How a title names it, such as `"ann-14"` or `index 137`. */
+  readonly name: string;
+  isIn(step: Step, site: Site): boolean;
+  isInPayload(text: string): boolean;
+}
+
+/** Matches a quoted string, a word followed by a number, or a word such as `ann-14`. */
+const IDENTIFIER = /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|\b([a-z][\w:/-]*\d\w*)/gi;
+
+/** Returns the data that the check has named, or else the identifiers in its message. */
+export function dataOf(result: RunResult, index: RunIndex): Datum[] {
+  const { subject, reason = '', story = [] } = result;
+  if (subject !== undefined) return named(subject);
+  const nodes = new Set(index.events.map(({ node }) => node));
+  const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
+  const data = [...text.matchAll(IDENTIFIER)].flatMap(([, quoted, word, number, bare]) => {
+    if (word !== undefined) return numberDatum(word, number!);
+    return nodes.has(quoted ?? bare) ? [] : textDatum(quoted ?? bare!);
+  });
+  return [...new Map(data.map((datum) => [datum.name, datum])).values()];
+}
+
+function named(subject: Subject): Datum[] {
+  return Object.entries(subject).map(([name, value]) =>
+    typeof value === 'number' ? numberDatum(name, String(value)) : textDatum(escaped(value)),
+  );
+}
+
+function escaped(text: string): string {
+  return JSON.stringify(text).slice(1, -1);
+}
+
+function literally(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+}
+
+/** @param text as it appears inside a JSON string */
+function textDatum(text: string): Datum {
+  // A word must not be part of a longer one, and a short word must be the whole string.
+  const edge = text.length < 3 ? ['"', '"'] : ['(?<![\\w-])', '(?![\\w-])'];
+  const isWord = /^[\w:/-]+$/.test(text);
+  const pattern = new RegExp(isWord ? edge.join(literally(text)) : literally(text));
+  return {
+    name: `"${text}"`,
+    isIn: (step) => step.some((value) => typeof value === 'string' && pattern.test(value)),
+    isInPayload: (payload) => pattern.test(payload),
+  };
+}
+
+/** Small numbers are everywhere, so a number counts only where a field of its name is set to it. */
+function numberDatum(name: string, number: string): Datum {
+  const word = new RegExp(literally(name), 'i');
+  const field = new RegExp(`${literally(name)}"?: ?${literally(number)}\\b`, 'i');
+  return {
+    name: `${name} ${number}`,
+    isIn: (step, { kind, target = '' }) =>
+      kind === 'assignment' && step[2] === number && step[1] !== number && word.test(target),
+    isInPayload: (payload) => field.test(payload),
+  };
+}
+
+const payloadTexts = new WeakMap<RunEvent, string>();
+
+/** Returns the payloads of an event and of its notes as one text. */
+export function payloadText(event: RunEvent): string {
+  let text = payloadTexts.get(event);
+  if (text === undefined) {
+    const shown = [event.record, ...event.notes.filter(({ kind }) => kind !== 'save')];
+    const payloads = shown.flatMap(({ payload, text: line }) => payload ?? line ?? []);
+    text = payloads.length === 0 ? '' : JSON.stringify(payloads, withBigInts);
+    payloadTexts.set(event, text);
+  }
+  return text;
+}
+
+function withBigInts(_key: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value;
+}

@@ -1,0 +1,44 @@
+/** Queries on a JavaScript syntax tree. */
+import type * as Js from 'acorn';
+
+/** Returns the direct children of a node, in the order of the source. */
+export function childrenOf(node: Js.AnyNode): Js.AnyNode[] {
+  // In `{ a = 1 }`, the key and the value start at the same offset. The longer one is rewritten.
+  return Object.values(node)
+    .flat()
+    .filter((value): value is Js.AnyNode => typeof (value as Js.Node | null)?.type === 'string')
+    .sort((a, b) => a.start - b.start || b.end - a.end);
+}
+
+export function isFunction(node: Js.AnyNode): node is Js.Function & Js.AnyNode {
+  return /^(Arrow)?Function(Declaration|Expression)$/.test(node.type);
+}
+
+export function withoutParentheses(node: Js.Expression): Js.Expression {
+  return node.type === 'ParenthesizedExpression' ? withoutParentheses(node.expression) : node;
+}
+
+/** Returns a function's own name, or that of the variable, field or method that it defines. */
+export function nameOf(node: Js.Function, parent: Js.AnyNode | undefined): string | undefined {
+  if (node.id) return node.id.name;
+  if (parent?.type === 'VariableDeclarator') return keyName(parent.id);
+  if (parent?.type === 'AssignmentExpression') return keyName(parent.left);
+  return parent !== undefined && 'key' in parent ? keyName(parent.key) : undefined;
+}
+
+function keyName(key: Js.AnyNode): string | undefined {
+  if (key.type === 'Identifier') return key.name;
+  if (key.type === 'PrivateIdentifier') return `#${key.name}`;
+  return key.type === 'MemberExpression' && !key.computed ? keyName(key.property) : undefined;
+}
+
+/** Returns the variables that a parameter declares. */
+export function boundNames(pattern: Js.AnyNode | null): Js.Identifier[] {
+  if (pattern === null) return [];
+  if (pattern.type === 'Identifier') return [pattern];
+  if (pattern.type === 'AssignmentPattern') return boundNames(pattern.left);
+  if (pattern.type === 'RestElement') return boundNames(pattern.argument);
+  if (pattern.type === 'Property') return boundNames(pattern.value);
+  if (pattern.type === 'ArrayPattern') return pattern.elements.flatMap(boundNames);
+  return pattern.type === 'ObjectPattern' ? pattern.properties.flatMap(boundNames) : [];
+}

@@ -1,0 +1,28 @@
+import { compact } from '../../harness/define/compact.ts';
+import type { Moment } from '../../harness/explain/explanation.ts';
+import { isNodeStart } from '../../harness/explain/run-index.ts';
+import type { TraceRecord } from '../../sim/index.ts';
+import { httpOf } from './http-text.ts';
+import { wordsOf } from './words.ts';
+
+/** The longest payload, in characters. */
+const PAYLOAD_ROOM = 110;
+
+/** Describes an event of a story, without its time and node: `receives put from c1 {key: "x"}`. */
+export function momentWords({ event, notes }: Pick<Moment, 'event' | 'notes'>): string {
+  const own = notes.filter(({ node }) => node === event.node);
+  if (own.some(({ kind }) => kind === 'crash')) return 'crashes';
+  const operations = own.filter(({ kind }) => kind === 'invocation' || kind === 'completion');
+  return [eventWords(event), ...operations.map((note) => wordsOf(note))].join(', ');
+}
+
+function eventWords(event: TraceRecord): string {
+  const { kind, label, from, payload, incarnation = 1 } = event;
+  if (isNodeStart(event)) return incarnation > 1 ? 'restarts' : 'starts';
+  if (kind === 'start') return `runs ${label}`;
+  if (from === undefined || (kind !== 'message' && kind !== 'answer')) return wordsOf(event);
+  // The label of an HTTP message already has its method and path, or its status.
+  const content = httpOf(payload)?.body ?? payload ?? '';
+  const text = content === '' ? '' : ` ${compact(content, PAYLOAD_ROOM)}`;
+  return `receives ${label} from ${from}${text}`;
+}
