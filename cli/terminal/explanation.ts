@@ -27,7 +27,13 @@ export async function recordRun(
 ): Promise<JobReport | string | undefined> {
   try {
     const from = plan === undefined ? { seed: result.seed } : { plan };
-    const again = await runs.run({ from, isTraced: true, isRecorded: true, tracesConsole: true, ...more });
+    const again = await runs.run({
+      from,
+      isTraced: true,
+      isRecorded: true,
+      tracesConsole: true,
+      ...more,
+    });
     const isSame = again === undefined || identityOf(again.result) === identityOf(result);
     return isSame ? again : 'the run changed when its code was recorded';
   } catch (error) {

@@ -104,7 +104,8 @@ function interestOf(index: RunIndex, step: Step): number {
   const { kind, text } = index.siteOf(step);
   const rarity = 1 - Math.log(index.countOf(step)) / Math.log(index.events.length + 1);
   // A constructor that stores a function or a service tells nothing about the data.
-  const isWiring = kind !== 'condition' && /^(function|[A-Z]\w*)$|: function\b/.test(step.at(-1) as string);
+  const isWiring =
+    kind !== 'condition' && /^(function|[A-Z]\w*)$|: function\b/.test(step.at(-1) as string);
   const isCopy = kind !== 'assignment' && kind !== 'condition' && COPY.test(text);
   const change = isWiring || isCopy ? -2.5 : Number(index.isChange(step));
   return INTEREST[kind] + change + 3 * rarity;

@@ -171,7 +171,8 @@ class Rewriter {
     const { object, property, computed } = target;
     const field = computed ? '' : `.${this.code.slice(property.start, property.end)}`;
     const holder = this.emit(object) + this.breaks(object.end, property.start);
-    let old = `${R}.hold(${holder},${computed ? `(${this.emit(property)})` : `"${field.slice(1)}"`})`;
+    const key = computed ? `(${this.emit(property)})` : `"${field.slice(1)}"`;
+    let old = `${R}.hold(${holder},${key})`;
     if (property.type === 'PrivateIdentifier' && !this.code.includes(`get ${field.slice(1)}(`)) {
       old = `${R}.text((${R}.object=${holder})${field})`;
     }

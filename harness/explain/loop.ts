@@ -36,7 +36,11 @@ export function loopStory(
       // A timer that sends nothing ticks in a healthy run too.
       const isTimer = event.record.from === undefined && !hasNote(event, 'send');
       const worth = Math.log(same.length) + 3 * Math.max(0, ...event.steps.map(novelty));
-      return { same, event, worth: worth - (isTimer ? 6 : 2 * Number(event.record.from === undefined)) };
+      return {
+        same,
+        event,
+        worth: worth - (isTimer ? 6 : 2 * Number(event.record.from === undefined)),
+      };
     })
     .toSorted((a, b) => b.worth - a.worth);
   // Take one path of each type of event before a second path of any.
@@ -48,7 +52,13 @@ export function loopStory(
   const candidates = chosen.map(({ same, event }): Candidate => {
     const others = new Set(same.flatMap(({ node }) => (node === event.node ? [] : (node ?? []))));
     const bonus = (step: Step): number => novelty(step) + Number(isIdle(step));
-    return { event, state: index.stateBefore(event), times: same.length, others: [...others], bonus };
+    return {
+      event,
+      state: index.stateBefore(event),
+      times: same.length,
+      others: [...others],
+      bonus,
+    };
   });
   const seconds = (stuck.at(-1)!.record.timeUs - stuck[0]!.record.timeUs) / 1e6;
   return { kind: 'loop', title: `What repeats in the last ${seconds.toFixed(1)} s`, candidates };

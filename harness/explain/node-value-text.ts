@@ -26,7 +26,7 @@ export function valueText(value: unknown, room: number = WIDTH, depth: number = 
   }
 }
 
-/** Returns the text of a property, or {@link UNREADABLE} if only the user's code could supply it. */
+/** Returns the text of a property, or {@link UNREADABLE} if it has a getter or a proxy. */
 export function propertyText(object: unknown, key: unknown): string {
   if (Object(key) === key) return UNREADABLE;
   for (let at = object; Object(at) === at; at = Object.getPrototypeOf(at)) {

@@ -37,7 +37,9 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
     endUs - server.changedUs[field]! >= STUCK_US;
   const since = (server: Server, field: string): string =>
     `since ${(server.changedUs[field]! / 1e6).toFixed(3)} s`;
-  const slow = group.find((one) => one.commitIndex > one.lastApplied && isStuck(one, 'lastApplied'));
+  const slow = group.find(
+    (one) => one.commitIndex > one.lastApplied && isStuck(one, 'lastApplied'),
+  );
   if (slow !== undefined && isStuck(slow, 'commitIndex')) {
     return (
       `Raft stopped at applying: ${slow.name} has had commitIndex ${slow.commitIndex} ` +
@@ -47,7 +49,8 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
   const term = Math.max(...group.map((server) => server.term));
   const leader = group.find((server) => server.role === 'leader' && server.term === term);
   if (leader === undefined) return `Raft stopped at the election: term ${term} has no leader.`;
-  if (!isStuck(leader, 'role')) return `Raft's leader is new: ${leader.name} has led term ${term} only ${since(leader, 'role')}.`;
+  if (!isStuck(leader, 'role'))
+    return `Raft's leader is new: ${leader.name} leads term ${term} ${since(leader, 'role')}.`;
   if (!isStuck(leader, 'commitIndex')) return undefined;
   const { name, commitIndex, lastIndex } = leader;
   const listed = (field: 'lastIndex' | 'commitIndex'): string =>
@@ -56,12 +59,14 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
     const isCopied = 2 * group.filter((one) => one.lastIndex > commitIndex).length > group.length;
     return (
       `Raft stopped at ${isCopied ? 'the commit' : 'replication'}: leader ${name} has had ` +
-      `commitIndex ${commitIndex} ${since(leader, 'commitIndex')}. Last indexes: ${listed('lastIndex')}.`
+      `commitIndex ${commitIndex} ${since(leader, 'commitIndex')}. ` +
+ `Last indexes: ${listed('lastIndex')}.`
     );
   }
   if (group.every((server) => server.commitIndex === commitIndex)) return undefined;
   const lags = group.some((server) => server.lastIndex < lastIndex);
   return lags
     ? `Raft stopped at replication: ${name} leads. Last indexes: ${listed('lastIndex')}.`
-    : `Raft stopped at announcing the commit: ${name} leads. Commit indexes: ${listed('commitIndex')}.`;
+    : `Raft stopped at announcing the commit: ${name} leads. ` +
+`Commit indexes: ${listed('commitIndex')}.`;
 }

@@ -205,7 +205,9 @@ export async function runJob(
     heapBytes: isTraced ? () => undefined : platform.heapBytes,
   };
   const work = (): Promise<Run> => runPlan(scenario, plan, options);
-  const run = await (job.tracesConsole === true && withConsoleIn ? withConsoleIn(trace, work) : work());
+  const run = await (job.tracesConsole === true && withConsoleIn
+    ? withConsoleIn(trace, work)
+    : work());
   const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;
   return {
     plan: run.plan,

@@ -9,9 +9,20 @@ export async function withConsoleIn<T>(trace: Trace, work: () => Promise<T>): Pr
     const [running] = trace.length === 0 ? [] : trace.of(trace.at(trace.length - 1).event);
     const { event = 0, timeUs = 0, node, incarnation } = running ?? {};
     const text = formatWithOptions({ breakLength: Infinity }, ...args);
-    trace.record({ event, cause: event, timeUs, kind: 'log', node, incarnation, label: 'log', text });
+    trace.record({
+      event,
+      cause: event,
+      timeUs,
+      kind: 'log',
+      node,
+      incarnation,
+      label: 'log',
+      text,
+    });
   };
-  const real = Object.fromEntries(METHODS.map((name) => [name, Reflect.get(console, name) as unknown]));
+  const real = Object.fromEntries(
+    METHODS.map((name) => [name, Reflect.get(console, name) as unknown]),
+  );
   Object.assign(console, Object.fromEntries(METHODS.map((name) => [name, write])));
   try {
     return await work();

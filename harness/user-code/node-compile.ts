@@ -99,7 +99,9 @@ function compilePlain(text: BundleText, provided: ReadonlyMap<string, unknown>):
   const hash = createHash('sha256').update(code).digest('hex').slice(0, 12);
   const filename = `bundle-${hash}.js`;
   const body = bundleBody(text, filename, (inner, run) => {
-    return run(`(function (module, exports, require) {${inner}\n})`) as (...args: unknown[]) => void;
+    return run(`(function (module, exports, require) {${inner}\n})`) as (
+      ...args: unknown[]
+    ) => void;
   });
   const require = (name: string): unknown => provided.get(name);
   const evaluate = (): Record<string, unknown> => {

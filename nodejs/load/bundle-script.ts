@@ -37,7 +37,8 @@ export function bundleBody<Body>(
   compile: (code: string, run: (source: string) => unknown) => Body,
 ): () => Body {
   const comment = sourceMapComment(bundle.map, bundle.folder);
-  const run = (source: string): unknown => new Script(source + comment, { filename }).runInThisContext();
+  const run = (source: string): unknown =>
+    new Script(source + comment, { filename }).runInThisContext();
   const original = compile(bundle.code, run);
   const rewritten = new WeakMap<BundleRewriter, Body>();
   const rewrite = (using: BundleRewriter): Body => {

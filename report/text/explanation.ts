@@ -26,7 +26,9 @@ function storyLines({ title, moments }: Story, width: number): string[] {
     pc.bold(`   ${clean(title)}:`),
     ...moments.flatMap((moment) => [
       momentLine(moment, width),
-      ...(moment.state ? [pc.dim(`       state before: ${clean(compact(moment.state, 120))}`)] : []),
+      ...(moment.state
+        ? [pc.dim(`       state before: ${clean(compact(moment.state, 120))}`)]
+        : []),
       ...codeText(moment.code, '       ', width),
     ]),
   ];

@@ -2,7 +2,10 @@
 import type { CodeLine, Result } from '../../harness/explain/explanation.ts';
 
 /** Describes a line's values, such as `false (3, 4); 7 -> 8`. Returns '' if they say nothing. */
-export function valuesText({ results, times }: Pick<CodeLine, 'results' | 'times'>, room = 60): string {
+export function valuesText(
+  { results, times }: Pick<CodeLine, 'results' | 'times'>,
+  room = 60,
+): string {
   const words = results.map((result) => resultText(result, room)).filter((text) => text !== '');
   // `const isFree = a === b` has the same value twice.
   const distinct = words.filter((text, i) => words[i - 1]?.split(' ')[0] !== text);

@@ -25,5 +25,6 @@ export function periodicMessages(trace: Iterable<TraceRecord>): (record: TraceRe
     if (repeats >= REPEATS_MIN && isIdle) periodic.add(messageOf(event));
   }
   periodic.delete(undefined);
-  return (record) => (record.kind === 'send' || isArrival(record)) && periodic.has(messageOf(record));
+  return (record) =>
+    (record.kind === 'send' || isArrival(record)) && periodic.has(messageOf(record));
 }

@@ -13,7 +13,14 @@ import { printOutcome } from '../../terminal/outcome.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from '../run/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
-import { validateView, viewData, viewLines, viewOf, type View, type ViewOptions } from './trace-view.ts';
+import {
+  validateView,
+  viewData,
+  viewLines,
+  viewOf,
+  type View,
+  type ViewOptions,
+} from './trace-view.ts';
 import { savedTestRun } from '../test/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
@@ -74,22 +81,23 @@ async function printRun(
   const isText = options.json !== true && hasPage(options);
   const hasCode = isText && view.events !== undefined && runs.info.codeHash !== undefined;
   const recorded = hasCode ? await recordRun(runs, report) : undefined;
-  printReplay(typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report, view, options);
+  printReplay(
+    typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
+    view,
+    options,
+  );
   if (typeof recorded === 'string') print(pc.yellow(`The code is not shown: ${recorded}.`));
   if (isText && (view.events ?? view.why) === undefined) await printExplanation(runs, report);
 }
 
-function printReplay(
-  report: JobReport,
-  view: View,
-  options: ReplayOptions,
-): void {
+function printReplay(report: JobReport, view: View, options: ReplayOptions): void {
   const trace = Trace.from(report.trace);
   if (trace.level !== 'off') validateView(view, trace, report.result.events);
   const isJson = options.json === true;
   const hasTrace = hasPage(options);
   if (isJson && hasTrace) for (const item of viewData(trace, view)) printJson(item);
-  else if (!isJson) printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
+  else if (!isJson)
+    printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
   for (const written of writeExports(options, report)) {
     if (isJson) printJson(written);
     else print(`  ${written.kind}: ${written.file}`);

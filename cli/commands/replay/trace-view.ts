@@ -81,7 +81,12 @@ export function validateView(view: View, trace: Trace, events: number): void {
 }
 
 /** Yields the selected part of the trace as lines of text. */
-export function* viewLines(trace: Trace, view: View, width: number, recording?: Recording): Generator<string, undefined> {
+export function* viewLines(
+  trace: Trace,
+  view: View,
+  width: number,
+  recording?: Recording,
+): Generator<string, undefined> {
   const { filter, why, events, hasState, isLines } = view;
   const { isComplete } = filter;
   if (why !== undefined) yield* whyLines(trace, why, { width, isComplete });

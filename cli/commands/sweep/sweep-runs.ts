@@ -106,7 +106,8 @@ export async function sweep(
     : await recordFailures(runs, sum);
   file?.end(summary);
   const ended = progress.end(summary, folders);
-  if (!interrupted.aborted) await reporter.explain?.(ended, (result) => explanationOf(runs, { result }));
+  if (!interrupted.aborted)
+    await reporter.explain?.(ended, (result) => explanationOf(runs, { result }));
   runs.reportInterruptedSeeds();
   return ended;
 }

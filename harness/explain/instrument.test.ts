@@ -1,0 +1,115 @@
+import { runInNewContext } from 'node:vm';
+import { transformSync } from 'esbuild';
+import { describe, expect, test } from 'vitest';
+import { instrument, RECORDER } from './instrument.ts';
+import { StepRecorder } from './node-step-recorder.ts';
+import type { Site } from './recording.ts';
+import { SiteTable } from './site-table.ts';
+import { StepLog } from './step-log.ts';
+
+/** Runs a program with and without instrumentation. The program leaves its result in `result`. */
+async function record(source: string): Promise<{ results: string[]; steps: string[] }> {
+  const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023' });
+  const sites: Site[] = [];
+  const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
+  expect(instrumented.split('\n')).toHaveLength(code.split('\n').length);
+  const log = new StepLog();
+  log.begin(1, 'n');
+  const results: string[] = [];
+  for (const text of [code, instrumented]) {
+    const scope = { [RECORDER]: new StepRecorder(log) };
+    results.push(JSON.stringify(await runInNewContext(`${text};result`, scope)));
+  }
+  const steps = log.finish().events.flatMap((event) => event.steps);
+  return {
+    results,
+    steps: steps.map(([site, ...values]) => {
+      const { line, within, text } = sites[site]!;
+      return `${line} ${within} ${text} | ${values.join(' | ')}`;
+    }),
+  };
+}
+
+describe('instrumented code computes the same result', () => {
+  test.each(
+    Object.entries({
+      'the order of operands': `const result = [], at = (v) => (result.push(v), v), o = { 1: 5 };
+        (result.push('o'), o)[at(1)] += at(2); at(3) < at(4); result.push(o[1]);`,
+      'increments and logical assignments': `const o = { a: 1, b: 0, c: 2n };
+        const result = [o.a++, ++o.a, o.a--, (o.b ||= 7), (o.b ??= 8), String(o.c++), o.a, o.b];`,
+      'private fields and accessors': `class A { #x = 1; get #y() { return this.#x++; }
+        set #y(v) { this.#x += v; }
+        run() { this.#y = 5; this.#x *= 2; return [this.#x, #x in this]; } }
+        const result = new A().run();`,
+      'setters and super': `class A { set v(x) { this.seen = x; } }
+        class B extends A { constructor() { super(); super.v = 1; this.v = 2; } }
+        const result = new B();`,
+      'this in calls': `const o = { n: 0, add(...xs) { this.n += xs.length; } };
+        o.add(); o?.add(1, ...[2, 3]); o.none?.(o.add(1)); const result = o.n;`,
+      'the names of functions': `const f = () => 1, C = class {}; let g; g = function () {};
+        const result = [f.name, C.name, g.name];`,
+      'strict mode': `function f() { 'use strict'; return this === undefined; } const result = f();`,
+      'patterns and shorthands': `let a, b; ({ a = 1, b } = { b: 2 }); [a, b] = [b, a];
+        const f = ({ x = a > b, y: [z] }, ...r) => ({ x, z, r });
+        const result = f({ y: [1] }, 2);`,
+      'loops and generators': `function* g() { for (let i = 0; i < 3; i++) yield i; return; }
+        const o = {}; for (o.k of g()); for (const k in o) o[k] += 1; const result = o;`,
+      'the order of microtasks': `const seen = [], o = {};
+        const f = async (n) => { o[n] = await n; seen.push(n); await null; seen.push(n); };
+        const result = Promise.all([f('a'), Promise.resolve().then(() => seen.push('t')), f('b')])
+          .then(() => [seen, o]);`,
+      'multi-line expressions': `const o = { list: [] }; o
+        .list // a comment
+        .length = [{ a: 1,
+        b: 2 }].length > 0 ? 2 : 0; const result = o;`,
+    }),
+  )('%s', async (_name, source) => {
+    const { results, steps } = await record(source);
+
+    expect(results[1]).toBe(results[0]);
+    expect(steps.length).toBeGreaterThan(0);
+  });
+});
+
+test('records operands, results, and old and new values', async () => {
+  const { steps } = await record(`const state = { term: 3 };
+    function adopt(term) {
+      if (term > state.term && !state.isFrozen) state.term = term;
+      state.term++;
+    }
+    const result = adopt(7) ?? 0;`);
+
+  expect(steps.filter((step) => step.includes(' adopt '))).toEqual([
+    '2 adopt adopt(term) | 7',
+    '3 adopt term > state.term | true | 7 | 3',
+    '3 adopt !state.isFrozen | true',
+    '3 adopt state.term = term | 3 | 7',
+    '4 adopt state.term++ | 7 | 8',
+  ]);
+});
+
+test('calls no getter, trap or toString', async () => {
+  const { results, steps } = await record(`let result = 0;
+    const o = { get x() { return result++; }, set x(v) {}, toString() { return result++; } };
+    const p = new Proxy({}, { get: () => result++, getOwnPropertyDescriptor() { result++; } });
+    const list = Object.defineProperty([], 0, { get: () => result++ });
+    function f(a, b, c) { a.x = 1; return a === b; }
+    f(o, p, list);`);
+
+  expect(results).toEqual(['0', '0']);
+  expect(steps).toContain('5 f a.x = 1 | ? | 1');
+});
+
+test('a long run keeps its last events, and both ends of a long event', () => {
+  const log = new StepLog(1000);
+  for (let event = 1; event <= 10; event++) {
+    log.begin(event, 'n');
+    for (let i = 0; i < 5000; i++) log.add([i]);
+  }
+  const { events, droppedUntil } = log.finish();
+  const { event, steps, omitted } = events.at(-1)!;
+
+  expect([event, steps[0], steps.at(-1), steps.length + omitted!]).toEqual([10, [0], [4999], 5000]);
+  expect(droppedUntil).toBe(events[0]!.event - 1);
+  expect(events.length * steps.length).toBeLessThanOrEqual(1000);
+});
