@@ -33,62 +33,62 @@ export default defineScenario({ name: 'sum', description: 'three requests', setu
     for (const n of [1, 2, 3]) sum = await env.call('server', 'add', n);
     t.expect('the sum is right', sum === 6, () => 'wrong sum');
   });
-}, run: (t) => t.env.sleep(1000) });`;
+} });`;
   writeFileSync(path.join(cwd, name), text);
   return name;
 }
 
 test('the causes show the comparison that let a stale candidate win', async () => {
   const impl = raftWith('length.ts', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;');
-  const { stdout, code } = await run(['sweep', 'raft/chaos-5', '--impl', impl, '--bail'], { cwd });
+  const { out, code } = await run(['sweep', 'raft/chaos-5', '--impl', impl, '--bail'], { cwd });
 
   expect(code).toBe(1);
-  expect(stdout).toMatch(/length\.ts:\d+ +requestVote +lastLogIndex >= log\.lastIndex; +\/\/ true \(/);
-  expect(stdout).not.toContain('without saving');
+  expect(out).toMatch(/length\.ts:\d+ +requestVote +lastLogIndex >= log\.lastIndex; +\/\/ true \(/);
+  expect(out).not.toContain('without saving');
 });
 
 test('a missing persist is found before the crash that reveals it', async () => {
   const impl = raftWith('forgets.ts', /(firstNew\)\);\s+)this\.persist\(\);/, '$1');
-  const { stdout } = await run(['sweep', 'raft/chaos-5', '--impl', impl, '--bail'], { cwd });
+  const { out } = await run(['sweep', 'raft/chaos-5', '--impl', impl, '--bail'], { cwd });
 
-  expect(stdout).toMatch(/s\d changed .*entries, and crashed without saving again:\n.*AppendEntries/);
-  expect(stdout).toMatch(/forgets\.ts:\d+ +appendEntries +log\.replaceFrom\(/);
+  expect(out).toMatch(/s\d changed .*entries, and crashed without saving again:\n.*AppendEntries/);
+  expect(out).toMatch(/forgets\.ts:\d+ +appendEntries +log\.replaceFrom\(/);
 });
 
 test('a stuck run shows its stage, and the assignment that changes nothing', async () => {
   const impl = raftWith('stuck.ts', /this\.nextIndexAfterConflict\(reply.*/, 'this.nextIndex[to],');
-  const { stdout } = await run(['sweep', 'raft/chaos-5', '--impl', impl, '--bail'], { cwd });
+  const { out } = await run(['run', 'raft/basic-agree', '--impl', impl], { cwd });
 
-  expect(stdout).toContain('Raft stopped at replication');
-  expect(stdout).toMatch(/stuck\.ts:\d+ +sendEntries +this\.nextIndex\[to\] = .*\/\/ stays \d+/);
+  expect(out).toContain('Raft stopped at replication');
+  expect(out).toMatch(/stuck\.ts:\d+ +sendEntries +this\.nextIndex\[to\] = .*\/\/ stays \d+/);
 });
 
 test('a duplicated order is followed through the crash of a Node.js program', async () => {
   const file = path.join(EXAMPLES, 'orders', 'orders.scenario.ts');
-  const { stdout } = await run(['sweep', file, '--bail'], { cwd });
-  const order = /order (\S+) is stored 2 times/.exec(stdout)?.[1];
+  const { out } = await run(['sweep', file, '--bail'], { cwd });
+  const order = /order (\S+) is stored 2 times/.exec(out)?.[1];
   const push = `server\\.js:\\d+ +store +orders\\.push\\(order\\);.*"${order}"`;
 
-  expect(stdout).toContain(`What happened to "${order}":`);
-  expect(stdout).toMatch(new RegExp(`shop +crashes\\n[^]*const writes = new Map\\(\\)[^]*${push}`));
+  expect(out).toContain(`What happened to "${order}":`);
+  expect(out).toMatch(new RegExp(`shop +crashes\\n[^]*const writes = new Map\\(\\)[^]*${push}`));
 });
 
 test("replay shows an event's code, and console.log with its node and time", async () => {
   const file = scenarioWith('logs.ts', "state.sum = n; console.log('got', n);");
   const whole = await run(['replay', file, '--seed', '1', '--lines'], { cwd });
-  const event = /^ *(\d+) +\d+\.\d+ +server#1 +got 2$/m.exec(whole.stdout)?.[1] ?? '';
+  const event = /^ *(\d+) +\d+\.\d+ +server#1 +got 2$/m.exec(whole.out)?.[1] ?? '';
   const one = await run(['replay', file, '--seed', '1', '--event', event], { cwd });
 
-  expect(whole.stdout.match(/got 2/g)).toHaveLength(1);
-  expect(one.stdout).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
+  expect(whole.out.match(/got 2/g)).toHaveLength(1);
+  expect(one.out).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
 });
 
 test('a run that changes under recording keeps its verdict, and says so', async () => {
   const file = scenarioWith('reads-itself.ts', 'state.sum += String(add).length;');
-  const { stdout, code } = await run(['run', file, '--seed', '1'], { cwd });
+  const { out, code } = await run(['run', file, '--seed', '1'], { cwd });
 
   expect(code).toBe(1);
-  expect(stdout).toContain('wrong sum');
-  expect(stdout).toContain('No explanation: the run changed when its code was recorded.');
-  expect(stdout).not.toContain('reads-itself.ts:6');
+  expect(out).toContain('wrong sum');
+  expect(out).toContain('No explanation: the run changed when its code was recorded.');
+  expect(out).not.toContain('reads-itself.ts:6');
 });

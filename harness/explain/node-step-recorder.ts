@@ -2,18 +2,18 @@
 import { propertyText, valueText } from './node-value-text.ts';
 import type { StepLog } from './step-log.ts';
 
-const COMPARE = {
-  '<': (a: number, b: number) => a < b,
-  '<=': (a: number, b: number) => a <= b,
-  '>': (a: number, b: number) => a > b,
-  '>=': (a: number, b: number) => a >= b,
-  '===': (a: unknown, b: unknown) => a === b,
-  '!==': (a: unknown, b: unknown) => a !== b,
+const COMPARE: Readonly<Record<string, (a: number, b: number) => boolean>> = {
+  '<': (a, b) => a < b,
+  '<=': (a, b) => a <= b,
+  '>': (a, b) => a > b,
+  '>=': (a, b) => a >= b,
+  '===': (a, b) => a === b,
+  '!==': (a, b) => a !== b,
   // oxlint-disable-next-line eqeqeq -- this is the user's operator
-  '==': (a: unknown, b: unknown) => a == b,
+  '==': (a, b) => a == b,
   // oxlint-disable-next-line eqeqeq -- this is the user's operator
-  '!=': (a: unknown, b: unknown) => a != b,
-} as const;
+  '!=': (a, b) => a != b,
+};
 
 /** Each method records a step, and returns the value that the original expression has. */
 export class StepRecorder {
@@ -54,8 +54,8 @@ export class StepRecorder {
     return value;
   }
 
-  compare(site: number, operator: keyof typeof COMPARE, left: number, right: number): boolean {
-    const result = COMPARE[operator](left, right);
+  compare(site: number, operator: string, left: number, right: number): boolean {
+    const result = COMPARE[operator]!(left, right);
     if (this.log.isOpen) this.log.add([site, String(result), valueText(left), valueText(right)]);
     return result;
   }

@@ -60,7 +60,7 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
     return (
       `Raft stopped at ${isCopied ? 'the commit' : 'replication'}: leader ${name} has had ` +
       `commitIndex ${commitIndex} ${since(leader, 'commitIndex')}. ` +
- `Last indexes: ${listed('lastIndex')}.`
+      `Last indexes: ${listed('lastIndex')}.`
     );
   }
   if (group.every((server) => server.commitIndex === commitIndex)) return undefined;
@@ -68,5 +68,5 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
   return lags
     ? `Raft stopped at replication: ${name} leads. Last indexes: ${listed('lastIndex')}.`
     : `Raft stopped at announcing the commit: ${name} leads. ` +
-`Commit indexes: ${listed('commitIndex')}.`;
+        `Commit indexes: ${listed('commitIndex')}.`;
 }
