@@ -52,7 +52,7 @@ function readSource(file: string): Source {
   return { file, text: readFileSync(packageFile(file), 'utf8') };
 }
 
-/** Renders the README in a system's folder. Returns undefined if there is none. */
+/** Renders the README and the details in a system's folder. Returns undefined if it has none. */
 function readmeOf(pack: Pack, sources: readonly Source[]): ReadmeParts<Markup> | undefined {
   const file = `${path.dirname(pack.file ?? '')}/README.md`;
   if (!existsSync(packageFile(file))) return undefined;
@@ -62,6 +62,10 @@ function readmeOf(pack: Pack, sources: readonly Source[]): ReadmeParts<Markup> |
   };
   const render = (text: string): Markup =>
     renderMarkdown(text, linkResolver(file, 'systems', sources), linkOfBug).body;
-  const { introduction, figures, rest } = splitReadme(readSource(file).text);
+  const details = `${path.dirname(file)}/DETAILS.md`;
+  const { introduction, figures, rest } = splitReadme(
+    readSource(file).text,
+    existsSync(packageFile(details)) ? readSource(details).text : '',
+  );
   return { introduction: render(introduction), figures: render(figures), rest: render(rest) };
 }

@@ -8,8 +8,10 @@ export interface ReadmeParts<T = string> {
   readonly rest: T;
 }
 
-export function splitReadme(readme: string): ReadmeParts {
-  const [opening = '', ...sections] = readme.replace(/^# .+\n+/, '').split(/^(?=## )/m);
+/** @param details the text of the system's DETAILS.md, which replaces the README's link to it */
+export function splitReadme(readme: string, details: string): ReadmeParts {
+  const text = readme.replace(/^\[DETAILS\.md\].*\n/m, '') + details.replace(/^# .+/, '## Sources');
+  const [opening = '', ...sections] = text.replace(/^# .+\n+/, '').split(/^(?=## )/m);
   const [introduction = '', ...paragraphs] = opening.split(/\n\n/);
   const heading = /^## The figures?\n/;
   const figures = sections.find((section) => heading.test(section));

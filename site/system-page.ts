@@ -25,9 +25,7 @@ export function systemPage(
   const measurements = html`<h2>Measurements</h2>
     ${figures.map((figure) => figureCard(figure, '../'))}
     <div class="prose">${readme?.figures}</div>`;
-  const code = html`<div class="prose">
-    ${isPlayable(pack) ? html`<h2>The code</h2>` : ''} ${readme?.rest}
-  </div>`;
+  const code = html`<div class="prose">${readme?.rest}</div>`;
   const body = html`<header>
       <a class="eyebrow" href="../index.html#${anchorOf(topic)}">${topic}</a>
       <h1>${title}</h1>
