@@ -79,6 +79,7 @@ addBenchmark(
 )
   .argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1)
   .option('--every <n>', 'take only every nth bug', parsePositiveInteger, 1);
+addBenchmark('property', 'measure property tests and regressions', () => import('./property.ts'));
 addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
   '[filter]',
   'measure only the pages whose name contains this word, such as "history" or "live"',
