@@ -3,6 +3,9 @@ import { lowest, fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './edit-plan.ts';
 
+/** Removes the rounding error from a sum of times in ms. */
+const wholeUs = (ms: number): number => Math.round(ms * 1000) / 1000;
+
 /**
  * Moves each fault to the earliest whole ms at which the plan still fails. Later passes can then
  * remove the operations that came before the fault's original time.
@@ -13,7 +16,7 @@ export const earlierFaults: Pass = async (plan, { fails }) => {
     const at = (start: number): Plan =>
       withFault(earliest, i, {
         atMs: start,
-        ...(untilMs === undefined ? {} : { untilMs: start + untilMs - atMs }),
+        ...(untilMs === undefined ? {} : { untilMs: wholeUs(start + untilMs - atMs) }),
       });
     const start = await lowest(Math.ceil(atMs), 0, (earlier) => fails(at(earlier)));
     if (start < atMs) earliest = at(start);
@@ -47,7 +50,7 @@ export const shorterFaults: Pass = async (plan, { fails }) => {
   let shortest = plan;
   for (const [i, { atMs, untilMs }] of plan.faults.entries()) {
     if (untilMs === undefined) continue;
-    const lasting = (ms: number): Plan => withFault(shortest, i, { untilMs: atMs + ms });
+    const lasting = (ms: number): Plan => withFault(shortest, i, { untilMs: wholeUs(atMs + ms) });
     const ms = await lowest(Math.ceil(untilMs - atMs), 1, (less) => fails(lasting(less)));
     if (atMs + ms < untilMs) shortest = lasting(ms);
   }
