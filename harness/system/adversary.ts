@@ -108,7 +108,7 @@ export function startLying<O>(
 
   const lieIn = ({ sender, to, type, isOneWay }: OutgoingMessage, honest: unknown): unknown => {
     const { id: from, incarnation } = sender;
-    const nowMs = t.world.now();
+    const nowMs = t.now();
     for (const period of periods) {
       const { op, node, fromMs, untilMs, oneIn, stream } = period;
       if (node !== from || nowMs < fromMs || nowMs >= untilMs) continue;
@@ -139,12 +139,12 @@ export function startLying<O>(
   };
 
   network.tap(({ from, to, type, value }) => {
-    if (t.world.now() >= endMs) return;
+    if (t.now() >= endMs) return;
     if (liars.includes(to) && !liars.includes(from)) falsifier.remember(type, value);
   });
   network.rewriter = (message) => {
     const { sender, type, value } = message;
-    if (isSendingCopy || !liars.includes(sender.id) || t.world.now() >= endMs) return value;
+    if (isSendingCopy || !liars.includes(sender.id) || t.now() >= endMs) return value;
     const honest = pack(value).value;
     const sent = adversary.types?.includes(type) === false ? honest : lieIn(message, honest);
     falsifier.remember(type, honest);

@@ -229,7 +229,7 @@ async function runChaos(t: Run, cluster: Cluster): Promise<void> {
   }
   t.expectInTime('the job finishes after the faults have ended', isDone, () => {
     const missing = cluster.outputs().filter((output) => output === undefined).length;
-    const waitedMs = t.world.now() - t.params.warmUpMs - t.params.chaosMs;
+    const waitedMs = t.now() - t.params.warmUpMs - t.params.chaosMs;
     return {
       kind: `${t.params.convergeMs} ms after healing ${missing} outputs are missing`,
       message:

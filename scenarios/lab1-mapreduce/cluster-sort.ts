@@ -143,7 +143,7 @@ export const clusterSort: Scenario = defineScenario({
   }),
   setup: build,
   async run(t, cluster) {
-    while (cluster.doneMs === undefined && t.world.now() < LIMIT_MS) await t.sleep(SECOND);
+    while (cluster.doneMs === undefined && t.now() < LIMIT_MS) await t.sleep(SECOND);
     const { doneMs } = cluster;
     t.expectInTime('the job finishes in time', doneMs !== undefined, () => ({
       kind: `after ${LIMIT_MS} ms the job is not done`,

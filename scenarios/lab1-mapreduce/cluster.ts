@@ -274,7 +274,7 @@ export class Cluster {
     this.coordinator = coordinator;
     env.serve(coordinator.handlers);
     while (!coordinator.done()) await env.sleep(pollMs);
-    this.doneMs = this.t.world.now();
+    this.doneMs = this.t.now();
     if (this.direct === undefined) this.recordExit(env.id);
     await env.sleep(lingerMs);
     coordinator.leave?.();

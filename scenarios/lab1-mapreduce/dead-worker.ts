@@ -76,7 +76,7 @@ export const deadWorker: Scenario = defineScenario({
       kind: 'there is no output',
       message: 'the job had not produced any output file',
     }));
-    t.world.inject([{ id: 'death', kind: 'crash', node: DEAD, atMs: t.world.now() }]);
+    t.world.inject([{ id: 'death', kind: 'crash', node: DEAD, atMs: t.now() }]);
     const living = workerIds(WORKERS).filter((id) => id !== DEAD);
     await expectDone(t, cluster.untilDone(living), () => {
       const missing = cluster.outputs().filter((output) => output === undefined).length;
@@ -116,7 +116,7 @@ function rateChecked(t: Run, worker: string, coordinator: Peer): Peer {
   return {
     ...coordinator,
     call(method, args, options) {
-      const now = t.world.now();
+      const now = t.now();
       sentAt.push(now);
       const first = sentAt.at(-MAX_REQUESTS - 1) ?? -Infinity;
       t.expectWithin(

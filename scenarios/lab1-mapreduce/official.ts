@@ -294,7 +294,7 @@ const tests: readonly OfficialTest[] = [
     start(t) {
       let exits = 0;
       const respawn = (worker: string): void => {
-        const atMs = t.world.now();
+        const atMs = t.now();
         const untilMs = atMs + (t.params.edition < 2026 ? RESPAWN_MS.script : RESPAWN_MS.goTest);
         t.world.inject([{ id: `exit ${exits++}`, kind: 'crash', atMs, untilMs, node: worker }]);
       };

@@ -42,9 +42,9 @@ export const lockLostPuts: Scenario = defineScenario({
     for (const loss of LOSSES) {
       const lose = async (during: string): Promise<void> => {
         const id = `loss from ${loss.from} during ${during}`;
-        t.world.begin({ id, kind: 'loss', ppm: 1_000_000, ...loss });
+        t.inject({ id, kind: 'loss', ppm: 1_000_000, ...loss });
         await t.sleep(SPAN_MS);
-        t.world.lift(id);
+        t.heal(id);
       };
       const first = Promise.all([lose('acquire'), unlucky.visit()]);
       await t.sleep(SPAN_MS / 2);

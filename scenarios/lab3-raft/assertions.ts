@@ -164,15 +164,15 @@ export class Official {
   async one(command: Command, servers: number, retry: boolean): Promise<number> {
     const { cluster } = this;
     const { t } = cluster;
-    const deadline = t.world.now() + 10_000 * this.limitFactor;
-    while (t.world.now() < deadline) {
+    const deadline = t.now() + 10_000 * this.limitFactor;
+    while (t.now() < deadline) {
       const index = await this.startAnywhere(command);
       if (index === undefined) {
         await t.sleep(50);
         continue;
       }
-      const until = t.world.now() + 2000 * this.limitFactor;
-      while (t.world.now() < until) {
+      const until = t.now() + 2000 * this.limitFactor;
+      while (t.now() < until) {
         if (this.committed(index) >= servers && this.isChosen(index, command)) {
           t.count('agreements');
           return index;

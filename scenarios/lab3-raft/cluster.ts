@@ -189,14 +189,14 @@ export class Cluster {
     const id = this.ids[i]!;
     const others = this.ids.filter((other) => other !== id);
     const cut = `cut ${id} off #${++this.cutsMade}`;
-    this.t.world.begin({ id: cut, kind: 'cut', between: [id, others] });
+    this.t.inject({ id: cut, kind: 'cut', between: [id, others] });
     this.cuts.set(i, cut);
   }
 
   connect(i: number): void {
     const cut = this.cuts.get(i);
     if (cut === undefined) return;
-    this.t.world.lift(cut);
+    this.t.heal(cut);
     this.cuts.delete(i);
   }
 

@@ -117,7 +117,7 @@ export const leaderless: Scenario = defineScenario({
             heard.set(term, one);
             // The cluster has recovered once all followers have received a heartbeat. The followers
             // are all servers except the crashed leader and the new leader.
-            if (one.by.add(env.id).size === SERVERS.length - 2) one.atMs ??= t.world.now();
+            if (one.by.add(env.id).size === SERVERS.length - 2) one.atMs ??= t.now();
             return AppendEntries!(args as never);
           },
         });
@@ -132,12 +132,12 @@ export const leaderless: Scenario = defineScenario({
     const random = t.world.streams.stream('crash');
     await t.sleep(5 * from + random.below(from * 500) / 1000);
     const old = Math.max(...heard.keys());
-    const crashedMs = t.world.now();
-    t.world.begin({ id: 'crash', kind: 'crash', node: FIRST, atMs: crashedMs });
+    const crashedMs = t.now();
+    t.inject({ id: 'crash', kind: 'crash', node: FIRST, atMs: crashedMs });
     const ledAgainMs = (): number | undefined =>
       [...heard].find(([term, { atMs }]) => term > old && atMs !== undefined)?.[1].atMs;
     const untilMs = crashedMs + limitMs;
-    while (ledAgainMs() === undefined && t.world.now() < untilMs) await t.sleep(from);
+    while (ledAgainMs() === undefined && t.now() < untilMs) await t.sleep(from);
     t.count('ms', Math.min(limitMs, (ledAgainMs() ?? untilMs) - crashedMs));
   },
 });

@@ -52,7 +52,7 @@ export class Supervisor {
     for (;;) {
       await t.sleep(LOOK_MS);
       for (const [id, untilMs] of waiting) {
-        if (t.world.now() < untilMs) continue;
+        if (t.now() < untilMs) continue;
         waiting.delete(id);
         t.world.letUp(id);
       }
@@ -71,7 +71,7 @@ export class Supervisor {
       return;
     }
     const random = t.world.streams.stream(`supervisor/${id}`);
-    this.waiting.set(id, t.world.now() + random.between(...DOWN_MS));
+    this.waiting.set(id, t.now() + random.between(...DOWN_MS));
     t.count('disk exits');
     t.probe('a server ended because its disk failed');
   }

@@ -151,13 +151,13 @@ export class Replicas<B extends Booted> {
       ...group.map((server) => this.ids[server]!),
       ...(clients[i] ?? []),
     ]);
-    this.t.world.begin({ id, kind: 'partition', groups: named });
+    this.t.inject({ id, kind: 'partition', groups: named });
     this.partitionId = id;
   }
 
   /** Ends the current partition, if there is one. */
   heal(): void {
-    if (this.partitionId !== undefined) this.t.world.lift(this.partitionId);
+    if (this.partitionId !== undefined) this.t.heal(this.partitionId);
     this.partitionId = undefined;
   }
 
@@ -169,13 +169,13 @@ export class Replicas<B extends Booted> {
     this.startAgain();
     const id = `${this.prefix}crash #${++this.crashes}`;
     const node = which.map((i) => this.ids[i]!);
-    this.t.world.begin({ id, kind: 'crash', node });
+    this.t.inject({ id, kind: 'crash', node });
     this.crashId = id;
   }
 
   /** Restarts the servers that were shut down. They recover from their disks. */
   startAgain(): void {
-    if (this.crashId !== undefined) this.t.world.lift(this.crashId);
+    if (this.crashId !== undefined) this.t.heal(this.crashId);
     this.crashId = undefined;
   }
 

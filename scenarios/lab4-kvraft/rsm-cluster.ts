@@ -127,9 +127,9 @@ export class RsmCluster {
     among: readonly number[] = [...this.replicas.ids.keys()],
   ): Promise<SubmitResult | undefined> {
     const { t } = this;
-    const deadline = t.world.now() + REQUEST_MS;
+    const deadline = t.now() + REQUEST_MS;
     const first = Math.max(0, among.indexOf(this.leader));
-    for (let tries = 1; t.world.now() < deadline; tries++) {
+    for (let tries = 1; t.now() < deadline; tries++) {
       const i = among[(first + tries - 1) % among.length]!;
       const answer = await this.submit(i, op);
       if (answer?.err === 'OK') {

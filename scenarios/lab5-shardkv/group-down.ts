@@ -21,7 +21,7 @@ export async function checkWithout(
   cluster.group(gid).shutDown();
   const answered = new Set<string>();
   const gets = keys.map(async (key) => {
-    await new ScriptedClient(run, `${key} #${t.world.now()}`).check(key);
+    await new ScriptedClient(run, `${key} #${t.now()}`).check(key);
     answered.add(key);
   });
   const all = Promise.all(gets);

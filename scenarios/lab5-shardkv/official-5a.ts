@@ -198,11 +198,11 @@ function concurrent(
       const { t } = run;
       const { ctrler, client } = await begin(run);
       const workers = startWorkers(run, clerks);
-      const until = t.world.now() + CONCURRENT_MS;
+      const until = t.now() + CONCURRENT_MS;
       const gids = addGroups(run, MANY_GROUPS);
       await joinInTurn(run, ctrler, gids);
       await leaveInTurn(run, ctrler, gids);
-      if (t.world.now() < until) await t.sleep(until - t.world.now());
+      if (t.now() < until) await t.sleep(until - t.now());
       await workers.stop();
       await client.checkAll();
     },
@@ -277,11 +277,11 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       'the test needs a group that loses some shards and keeps others, but groups ' +
       `${[...sources].join(', ')} keep none of their shards`,
   }));
-  const until = t.world.now() + JOIN_MS;
+  const until = t.now() + JOIN_MS;
   let gets = 0;
   // A change is in progress at all times. The course sets no limit on how long it may take.
   const changing = (async () => {
-    while (t.world.now() < until) {
+    while (t.now() < until) {
       const gids = [addGroup(run)];
       await joinInTurn(run, ctrler, gids);
       await leaveInTurn(run, ctrler, gids);
@@ -296,7 +296,7 @@ async function progressJoin(run: ScriptRun): Promise<void> {
       ? staying[gets % staying.length]!
       : t.world.streams.stream('key').pick(staying);
   const getting = (async () => {
-    for (; t.world.now() < until || needsRestOfRound(); gets++) await client.check(nextKey());
+    for (; t.now() < until || needsRestOfRound(); gets++) await client.check(nextKey());
   })();
   await t.inTime(JOIN_MS, Promise.all([changing, getting]));
   const inTime = gets;

@@ -83,13 +83,13 @@ function recovery(
       const { t } = run;
       const { client } = await begin(run);
       const workers = startWorkers(run, clerks, THINK_MS);
-      const until = t.world.now() + (clerks > 0 ? CLERKS_MS : 0);
+      const until = t.now() + (clerks > 0 ? CLERKS_MS : 0);
       for (let round = 0; round < rounds; round++) {
         const old = await cutOffInAChange(run, round);
         await old.comeBack();
         await client.checkAll();
       }
-      if (t.world.now() < until) await t.sleep(until - t.world.now());
+      if (t.now() < until) await t.sleep(until - t.now());
       await workers.stop();
       await client.checkAll();
     },
@@ -99,10 +99,10 @@ function recovery(
 async function concurrent(run: ScriptRun): Promise<void> {
   const { t } = run;
   const { ctrler, client } = await begin(run);
-  const until = t.world.now() + CONCURRENT_MS;
+  const until = t.now() + CONCURRENT_MS;
   const attempts: Attempt[] = [];
   const work = Array.from({ length: CTRLERS }, async (_, i) => {
-    for (let round = 0; t.world.now() < until; round++) {
+    for (let round = 0; t.now() < until; round++) {
       // Use a new controller each round, which does not know whether another one is active.
       const own = new ScriptedCtrler(run, `ctrler${i}.${round}`);
       if (await own.recover()) t.count('recoveries');

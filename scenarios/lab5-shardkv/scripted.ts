@@ -162,7 +162,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 
   reconnect(): void {
-    this.run.t.world.lift(`${this.id} cut off #${this.cuts}`);
+    this.run.t.heal(`${this.id} cut off #${this.cuts}`);
   }
 }
 

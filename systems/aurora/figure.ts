@@ -63,15 +63,14 @@ async function tryWithout(
     await commit(),
     () => 'a commit failed although all nodes were up',
   );
-  for (const id of failed) t.world.holdDown(id);
+  t.crash(failed);
   const write = await commit();
   const { durable } = progress;
   progress.recovered = 0;
-  t.world.holdDown('w0');
-  t.world.letUp('w0');
+  t.restart('w0');
   await t.sleep(WAIT_MS);
   const read = progress.recovered >= durable;
-  for (const id of failed) t.world.letUp(id);
+  t.restart(failed);
   return { write, read };
 }
 

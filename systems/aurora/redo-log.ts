@@ -16,8 +16,7 @@ const ACCOUNTS = fleet('k', 48);
 async function expectTruncation(t: AuroraTester, client: string): Promise<Truncation['ranges']> {
   const { groups, writeQuorum } = volumeOf(t.params.groups);
   const traffic = new Traffic(t, { from: WRITERS, type: 'store' });
-  for (const id of WRITERS) t.world.holdDown(id);
-  for (const id of WRITERS) t.world.letUp(id);
+  t.restart(WRITERS);
   await transact(t, client, [[{ key: 'k0', add: 1 }]]);
   const sent = traffic.messages().flatMap(({ to, value }) => {
     const { ranges = [] } = (value as { truncation?: Truncation }).truncation ?? {};

@@ -28,8 +28,7 @@ export const replicaLag: AuroraScenario = {
     const keys = fleet('k', t.params.keys);
     const audit = [keys.slice(0, 16).map((key) => ({ key }))];
     const restart = (nodes: readonly string[]): void => {
-      for (const node of nodes) t.world.holdDown(node);
-      for (const node of nodes) t.world.letUp(node);
+      t.restart(nodes);
     };
     for (let burst = 0; burst < 5; burst++) {
       const key = random.pick(keys);

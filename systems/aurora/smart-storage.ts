@@ -91,7 +91,7 @@ export const smartStorage: AuroraScenario = {
     );
 
     await t.sleep(100);
-    let sinceMs = t.world.now();
+    let sinceMs = t.now();
     await transact(
       t,
       'depositor',
@@ -103,9 +103,8 @@ export const smartStorage: AuroraScenario = {
     expectAtMost(t, REDO_CHECK, ['bytes per deposit and storage node', bytes, MAX_BYTES.perStore]);
 
     await t.sleep(100);
-    sinceMs = t.world.now();
-    for (const id of WRITERS) t.world.holdDown(id);
-    for (const id of WRITERS) t.world.letUp(id);
+    sinceMs = t.now();
+    t.restart(WRITERS);
     const read = [ACCOUNTS.slice(0, 4).map((key) => ({ key }))];
     const fromWriter = await transact(t, 'reader', read);
     const moved = traffic.bytes({ type: ['fence.reply', 'store'], sinceMs });

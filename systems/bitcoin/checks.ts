@@ -107,8 +107,8 @@ export class BitcoinObserver {
       check: string,
       problemOf: () => string | undefined,
     ): Promise<void> => {
-      const untilMs = t.world.now() + limitMs;
-      while (problemOf() !== undefined && t.world.now() < untilMs) await t.sleep(blockMs);
+      const untilMs = t.now() + limitMs;
+      while (problemOf() !== undefined && t.now() < untilMs) await t.sleep(blockMs);
       const problem = problemOf();
       for (const id of fleet('m', miners)) this.checkLedger(id);
       t.expectInTime(check, problem === undefined, () => `after ${limitMs} ms, ${problem}`);

@@ -82,8 +82,8 @@ async function expectAdopted(
   const { blockMs } = t.params;
   const lagging = (): number =>
     observer.chains().findIndex((chain) => totalWork(chain) < totalWork(blocks));
-  const untilMs = t.world.now() + 20 * blockMs;
-  while (lagging() >= 0 && t.world.now() < untilMs) await t.sleep(blockMs / 10);
+  const untilMs = t.now() + 20 * blockMs;
+  while (lagging() >= 0 && t.now() < untilMs) await t.sleep(blockMs / 10);
   t.expect('a node accepts every valid block', lagging() < 0, () => ({
     message:
       `m${lagging()} has not adopted a valid chain of ${blocks.length} blocks, whose last block ` +
@@ -113,7 +113,7 @@ const generatedBlocks: BitcoinScenario = {
       prefixes = prefixes.slice(0, Math.max(1, prefixes.length - random.pick([0, 0, 1, 3])));
       const forkHeight = prefixes.length - 1;
       while (totalWork(prefixes.at(-1)!.blocks) <= work) {
-        prefixes.push(generator.extend(prefixes.at(-1)!, t.world.now()));
+        prefixes.push(generator.extend(prefixes.at(-1)!, t.now()));
       }
       const best = prefixes.at(-1)!;
       const blocks = best.blocks.slice(forkHeight);
@@ -123,8 +123,8 @@ const generatedBlocks: BitcoinScenario = {
       await t.call('x0', 'release', { blocks });
       await expectAdopted(t, observer, best.blocks);
 
-      const invalid = generator.defective(best, t.world.now(), defect);
-      const child = generator.blockAfter([...best.blocks, invalid], t.world.now());
+      const invalid = generator.defective(best, t.now(), defect);
+      const child = generator.blockAfter([...best.blocks, invalid], t.now());
       if (defect !== NO_WORK) network.mined.set(network.idOfBlock(invalid), invalid);
       network.mined.set(network.idOfBlock(child), child);
       network.invalid.add(network.idOfBlock(invalid));
@@ -174,7 +174,7 @@ const badCopies: BitcoinScenario = {
     const forged = payment.signatures.map((one) => ({ ...one, signature: -1 }));
     const signatures = t.world.streams.stream('copies').pick([[], forged, other.signatures]);
     await t.call('x0', 'announce', { blocks: [], transactions: [{ ...payment, signatures }] });
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -217,7 +217,7 @@ export const scenarios: readonly BitcoinScenario[] = [
     async run(t, { observer }) {
       observer.checksAcceptance = false;
       await t.sleep(t.params.chaosMs);
-      t.world.heal();
+      t.heal();
       await observer.expectAgreement();
       observer.expectNothingUndone();
     },
@@ -258,8 +258,7 @@ export const scenarios: readonly BitcoinScenario[] = [
       const { blockMs } = t.params;
       const chain = () => observer.chains()[0]!;
       const limitMs = 8 * MEASURED_BLOCKS * blockMs;
-      while (chain().length <= 2 * MEASURED_BLOCKS && t.world.now() < limitMs)
-        await t.sleep(blockMs);
+      while (chain().length <= 2 * MEASURED_BLOCKS && t.now() < limitMs) await t.sleep(blockMs);
       const tookMs =
         (chain().at(-1)?.timeMs ?? Infinity) - (chain().at(-1 - MEASURED_BLOCKS)?.timeMs ?? 0);
       const ratio = tookMs / MEASURED_BLOCKS / blockMs;

@@ -47,8 +47,8 @@ function branch(
 
 async function waitUntil(t: BlockstackTester, isDone: () => boolean): Promise<void> {
   const { blockMs } = t.params;
-  const untilMs = t.world.now() + REACTION_INTERVALS * blockMs;
-  while (!isDone() && t.world.now() < untilMs) await t.sleep(blockMs);
+  const untilMs = t.now() + REACTION_INTERVALS * blockMs;
+  while (!isDone() && t.now() < untilMs) await t.sleep(blockMs);
 }
 
 function restart(t: BlockstackTester, node: string): void {

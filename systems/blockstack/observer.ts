@@ -134,9 +134,9 @@ export class BlockstackObserver {
     const { t } = this;
     const { blockMs } = t.params;
     const height = Math.max(...[...this.nodes.values()].map((node) => node.height()));
-    const untilMs = t.world.now() + SETTLE_INTERVALS * blockMs;
+    const untilMs = t.now() + SETTLE_INTERVALS * blockMs;
     const isBehind = (): boolean => [...this.nodes.values()].some((node) => node.height() < height);
-    while (isBehind() && !this.isRewritten && t.world.now() < untilMs) await t.sleep(blockMs);
+    while (isBehind() && !this.isRewritten && t.now() < untilMs) await t.sleep(blockMs);
     this.expectAgreement(true);
     if (this.isRewritten) return;
     t.expectInTime(

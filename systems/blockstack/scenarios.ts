@@ -25,12 +25,9 @@ const finishAfterAttempts: BlockstackScenario['run'] = async (t, cluster) => {
   const height = (): number => cluster.observer.nodes.get('n0')!.height();
   await t.inTime(t.params.convergeMs, t.clientsDone());
   // Wait until the last transaction has expired or has ten confirmations.
-  const [settled, untilMs] = [
-    height() + CONSENSUS_BLOCKS + 10,
-    t.world.now() + t.params.convergeMs,
-  ];
-  while (height() < settled && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
-  await cluster.healAndFinish(t.world.now());
+  const [settled, untilMs] = [height() + CONSENSUS_BLOCKS + 10, t.now() + t.params.convergeMs];
+  while (height() < settled && t.now() < untilMs) await t.sleep(t.params.blockMs);
+  await cluster.healAndFinish(t.now());
 };
 
 /**
@@ -68,9 +65,9 @@ const deepFork: BlockstackScenario = {
         return `a registration is still pending after ${limitMs} ms`;
       },
     );
-    t.world.heal();
-    const untilMs = t.world.now() + limitMs;
-    while (observer.stopped.size === 0 && t.world.now() < untilMs) await t.sleep(t.params.blockMs);
+    t.heal();
+    const untilMs = t.now() + limitMs;
+    while (observer.stopped.size === 0 && t.now() < untilMs) await t.sleep(t.params.blockMs);
     t.expectInTime(
       'a name node reports when a confirmed block is replaced',
       observer.stopped.size > 0,

@@ -63,11 +63,11 @@ export async function waitForAuditors(
 ): Promise<number> {
   const { mergeMs, gossipMs, browsers } = t.params;
   const limitMs = mergeMs + ROUNDS_PER_NODE * (browsers + 1) * gossipMs;
-  const untilMs = t.world.now() + limitMs;
+  const untilMs = t.now() + limitMs;
   // Wait at least for the merge delay, so that browsers can check the inclusion of the last
   // certificates that they accepted.
   await t.sleep(mergeMs + 2 * gossipMs);
-  while (!isDone() && t.world.now() < untilMs) await t.sleep(gossipMs);
+  while (!isDone() && t.now() < untilMs) await t.sleep(gossipMs);
   return limitMs;
 }
 

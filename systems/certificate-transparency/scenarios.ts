@@ -51,7 +51,7 @@ export function scripted(
     plan: () => ({ profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }], faults }),
     async run(t, cluster) {
       await t.clientsDone();
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   };
 }
@@ -90,7 +90,7 @@ const restart: CtScenario = {
     await t.clientsDone();
     t.world.crash('b0');
     t.world.restart('b0');
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -219,7 +219,7 @@ export const scenarios: readonly CtScenario[] = [
     plan: drawLoneWitness(LIES),
     async run(t, cluster) {
       await t.clientsDone();
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   audits,
@@ -291,7 +291,7 @@ export const scenarios: readonly CtScenario[] = [
     expect: 'violation',
     atLeast: {},
     async run(t, cluster) {
-      t.world.begin({ id: 'isolated', kind: 'cut', between: ['b0', ['b1', 'monitor']] });
+      t.inject({ id: 'isolated', kind: 'cut', between: ['b0', ['b1', 'monitor']] });
       await t.clientsDone();
       await expectForgeriesExposed(t, cluster.observer);
     },

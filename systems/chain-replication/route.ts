@@ -74,14 +74,14 @@ export const failureDuringJoin: ChainScenario = {
       const step = nthMessage(t, { from: others, to: returning }, random.between(1, 12));
       await t.inTime(10 * t.params.leaseMs, step);
       const node = random.pick(others);
-      t.world.begin(
+      t.inject(
         random.chance(1, 2)
           ? { id: 'second', kind: 'crash', node }
           : { id: 'second', kind: 'cut', between: [node] },
       );
       await t.sleep(random.between(1, 3 * t.params.leaseMs));
     }
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

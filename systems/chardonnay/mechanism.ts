@@ -44,7 +44,7 @@ const lostRange: ChardonnayScenario = {
   },
   async run(t, cluster) {
     await expectOtherShardsServe(t);
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -90,7 +90,7 @@ const abandoned: ChardonnayScenario = {
         kind: 'the accounts are still blocked',
       }));
     }
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -112,13 +112,13 @@ const dryRun: ChardonnayScenario = {
       t.history.lines.map(({ invokedUs, completedUs }) => (completedUs! - invokedUs) / 1000);
     // Wait until the ranges have their leases.
     await t.sleep(500);
-    const startMs = t.world.now();
+    const startMs = t.now();
     for (const [i, id] of fleet('c', 6).entries()) {
       const intents = [1, 2, 3].map((n) => hotAndCold(3 * i + n));
       addClient(t, observer, { id, settings: {}, intents });
     }
     await t.clientsDone();
-    const [cold, tookMs] = [latenciesMs(), t.world.now() - startMs];
+    const [cold, tookMs] = [latenciesMs(), t.now() - startMs];
     addClient(t, observer, repeatingClient('warm', hotAndCold(1)));
     await t.clientsDone();
     const [fastestMs, warmMs] = [Math.min(...cold), latenciesMs().at(-1)!];

@@ -48,7 +48,7 @@ class Script {
     const plan = { id, settings: {}, intents: Array.from({ length: times }, () => intent) };
     addTransactionClient(t, plan, (env) => connect(env, { layers: t.layers(env), observer }));
     const others = this.replicas.filter((other) => other !== node);
-    t.world.begin({ id, kind: 'cut', between: [id, others] });
+    t.inject({ id, kind: 'cut', between: [id, others] });
   }
 
   /**
@@ -133,5 +133,5 @@ export async function transactAtFormerHolder(
   if (replica().isRaftLeader() && knownHolder() === next) t.count(REELECTED_COUNTER);
   script.addClientAt(old, 'transfer', TRANSFER, 3);
   script.addClientAt(next, 'audit', READ_BOTH, 30);
-  await cluster.healAndFinish(t.world.now() + 1000);
+  await cluster.healAndFinish(t.now() + 1000);
 }

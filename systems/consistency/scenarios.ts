@@ -106,7 +106,7 @@ function availableAt(strength: Strength): RegisterScenario {
     async run(t, cluster) {
       await t.inTime(t.params.chaosMs, t.clientsDone());
       expectPrompt(t, 'operations complete without contacting another region', LOCAL_MS);
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   };
 }
@@ -142,7 +142,7 @@ const majorityOutage: RegisterScenario = {
         return `an operation is still pending after ${convergeMs} ms, although two replicas are up`;
       },
     );
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

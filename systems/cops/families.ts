@@ -148,7 +148,7 @@ const oneServer: CopsScenario = {
   async run(t, cluster) {
     await t.inTime(t.params.chaosMs, t.clientsDone());
     expectPrompt(t, OWN_KEYS_CHECK, LOCAL_MS);
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -192,7 +192,7 @@ const independentWrites: CopsScenario = {
           'although it does not depend on the writes that wait there',
       }));
     }
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

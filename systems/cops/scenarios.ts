@@ -82,7 +82,7 @@ export const scenarios: readonly CopsScenario[] = [
     async run(t, cluster) {
       await t.inTime(t.params.chaosMs, t.clientsDone());
       expectPrompt(t, 'operations are local', LOCAL_MS);
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   {

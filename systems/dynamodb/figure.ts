@@ -65,7 +65,7 @@ export const steps: Scenario = defineScenario({
     const table = tableOf(t.params);
     const observer = new TableObserver(t, table);
     const instants = new Set<number>();
-    const observed = (env: Env): Env => observingRequests(env, () => instants.add(t.world.now()));
+    const observed = (env: Env): Env => observingRequests(env, () => instants.add(t.now()));
     const startCoordinator = (env: Env): void => {
       const { makeDynamoCoordinator, coordinator } = t.layers(env);
       makeDynamoCoordinator(env, { table, report: ignoreEvent }, coordinator);
@@ -98,7 +98,7 @@ export const steps: Scenario = defineScenario({
     await t.clientsDone();
     // Exclude the `complete` request that reaches the ledger at the current instant, because the
     // client gets its reply without waiting for that request.
-    t.count('steps', [...instants].filter((at) => at < t.world.now()).length);
+    t.count('steps', [...instants].filter((at) => at < t.now()).length);
   },
 });
 
@@ -190,7 +190,7 @@ export const hotPartition: Scenario = defineScenario({
     const check = checksCapacity && mode !== 'burst' ? capacityCheck(capacity, ROUTERS) : undefined;
     const onServed = (): void => {
       counts.served++;
-      const problem = check?.(t.world.now());
+      const problem = check?.(t.now());
       t.expect(CAPACITY_CHECK, problem === undefined, () => problem!);
     };
     const nextKey = skewedKeys(partitions, hot);

@@ -67,7 +67,7 @@ const abandoned: TableScenario = {
         kind: 'a transaction is still stalled',
       }));
     }
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -151,7 +151,7 @@ export const tornReads: TableScenario = {
   },
   async run(t, cluster) {
     await t.inTime(t.params.convergeMs, t.clientsDone());
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

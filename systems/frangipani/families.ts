@@ -44,8 +44,8 @@ async function makeCalls(
     const client = makeClient(env, { leaseMs, retryMs: RETRY_MS });
     for (const [server, call] of calls) replies.push(await client(`s${server % servers}`, call));
   });
-  const deadlineMs = t.world.now() + convergeMs;
-  while (replies.length < calls.length && t.world.now() < deadlineMs) await t.sleep(5);
+  const deadlineMs = t.now() + convergeMs;
+  while (replies.length < calls.length && t.now() < deadlineMs) await t.sleep(5);
   expectClientsDone(t, replies.length === calls.length);
   return replies;
 }
@@ -151,11 +151,11 @@ const crashesBetweenWrites: FrangipaniScenario = {
       let victim: string | undefined;
       const sent = nthMessage(t, { to: PETAL, type }, nth).then(({ from }) => (victim = from));
       if (!(await t.inTime(2000, sent))) break;
-      t.world.holdDown(victim!);
+      t.crash(victim!);
       await t.sleep(random.between(1, 300));
-      t.world.letUp(victim!);
+      t.restart(victim!);
     }
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

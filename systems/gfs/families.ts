@@ -121,8 +121,7 @@ const requests: GfsScenario = {
     for (let step = 0; step < 80; step++) {
       const server = random.pick(servers);
       if (random.chance(1, 6)) {
-        t.world.holdDown(server);
-        t.world.letUp(server);
+        t.restart(server);
         await t.sleep(5);
       }
       const own = model.get(server)!.version;
@@ -177,7 +176,7 @@ export const rivalWrites: GfsScenario = {
   },
   async run(t, cluster) {
     await t.inTime(t.params.convergeMs, t.clientsDone());
-    await cluster.healAndFinish(t.world.now() + 150);
+    await cluster.healAndFinish(t.now() + 150);
   },
 };
 

@@ -89,7 +89,7 @@ async function measure(t: FigureTester): Promise<number> {
         await client.write('/set', i * SETTINGS.chunkBlocks, dataOf(4));
     });
   }
-  const startMs = t.world.now();
+  const startMs = t.now();
   const stepMb = access === 'write' ? 1 : 4;
   const steps = Math.ceil(megabytes / stepMb);
   await onClients(t, fleet('c', clients), async (client, i, random) => {
@@ -99,7 +99,7 @@ async function measure(t: FigureTester): Promise<number> {
       else await client.read('/set', random(CHUNKS) * SETTINGS.chunkBlocks, 4 * BLOCKS_PER_MB);
     }
   });
-  return (1000 * clients * steps * stepMb) / (t.world.now() - startMs);
+  return (1000 * clients * steps * stepMb) / (t.now() - startMs);
 }
 
 function benchmark(

@@ -183,7 +183,7 @@ export const scenarios: readonly GfsScenario[] = [
     async run(t, cluster) {
       await t.inTime(t.params.chaosMs, t.clientsDone());
       expectPrompt(t, RESUME_CHECK, 4 * t.params.leaseMs + 2000);
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   {

@@ -42,10 +42,10 @@ export const replacement: GroveScenario<GroveParams & { readonly left?: number }
       async (env) => void (await reconfigure(env, groupOf(t.params), candidates)),
     );
     while (observer.stopped < 1) await t.sleep(POLL_MS);
-    const sealedMs = t.world.now();
+    const sealedMs = t.now();
     const readsBefore = t.history.lines.length;
     while (!observer.servers.has(2)) await t.sleep(POLL_MS);
-    const blockedMs = t.world.now() - sealedMs;
+    const blockedMs = t.now() - sealedMs;
     t.count('s without writes', blockedMs / 1000);
     const reads = t.history.lines.length - readsBefore;
     t.expect('reads continue during a reconfiguration', reads >= Math.floor(blockedMs / 20), () => {

@@ -82,9 +82,9 @@ export const tailLatency: Scenario = defineScenario({
     const reads = readsFor(SCHEMES[t.params.scheme], t.params.late / 100);
     let [finished, late] = [0, 0];
     const read = (done: (answer: boolean) => void): void => {
-      const startMs = t.world.now();
+      const startMs = t.now();
       reader.zone!.get('chunk', () => {
-        if (t.world.now() - startMs >= LATE_MS) late++;
+        if (t.now() - startMs >= LATE_MS) late++;
         if (++finished === reads) done(true);
         else read(done);
       });

@@ -84,7 +84,7 @@ const lostRequests: MemcacheScenario = {
   },
   async run(t, cluster) {
     await t.inTime(t.params.convergeMs, t.clientsDone());
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

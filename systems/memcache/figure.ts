@@ -65,7 +65,7 @@ export const hotKey: Scenario = defineScenario({
     const config = configWith(leases ? TOKEN_INTERVAL_MS : 0);
     const spanMs = 2000;
     const seen = { selects: 0, longestReadMs: 0, spanMs };
-    const onSelect = (): void => void (seen.selects += Number(t.world.now() >= FROM_MS));
+    const onSelect = (): void => void (seen.selects += Number(t.now() >= FROM_MS));
     t.addNode('db', (env) => void new Database(env, config, { onEntry: () => {}, onSelect }));
     t.addNode('cache', (env) => {
       return void (leases

@@ -67,7 +67,7 @@ export class MemcacheObserver implements DatabaseListener {
   onEntry({ key, value }: LogEntry, index: number): void {
     if (index <= this.logLength) return;
     this.logLength = index;
-    const commit = { index, value, atMs: this.t.world.now() };
+    const commit = { index, value, atMs: this.t.now() };
     this.commits.set(key, [...(this.commits.get(key) ?? []), commit]);
   }
 
@@ -105,7 +105,7 @@ export class MemcacheObserver implements DatabaseListener {
     const restarts = (): number => this.markerRestarts[region] ?? 0;
     return {
       read: async (key) => {
-        const startMs = t.world.now();
+        const startMs = t.now();
         const [selects, gutterHits] = [this.selects.length, this.gutterHits.get(key)];
         const { value, source } = await server.read(key, options);
         const index = value === null ? 0 : (this.commitOf(id, key, value)?.index ?? Infinity);
@@ -117,13 +117,13 @@ export class MemcacheObserver implements DatabaseListener {
           const read = { client: id, key, config, cache: cacheOf(caches, key), source, databases };
           const staleMs = this.stalenessOf(key, index, startMs);
           if (staleMs > 0) t.count('stale reads');
-          this.reads.push({ ...read, startMs, endMs: t.world.now(), staleMs });
+          this.reads.push({ ...read, startMs, endMs: t.now(), staleMs });
         }
         const own = ownWrites.get(key);
         const isFromGutter = source === 'gutter' && this.gutterHits.get(key) !== gutterHits;
         if (own === undefined || isFromGutter || options?.acceptsStale === true) return value;
         if (own.markerRestarts !== restarts()) return value;
-        if (t.world.now() - own.commit.atMs >= promisedMs) return value;
+        if (t.now() - own.commit.atMs >= promisedMs) return value;
         t.expect(OWN_WRITES_CHECK, index >= own.commit.index, () => ({
           message:
             `${id} wrote ${key} = "${own.commit.value}", and then read the older ` +

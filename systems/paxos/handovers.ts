@@ -78,7 +78,7 @@ export async function runAttempts(
   for (const [i, attempt] of attempts.entries()) {
     const { proposer } = attempt;
     const end = obstruct(t, `${seq}.${i}`, attempt, servers.length - 1);
-    const nextMs = t.world.now() + ECHO_MS + 0.5;
+    const nextMs = t.now() + ECHO_MS + 0.5;
     const lastMessage = nthMessage(t, { from: proposer }, attempt.messages);
     await start(proposer, `value ${i + 1} of ${proposer}`);
     await t.inTime(ATTEMPT_MS, lastMessage);
@@ -87,13 +87,13 @@ export async function runAttempts(
     await t.sleep(ATTEMPT_MS);
     end();
     t.world.restart(proposer);
-    await t.sleep(Math.max(1, nextMs - t.world.now()));
+    await t.sleep(Math.max(1, nextMs - t.now()));
   }
   for (const server of servers) {
     await start(server, `last value of ${server}`);
-    const untilMs = t.world.now() + t.params.convergeMs;
+    const untilMs = t.now() + t.params.convergeMs;
     while (!(await isDecidedAt(server))) {
-      t.expectInTime('every server learns what was chosen', t.world.now() < untilMs, () => {
+      t.expectInTime('every server learns what was chosen', t.now() < untilMs, () => {
         return `${server} has not decided instance ${seq}, although nothing fails any more`;
       });
       await t.sleep(t.params.waitMs);
@@ -107,16 +107,16 @@ function obstruct(t: PaxosTester, name: string, attempt: Attempt, others: number
   const { proposer: from, unreachable, missesAccept } = attempt;
   const [early, late, echo] = [`unreachable ${name}`, `missed ${name}`, `echo ${name}`];
   let isOver = false;
-  t.world.begin({ id: early, kind: 'cut', from, to: unreachable });
+  t.inject({ id: early, kind: 'cut', from, to: unreachable });
   const laterMs = [ECHO_MS, ECHO_MS] as const;
-  t.world.begin({ id: echo, kind: 'duplicate', to: from, ppm: 1_000_000, laterMs });
+  t.inject({ id: echo, kind: 'duplicate', to: from, ppm: 1_000_000, laterMs });
   // Start the second cut when the replies are sent, since the first requests have arrived by then.
   void nthMessage(t, { to: from }, Math.max(1, others - unreachable.length)).then(() => {
-    if (!isOver) t.world.begin({ id: late, kind: 'cut', from, to: missesAccept });
+    if (!isOver) t.inject({ id: late, kind: 'cut', from, to: missesAccept });
   });
   return () => {
     isOver = true;
-    for (const id of [early, late, echo]) t.world.lift(id);
+    for (const id of [early, late, echo]) t.heal(id);
   };
 }
 

@@ -134,7 +134,7 @@ export class EpisodeRun {
     const far = this.servers.filter((server) => !near.includes(server));
     if (far.length > 0) {
       const between = [episode.split === 'long' ? near : [leader], far] as const;
-      t.world.begin({ id: this.faultId('split'), kind: 'cut', between });
+      t.inject({ id: this.faultId('split'), kind: 'cut', between });
     }
     this.isSplit = true;
     const toLeader = (): string | undefined => (this.isSplit ? leader : undefined);
@@ -211,9 +211,9 @@ export class EpisodeRun {
 
   private async restartAll(): Promise<void> {
     const id = `restart ${this.number}`;
-    this.t.world.begin({ id, kind: 'crash', node: this.servers });
+    this.t.inject({ id, kind: 'crash', node: this.servers });
     await this.t.sleep(1);
-    this.t.world.lift(id);
+    this.t.heal(id);
   }
 
   /** Fails as many servers as the group must tolerate, and expects the others to serve clients. */
@@ -223,8 +223,8 @@ export class EpisodeRun {
     this.liftFaults();
     if (failed.length > 0) {
       const id = this.faultId('failure');
-      if (episode.failure === 'down') t.world.begin({ id, kind: 'crash', node: failed });
-      else t.world.begin({ id, kind: 'cut', between: [failed] });
+      if (episode.failure === 'down') t.inject({ id, kind: 'crash', node: failed });
+      else t.inject({ id, kind: 'cut', between: [failed] });
     }
     const leader = (): string | undefined => this.observer.leaderOf(0, failed)?.id;
     this.startClient(leader, async (client) => {
@@ -337,7 +337,7 @@ export class EpisodeRun {
   }
 
   private liftFaults(): void {
-    for (const id of this.faults.splice(0)) this.t.world.lift(id);
+    for (const id of this.faults.splice(0)) this.t.heal(id);
   }
 }
 

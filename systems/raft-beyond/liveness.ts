@@ -25,8 +25,8 @@ export async function expectGroupsSettle(
   const { groups, electionMs, heartbeatMs } = t.params;
   const limitMs = SETTLE_TIMEOUTS * electionMs;
   const expectSoon = async (check: string, problemOf: () => string | undefined): Promise<void> => {
-    const untilMs = t.world.now() + limitMs;
-    while (problemOf() !== undefined && t.world.now() < untilMs) await t.sleep(heartbeatMs);
+    const untilMs = t.now() + limitMs;
+    while (problemOf() !== undefined && t.now() < untilMs) await t.sleep(heartbeatMs);
     const problem = problemOf();
     t.expectInTime(check, problem === undefined, () => `${problem} after ${limitMs} ms`);
   };

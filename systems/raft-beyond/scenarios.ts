@@ -202,7 +202,7 @@ function expectWriteBy(
         );
       },
     );
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   };
 }
 

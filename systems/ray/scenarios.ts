@@ -51,7 +51,7 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       const { nodes, nodesByTask } = cluster.observer;
       const { workers, width, convergeMs } = t.params;
       const runsOf = (task: string): number => nodesByTask.get(`c0.0/${task}`)?.length ?? 0;
-      while (runsOf('sum1') === 0 && t.world.now() < convergeMs) await t.sleep(5);
+      while (runsOf('sum1') === 0 && t.now() < convergeMs) await t.sleep(5);
       if (runsOf('sum1') === 0) return cluster.healAndFinish();
       const counted = [...nodes.values()].reduce(
         (sum, { worker }) => sum + worker.countValues(),
@@ -60,8 +60,8 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       t.expect('countValues counts the stored values', counted >= width, () => {
         return `the nodes count ${counted} values, although the job still needs ${width}`;
       });
-      t.world.begin({ id: 'restart', kind: 'crash', node: fleet('w', workers) });
-      await cluster.healAndFinish(t.world.now() + 10);
+      t.inject({ id: 'restart', kind: 'crash', node: fleet('w', workers) });
+      await cluster.healAndFinish(t.now() + 10);
       t.expectWithin('large values stay on the workers', runsOf('map0') > 1, () => {
         return 'the large result of map0 survived a restart of all workers, so the driver had it';
       });
@@ -84,7 +84,7 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     }),
     async run(t, cluster) {
       await t.inTime(t.params.convergeMs, t.clientsDone());
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   {
@@ -96,7 +96,7 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     async run(t, cluster) {
       const { started, nodesByTask } = cluster.observer;
       const hasStarted = (): boolean => started.has('c0.0/C');
-      while (!hasStarted() && t.world.now() < t.params.convergeMs) await t.sleep(1);
+      while (!hasStarted() && t.now() < t.params.convergeMs) await t.sleep(1);
       const hasWaited = hasStarted() && nodesByTask.has('c0.0/B');
       t.expectWithin('a task does not wait for its shared futures', !hasWaited, () => {
         return 'C(shared(x)) started only after B had computed x';
@@ -132,9 +132,9 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     defaults: { ...oneJob, program: 'shared', workers: 4 },
     async run(t, cluster) {
       const { started } = cluster.observer;
-      while (!started.has('c0.0/D') && t.world.now() < t.params.convergeMs) await t.sleep(1);
+      while (!started.has('c0.0/D') && t.now() < t.params.convergeMs) await t.sleep(1);
       const node = started.get('c0.0/D');
-      if (node !== undefined) t.world.begin({ id: 'crash', kind: 'crash', node });
+      if (node !== undefined) t.inject({ id: 'crash', kind: 'crash', node });
       await cluster.healAndFinish();
     },
   },
@@ -186,11 +186,11 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
         ['produce', 'block'],
         ['consume', 'map'],
       ]);
-      while (!started.has(`c0.0/${task}`) && t.world.now() < t.params.convergeMs) await t.sleep(1);
+      while (!started.has(`c0.0/${task}`) && t.now() < t.params.convergeMs) await t.sleep(1);
       await t.sleep(random.below(6));
       const node = started.get(`c0.0/${caller}`);
-      if (node !== undefined) t.world.begin({ id: 'crash', kind: 'crash', node });
-      await cluster.healAndFinish(t.world.now() + 1);
+      if (node !== undefined) t.inject({ id: 'crash', kind: 'crash', node });
+      await cluster.healAndFinish(t.now() + 1);
     },
   },
   {

@@ -72,11 +72,11 @@ export const leaderHard: Scenario = defineScenario({
     const leaders = (): string[] => groups.flatMap((group) => observer.leaderOf(group) ?? []);
     await t.sleep(t.params.leaseMs + ELECTION_MS);
     while (leaders().length < groups.length) await t.sleep(POLL_MS);
-    const [killed, killedAtMs] = [new Set(leaders()), t.world.now()];
+    const [killed, killedAtMs] = [new Set(leaders()), t.now()];
     t.world.inject([{ id: 'kill', kind: 'crash', node: [...killed], atMs: killedAtMs }]);
     const countLeaderless = (): number => leaders().filter((node) => killed.has(node)).length;
     while (100 * countLeaderless() > t.params.left * groups.length) await t.sleep(POLL_MS);
-    t.count('s without a leader', (t.world.now() - killedAtMs) / 1000);
+    t.count('s without a leader', (t.now() - killedAtMs) / 1000);
   },
 });
 

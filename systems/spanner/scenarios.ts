@@ -98,7 +98,7 @@ export const scenarios: readonly SpannerScenario[] = [
     },
     async run(t, cluster) {
       await expectOtherShardsServe(t);
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   {
@@ -185,15 +185,15 @@ export const scenarios: readonly SpannerScenario[] = [
         await t.sleep(leaseMs / 2);
         const leader = observer.leaderOf('g0');
         if (leader === undefined) continue;
-        const [end, deadline] = [observer.leaseEndOf(leader), t.world.now() + leaseMs];
-        while (observer.leaseEndOf(leader) === end && t.world.now() < deadline) await t.sleep(5);
+        const [end, deadline] = [observer.leaseEndOf(leader), t.now() + leaseMs];
+        while (observer.leaseEndOf(leader) === end && t.now() < deadline) await t.sleep(5);
         if (observer.leaseEndOf(leader) > end) t.count('renewals before a cut');
         const others = [...replicasOf(t.params), 'writer'].filter((node) => node !== leader);
-        t.world.begin({ id, kind: 'cut', between: [leader, others] });
+        t.inject({ id, kind: 'cut', between: [leader, others] });
         await t.sleep(leaseMs);
-        t.world.lift(id);
+        t.heal(id);
       }
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   },
   {

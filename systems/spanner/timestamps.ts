@@ -84,7 +84,7 @@ async function expectPastReads(
       client.readAt(ts, [{ key }], (after) => balances.push(...before, ...after)),
     );
   });
-  if (hidden.length > 0) t.world.begin({ id: 'hidden', kind: 'cut', between: ['reader', hidden] });
+  if (hidden.length > 0) t.inject({ id: 'hidden', kind: 'cut', between: ['reader', hidden] });
   await t.sleep(READ_LIMIT_MS);
   t.expectInTime(check, balances.length > 0, () => ({
     message: `a read of ${key} at ${ts} µs got no reply in ${READ_LIMIT_MS} ms, ${situation}`,
@@ -110,7 +110,7 @@ const pastReads: SpannerScenario = {
     const ts = await deposit(t, observer, 'k1');
     const [coordinator, participant] = [groups[groupOf('k0')]!, groups[groupOf('k1')]!];
     if (coordinator !== participant) {
-      t.world.begin({ id: 'groups', kind: 'cut', between: [coordinator, participant] });
+      t.inject({ id: 'groups', kind: 'cut', between: [coordinator, participant] });
     }
     const blocked = repeatingClient('blocked', { ...transfer('k0', 'k1'), thinkMs: 0 });
     addTransactionClient(t, blocked, (env) => connect(env, t, observer));
@@ -118,7 +118,7 @@ const pastReads: SpannerScenario = {
     await t.sleep(700);
     const situation = 'while a later transaction on that key waited for its coordinator';
     await expectPastReads(t, observer, { key: 'k1', ts, hidden: [] }, [PAST_READ_CHECK, situation]);
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -136,14 +136,14 @@ const followerReads: SpannerScenario = {
     const follower = replicas.find((node) => node !== observer.leaderOf('g0')) ?? replicas[0]!;
     const others = replicas.filter((node) => node !== follower);
     if (others.length > 0) {
-      t.world.begin({ id: 'alone', kind: 'cut', between: [follower, others] });
+      t.inject({ id: 'alone', kind: 'cut', between: [follower, others] });
     }
     const situation = `although the client can reach ${follower}, which has that version`;
     await expectPastReads(t, observer, { key: 'k0', ts, hidden: others }, [
       FOLLOWER_READ_CHECK,
       situation,
     ]);
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 

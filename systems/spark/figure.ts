@@ -71,7 +71,7 @@ export const recovery: Scenario = defineScenario({
     let [started, startMs] = [0, 0];
     const timedDriver: SparkDriver = {
       collect(rdd, done) {
-        startMs = t.world.now();
+        startMs = t.now();
         if (++started === FAILED_ITERATION) t.world.crash('w0');
         cluster.driver!.collect(rdd, done);
       },
@@ -79,7 +79,7 @@ export const recovery: Scenario = defineScenario({
     const job = { id: 'job', program: 'regression', seed: 1, width, plan: planTransformation };
     const program = regression(job, iteration);
     await t.ask('driver', (done) => runProgram(program, timedDriver, done));
-    t.count('seconds', Math.round((t.world.now() - startMs) / 1000));
+    t.count('seconds', Math.round((t.now() - startMs) / 1000));
   },
 });
 

@@ -101,10 +101,10 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
           name.includes(step) ? [nodes] : [],
         );
       // The third iteration needs the points again, which the second has found in memory.
-      while (runsOf('/grad2').length === 0 && t.world.now() < convergeMs) await t.sleep(1);
+      while (runsOf('/grad2').length === 0 && t.now() < convergeMs) await t.sleep(1);
       const isRunning = runsOf('/grad2').length > 0;
-      t.world.begin({ id: 'replace', kind: 'crash', wipe: true, node: fleet('w', workers) });
-      await cluster.healAndFinish(t.world.now() + 10);
+      t.inject({ id: 'replace', kind: 'crash', wipe: true, node: fleet('w', workers) });
+      await cluster.healAndFinish(t.now() + 10);
       const isRebuilt = runsOf('/points').every((nodes) => nodes.length > 1);
       t.expectWithin(LINEAGE_CHECK, isRebuilt || !isRunning, () => {
         return 'a persisted partition survived the loss of all workers, so the driver had a copy';
@@ -163,7 +163,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
         }));
       }
       const workMs = READ_MS * runsOf('/points') + COMPUTE_MS * runsOf('/grad');
-      const tookMs = t.world.now();
+      const tookMs = t.now();
       t.expectWithin("a worker's CPU is limited", tookMs * workers * cores >= workMs, () => ({
         kind: 'tasks finished faster than the cores allow',
         message: `${workers * cores} cores did ${workMs} ms of work in only ${tookMs} ms`,

@@ -49,7 +49,7 @@ export const box: SundrScenario<BoxParams> = {
       await t.inTime(2 * boxMs, nthMessage(t, { to: 'u0', type: 'commit.reply' }));
       await t.call('server', 'lie', { lie: 'reveal', user: 'u1' });
     }
-    await t.sleep(Math.max(0, MAX_PERIODS * boxMs - t.world.now()));
+    await t.sleep(Math.max(0, MAX_PERIODS * boxMs - t.now()));
     t.count('s until detection', (lastResultMs - forkMs) / 1000);
   },
 };

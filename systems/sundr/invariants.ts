@@ -110,7 +110,7 @@ const seesFreshStamp: SundrInvariant = {
   start(observer, t) {
     const startedMs = new Map<string, number>();
     return (event, { node }) => {
-      if (event.type === 'started') startedMs.set(node, t.world.now());
+      if (event.type === 'started') startedMs.set(node, t.now());
       if (event.type !== 'fetched' && event.type !== 'modified') return undefined;
       const box = boxFor(node, t.params);
       if (box === undefined || observer.isAmbiguous) return undefined;

@@ -83,9 +83,9 @@ const restartingAfterSwallow = (script: SundrScenario): SundrScenario => ({
   ...script,
   async run(t, cluster) {
     const { observer } = cluster;
-    const untilMs = t.world.now() + t.params.convergeMs;
+    const untilMs = t.now() + t.params.convergeMs;
     const waitUntil = async (isReached: () => boolean): Promise<void> => {
-      while (!isReached() && t.world.now() < untilMs) await t.sleep(1);
+      while (!isReached() && t.now() < untilMs) await t.sleep(1);
     };
     await waitUntil(() => observer.hasLied);
     const first = observer.attempts.length;

@@ -115,14 +115,14 @@ export const costs: Scenario = defineScenario({
     const { params } = t;
     // A replicated coordinator must elect its leader first.
     await t.sleep(1000);
-    const startMs = t.world.now();
+    const startMs = t.now();
     Object.assign(spent, { messages: 0, acknowledgements: 0, forcedWrites: 0 });
     t.addClient('c', async (env) => {
       const steps = accounts(params.workers).map((key) => ({ key, add: 1 }));
       await recordedTransact(t, env, connect(env, params, 0))({ op: 'deposit', steps });
     });
     while (observer.outcomes.size === 0) await t.sleep(1);
-    t.count('ms blocked', t.world.now() - startMs);
+    t.count('ms blocked', t.now() - startMs);
     // After a commit, keep running so that any retransmissions are counted. After an abort, stop at
     // once, so that the transaction's retry is not counted.
     if (observer.state().outcomes[0] === 'COMMITTED') await t.sleep(1000);

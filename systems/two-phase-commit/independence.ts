@@ -45,7 +45,7 @@ const lostWorker: CommitScenario = {
     planLostShard(stream, params, (key) => [workerOf(key, params)], turn),
   async run(t, cluster) {
     await expectOtherShardsServe(t);
-    await cluster.healAndFinish(t.world.now());
+    await cluster.healAndFinish(t.now());
   },
 };
 
@@ -92,7 +92,7 @@ function interrupting(
     },
     async run(t, cluster) {
       if (await awaitCrash(t)) await runWhileDown(t);
-      await cluster.healAndFinish(t.world.now());
+      await cluster.healAndFinish(t.now());
     },
   };
 }

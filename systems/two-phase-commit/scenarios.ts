@@ -109,7 +109,7 @@ const plain: readonly CommitScenario[] = [
     }),
     async run(t) {
       await t.clientsDone();
-      const runMs = t.world.now();
+      const runMs = t.now();
       for (const { client, invokedUs, completedUs = Infinity } of t.history.lines) {
         const tookMs = (completedUs - invokedUs) / 1000;
         t.expectInTime('transactions do not deadlock', tookMs < TIMEOUTS.giveUpMs, () => ({

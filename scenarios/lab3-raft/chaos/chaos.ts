@@ -145,10 +145,10 @@ async function runClient(t: Run, cluster: Cluster, client: ClientPlan): Promise<
   const { warmUpMs, chaosMs, convergeMs } = t.params;
   const endMs = warmUpMs + chaosMs + convergeMs / 2;
   for (const [i, { thinkMs }] of t.intentsOf(client, intent).entries()) {
-    if (t.world.now() >= endMs) return;
+    if (t.now() >= endMs) return;
     const value = `${client.id}.${i}`;
     await t.record(client, { op: 'append', value }, () => append(cluster, value));
-    await t.sleep(Math.min(thinkMs, Math.max(0, endMs - t.world.now())));
+    await t.sleep(Math.min(thinkMs, Math.max(0, endMs - t.now())));
   }
 }
 
@@ -160,7 +160,7 @@ async function pump(t: Run, cluster: Cluster): Promise<void> {
   const { warmUpMs, chaosMs, pumpMs } = t.params;
   const random = t.world.streams.stream('pump');
   if (pumpMs === 0) return;
-  for (let n = 0; t.world.now() < warmUpMs + chaosMs; n++) {
+  for (let n = 0; t.now() < warmUpMs + chaosMs; n++) {
     for (const i of cluster.ids.keys()) {
       await startUnasked(cluster, 'pump', i, `${cluster.ids[i]}.${n}`);
     }

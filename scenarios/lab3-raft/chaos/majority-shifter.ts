@@ -47,7 +47,7 @@ export class MajorityShifter {
   }
 
   private get isOver(): boolean {
-    return this.t.world.now() >= this.endMs;
+    return this.t.now() >= this.endMs;
   }
 
   private async go(round: Round): Promise<void> {
@@ -91,7 +91,7 @@ export class MajorityShifter {
   /** Connects only `servers` to each other. All other servers are disconnected or crashed. */
   private isolate(servers: readonly number[], { others, lateMs }: Round): void {
     const { ids } = this.cluster;
-    for (const id of this.inForce) this.t.world.lift(id);
+    for (const id of this.inForce) this.t.heal(id);
     this.inForce = [];
     const named = (some: readonly number[]): string[] => some.map((i) => ids[i]!);
     const out = [...ids.keys()].filter((i) => !servers.includes(i));
@@ -108,14 +108,14 @@ export class MajorityShifter {
     if (servers.length === 0 || this.isOver) return;
     const id = this.begin({ kind: 'crash', node: servers.map((i) => this.cluster.ids[i]!) });
     await this.t.sleep(DOWN_MS);
-    this.t.world.lift(id);
+    this.t.heal(id);
     this.t.count('hinges crashed');
   }
 
   private begin(fault: WithoutId<FaultNow>): string {
     const id = `${ADVERSARY} ${++this.begun}: ${fault.kind}`;
     // No fault may start after the fault phase has ended.
-    if (!this.isOver) this.t.world.begin({ id, ...fault });
+    if (!this.isOver) this.t.inject({ id, ...fault });
     this.inForce.push(id);
     return id;
   }
@@ -136,6 +136,6 @@ export class MajorityShifter {
   }
 
   private sleep(ms: number): Promise<void> {
-    return this.t.sleep(Math.max(0, Math.min(ms, this.endMs - this.t.world.now())));
+    return this.t.sleep(Math.max(0, Math.min(ms, this.endMs - this.t.now())));
   }
 }

@@ -71,7 +71,7 @@ export const hour: Scenario = defineScenario({
     const load = new SteadyLoad(cluster);
     const everyMs = 1000 / t.params.operationsPerSecond;
     const [most] = await Promise.all([lookOn(t, cluster, untilMs), load.run(everyMs, untilMs)]);
-    t.world.heal();
+    t.heal();
     const agreed = agreeOnAll(cluster);
     await t.expectDone(
       'all servers apply the same log after the faults have ended',
@@ -94,21 +94,19 @@ async function lookOn(t: Run, cluster: Cluster, untilMs: number): Promise<Usage>
   const most = { ...allowed };
   for (const resource of Object.keys(most) as (keyof Usage)[]) most[resource] = 0;
   let begin: Heap | undefined;
-  while (t.world.now() < untilMs) {
+  while (t.now() < untilMs) {
     await t.sleep(LOOK_MS);
     const usage = usageOf(cluster);
     for (const resource of Object.keys(usage) as (keyof Usage)[]) {
       most[resource] = Math.max(most[resource], usage[resource]);
       t.expectWithin(`bound on ${resource}`, usage[resource] <= allowed[resource], () => ({
-        kind:
-          `${usage[resource]} ${resource} after ${t.world.now()} ms; ` +
-          `at most ${allowed[resource]}`,
+        kind: `${usage[resource]} ${resource} after ${t.now()} ms; at most ${allowed[resource]}`,
         message:
-          `resource usage reached ${usage[resource]} ${resource} after ${t.world.now()} ms, ` +
+          `resource usage reached ${usage[resource]} ${resource} after ${t.now()} ms, ` +
           `but the limit is ${allowed[resource]}`,
       }));
     }
-    if (begin === undefined && t.world.now() >= untilMs / WARM_UP_PARTS) begin = heapOf(t);
+    if (begin === undefined && t.now() >= untilMs / WARM_UP_PARTS) begin = heapOf(t);
   }
   checkHeap(t, begin);
   return most;

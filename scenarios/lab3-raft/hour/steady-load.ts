@@ -40,7 +40,7 @@ export class SteadyLoad {
   /** Submits a command every `everyMs` until `untilMs`, then waits for the pending ones. */
   async run(everyMs: number, untilMs: number): Promise<void> {
     const { t } = this;
-    for (let n = 0; t.world.now() < untilMs; n++) {
+    for (let n = 0; t.now() < untilMs; n++) {
       void this.send(`v${n}`);
       await t.sleep(everyMs);
       this.settle();
@@ -68,7 +68,7 @@ export class SteadyLoad {
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader === true) {
         const { index } = started;
-        const untilMs = t.world.now() + TIMEOUT_MS;
+        const untilMs = t.now() + TIMEOUT_MS;
         return new Promise((settle) => {
           this.waiting.push({ server, index, text: JSON.stringify(value), untilMs, settle });
         });
@@ -81,7 +81,7 @@ export class SteadyLoad {
   /** Resolves the pending commands that were applied, were lost or timed out. */
   private settle(): void {
     const { commands } = this.cluster.chosen;
-    const now = this.t.world.now();
+    const now = this.t.now();
     const still: Waiting[] = [];
     for (const waiting of this.waiting) {
       const { server, index, text, untilMs, settle } = waiting;

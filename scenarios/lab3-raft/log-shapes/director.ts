@@ -80,10 +80,10 @@ export class Director {
 
     this.connectOnly([preferred, ...voters]);
     const groups = voters.map((voter) => [ids[preferred]!, ids[voter]!]);
-    const id = `only ${ids[preferred]} can win at ${t.world.now()}`;
-    t.world.begin({ id, kind: 'partition', groups });
+    const id = `only ${ids[preferred]} can win at ${t.now()}`;
+    t.inject({ id, kind: 'partition', groups });
     const winner = await this.leaderWithin(PREFERENCE_MS, after);
-    t.world.lift(id);
+    t.heal(id);
     if (winner === preferred) t.count('chosen leaders');
     return winner ?? (await this.leader());
   }
@@ -119,9 +119,9 @@ export class Director {
   async catchUp(): Promise<void> {
     const { cluster } = this;
     const { t } = cluster;
-    const [startMs, startRequests] = [t.world.now(), this.requests];
+    const [startMs, startRequests] = [t.now(), this.requests];
     const isOver = (): boolean =>
-      t.world.now() - startMs >= CATCH_UP_LIMIT_MS * this.official.limitFactor ||
+      t.now() - startMs >= CATCH_UP_LIMIT_MS * this.official.limitFactor ||
       this.requests - startRequests >= CATCH_UP_LIMIT_REQUESTS;
     const appliedBy = (i: number): number => cluster.server(i)?.service.lastApplied ?? 0;
     const behind = (index: number): number[] =>
@@ -139,7 +139,7 @@ export class Director {
       kind: `s${late} does not catch up`,
       message:
         `s${late} is connected to a majority, but has applied only ${appliedBy(late!)} of ` +
-        `${goal} entries after ${Math.round(t.world.now() - startMs)} ms and ` +
+        `${goal} entries after ${Math.round(t.now() - startMs)} ms and ` +
         `${this.requests - startRequests} RPCs`,
     }));
     t.count('agreements');
@@ -164,12 +164,12 @@ export class Director {
     const before = applied();
     // Delay the server's replies, so that the leader cannot send its next request before the server
     // is disconnected again.
-    const [id, from] = [`slow replies at ${t.world.now()}`, cluster.ids[server]!];
-    t.world.begin({ id, kind: 'delay', from, extraMs: [2 * POLL_MS, 2 * POLL_MS] });
+    const [id, from] = [`slow replies at ${t.now()}`, cluster.ids[server]!];
+    t.inject({ id, kind: 'delay', from, extraMs: [2 * POLL_MS, 2 * POLL_MS] });
     cluster.connect(server);
     if (await this.until(() => applied() > before, RETRY_MS)) t.count('interrupted repairs');
     cluster.disconnect(server);
-    t.world.lift(id);
+    t.heal(id);
   }
 
   /** Waits for `ms`, and checks the vote requests of an isolated server in the meantime. */

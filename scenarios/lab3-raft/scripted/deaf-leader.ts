@@ -18,7 +18,7 @@ export const deafLeader: ScriptedTest = {
     await official.agree(size - 1);
     // Cut the links to the old leader. On the labs' network, this blocks only incoming requests.
     // Replies to the old leader's own requests still arrive.
-    t.world.begin({ id: 'deaf', kind: 'cut', to: ids[old]! });
+    t.inject({ id: 'deaf', kind: 'cut', to: ids[old]! });
     cluster.connect(old);
     await t.sleep(1000);
     const state = await cluster.state(old);
@@ -28,7 +28,7 @@ export const deafLeader: ScriptedTest = {
         `s${old} still claims to be the leader of term ${state?.term}, although its requests ` +
         'have been reaching servers in a newer term for 1 s. Their replies must make it step down',
     }));
-    t.world.lift('deaf');
+    t.heal('deaf');
     await official.agree();
   },
 };

@@ -18,10 +18,10 @@ export const endlessElections: ScriptedTest = {
     const voters = new Voters(cluster);
     cluster.whenSpoken = (id, message) => voters.onMessage(id, message);
     const groups = [cluster.ids.slice(0, 2), cluster.ids.slice(2, 4), cluster.ids.slice(4)];
-    t.world.begin({ id: 'pairs', kind: 'partition', groups });
+    t.inject({ id: 'pairs', kind: 'partition', groups });
     await t.sleep(DURATION_MS);
     voters.expectPatience();
-    t.world.lift('pairs');
+    t.heal('pairs');
     await official.checkOneLeader();
   },
 };

@@ -47,10 +47,10 @@ async function voteAgain(...[official, cluster, t]: Script): Promise<void> {
   cluster.crash(voter);
   cluster.restart(voter);
   cluster.restart(behind);
-  t.world.begin({ id: 'fast', kind: 'clock', node: ids[behind]!, driftPpm: DRIFT_PPM });
+  t.inject({ id: 'fast', kind: 'clock', node: ids[behind]!, driftPpm: DRIFT_PPM });
   // End the clock drift after a while. If the server with the fast clock cannot win, its frequent
   // elections would keep the other server from winning.
-  void t.sleep(FAST_MS).then(() => t.world.lift('fast'));
+  void t.sleep(FAST_MS).then(() => t.heal('fast'));
   const next = await official.checkOneLeader();
   const [old, young] = [await cluster.state(leader), await cluster.state(next)];
   t.expect(

@@ -39,11 +39,11 @@ export const forgottenElection: ScriptedTest = {
     cluster.crash(voter);
     reboot(leader);
     cluster.restart(behind);
-    t.world.begin({ id: 'fast', kind: 'clock', node: cluster.ids[behind]!, driftPpm: DRIFT_PPM });
+    t.inject({ id: 'fast', kind: 'clock', node: cluster.ids[behind]!, driftPpm: DRIFT_PPM });
     // End the clock drift after a while. If the server with the fast clock cannot win, its frequent
     // elections would keep the other server from winning.
     await t.sleep(FAST_MS);
-    t.world.lift('fast');
+    t.heal('fast');
     await official.checkOneLeader();
 
     cluster.restart(voter);

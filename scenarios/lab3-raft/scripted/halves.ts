@@ -15,7 +15,7 @@ export const halves: ScriptedTest = {
     const leader = await official.checkOneLeader();
     const [near, ...far] = [...ids.keys()].filter((i) => i !== leader);
     const groups = [[leader, near!], far].map((half) => half.map((i) => ids[i]!));
-    t.world.begin({ id: 'halves', kind: 'partition', groups });
+    t.inject({ id: 'halves', kind: 'partition', groups });
     const started = await cluster.start(leader, official.command());
     await t.sleep(SPAN_MS);
     if (started?.isLeader === true) {
@@ -31,7 +31,7 @@ export const halves: ScriptedTest = {
           'the servers',
       }));
     }
-    t.world.lift('halves');
+    t.heal('halves');
     await official.agree();
   },
 };

@@ -30,7 +30,7 @@ export const lateReplies: ScriptedTest = {
     const follower = place(1);
     const others = [place(2), place(3), place(4)];
     // The follower accepts the commands, but its replies are held back.
-    t.world.begin({ id: 'answers', kind: 'clog', from: ids[follower]!, to: ids[first]! });
+    t.inject({ id: 'answers', kind: 'clog', from: ids[follower]!, to: ids[first]! });
     for (const i of others) cluster.disconnect(i);
     for (let i = 0; i < LOST; i++) await cluster.start(first, official.command());
     await t.sleep(500);
@@ -45,13 +45,13 @@ export const lateReplies: ScriptedTest = {
     if (second === follower) return;
     await official.agree(size - 1);
     const rest = ids.filter((_, i) => i !== first);
-    t.world.begin({ id: 'ahead', kind: 'clock', node: ids[first]!, driftPpm: DRIFT_PPM });
-    t.world.begin({ id: 'behind', kind: 'clock', node: rest, driftPpm: -DRIFT_PPM });
+    t.inject({ id: 'ahead', kind: 'clock', node: ids[first]!, driftPpm: DRIFT_PPM });
+    t.inject({ id: 'behind', kind: 'clock', node: rest, driftPpm: -DRIFT_PPM });
     if (second !== first) cluster.disconnect(second);
     const third = await official.checkOneLeader();
     if (third !== first) return;
     t.count('elected again');
-    t.world.lift('answers');
+    t.heal('answers');
     await t.sleep(5);
     // Leave the leader with one follower. It can only commit now if it counts the stale replies.
     const partner = others.find((i) => i !== second)!;

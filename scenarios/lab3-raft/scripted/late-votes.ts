@@ -28,16 +28,16 @@ export const lateVotes: ScriptedTest = {
     const voters = [...ids.keys()].filter((i) => i !== gone && i !== candidate);
     const [from, to] = [voters.map((i) => ids[i]!), ids[candidate]!];
     const { term: before } = (await cluster.state(gone))!;
-    t.world.begin({ id: 'votes', kind: 'clog', from, to });
-    t.world.begin({ id: 'ahead', kind: 'clock', node: to, driftPpm: DRIFT_PPM });
-    t.world.begin({ id: 'behind', kind: 'clock', node: from, driftPpm: -DRIFT_PPM });
+    t.inject({ id: 'votes', kind: 'clog', from, to });
+    t.inject({ id: 'ahead', kind: 'clock', node: to, driftPpm: DRIFT_PPM });
+    t.inject({ id: 'behind', kind: 'clock', node: from, driftPpm: -DRIFT_PPM });
     cluster.crash(gone);
     const states = () => Promise.all(voters.map((i) => cluster.state(i)));
     await until(cluster, async () => (await states()).some((state) => (state?.term ?? 0) > before));
     // The votes are now in flight. Cut the candidate off from the voters.
-    for (const id of ['ahead', 'behind']) t.world.lift(id);
-    t.world.begin({ id: 'requests', kind: 'clog', from: to, to: from });
-    t.world.begin({ id: 'deaf', kind: 'cut', from, to });
+    for (const id of ['ahead', 'behind']) t.heal(id);
+    t.inject({ id: 'requests', kind: 'clog', from: to, to: from });
+    t.inject({ id: 'deaf', kind: 'cut', from, to });
     let leader: number | undefined;
     await until(cluster, async () => {
       leader = voters[(await states()).findIndex((state) => state?.isLeader === true)];
@@ -45,7 +45,7 @@ export const lateVotes: ScriptedTest = {
     });
     const term = leader === undefined ? 0 : (await cluster.state(leader))!.term;
     await until(cluster, async () => (await cluster.state(candidate))!.term >= term);
-    t.world.lift('votes');
+    t.heal('votes');
     await t.sleep(POLL_MS);
     const state = (await cluster.state(candidate))!;
     if (state.term === term) t.count('elections at once');
@@ -57,12 +57,12 @@ export const lateVotes: ScriptedTest = {
         message: `s${leader} and ${to} are both leaders of term ${term}`,
       }),
     );
-    for (const id of ['requests', 'deaf']) t.world.lift(id);
+    for (const id of ['requests', 'deaf']) t.heal(id);
     await official.agree(size - 1);
   },
 };
 
 async function until({ t }: Cluster, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = t.world.now() + TIMEOUT_MS;
-  while (t.world.now() < deadline && !(await isSo())) await t.sleep(POLL_MS);
+  const deadline = t.now() + TIMEOUT_MS;
+  while (t.now() < deadline && !(await isSo())) await t.sleep(POLL_MS);
 }

@@ -80,7 +80,7 @@ export const oldRequests: ScriptedTest = {
       }
     };
     const again = { ppm: 1_000_000, laterMs: [2000, 6000] } as const;
-    t.world.begin({ id: 'twice', kind: 'duplicate', from: ids, to: ids, ...again });
+    t.inject({ id: 'twice', kind: 'duplicate', from: ids, to: ids, ...again });
     for (let i = 0; i < TERMS; i++) {
       await deposeLeader(official, cluster);
       for (const [place, id] of ids.entries()) terms.set(id, (await cluster.state(place))!.term);

@@ -29,16 +29,16 @@ export const oldMatches: ScriptedTest = {
     const old = await official.checkOneLeader();
     const [follower, ...others] = [...ids.keys()].filter((i) => i !== old);
     const groups = [[old, follower!], others].map((group) => group.map((i) => ids[i]!));
-    t.world.begin({ id: 'split', kind: 'partition', groups });
+    t.inject({ id: 'split', kind: 'partition', groups });
     for (let i = 0; i < UNCOMMITTED_COMMANDS; i++) await cluster.start(old, official.command());
     const next = await until(others);
     if (next !== undefined) await cluster.start(next, official.command());
-    t.world.lift('split');
+    t.heal('split');
     await official.agree();
 
     for (const [i, node] of ids.entries()) {
       const driftPpm = i === old ? DRIFT_PPM : -DRIFT_PPM;
-      t.world.begin({ id: `clock of ${node}`, kind: 'clock', node, driftPpm });
+      t.inject({ id: `clock of ${node}`, kind: 'clock', node, driftPpm });
     }
     const leader = await official.checkOneLeader();
     if (leader !== old) cluster.disconnect(leader);
@@ -51,7 +51,7 @@ export const oldMatches: ScriptedTest = {
     await t.sleep(SPAN_MS);
     if (started?.isLeader === true) official.checkNoAgreement(started.index);
     for (const i of ids.keys()) cluster.connect(i);
-    for (const node of ids) t.world.lift(`clock of ${node}`);
+    for (const node of ids) t.heal(`clock of ${node}`);
     await official.agree();
   },
 };

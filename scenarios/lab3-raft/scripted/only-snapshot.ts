@@ -27,8 +27,8 @@ export const onlySnapshot: ScriptedTest = {
       for (let i = 0; i <= SNAPSHOT_EVERY; i++) index = await official.agree(2);
       cluster.restart(follower);
       const applied = (): number => cluster.server(follower)?.service.lastApplied ?? 0;
-      const deadline = t.world.now() + TIMEOUT_MS;
-      while (applied() < index && t.world.now() < deadline) await t.sleep(POLL_MS);
+      const deadline = t.now() + TIMEOUT_MS;
+      while (applied() < index && t.now() < deadline) await t.sleep(POLL_MS);
       t.expectInTime('a follower catches up without a new command', applied() >= index, () => ({
         kind: `s${follower} has applied ${applied()} of ${index}, ${TIMEOUT_MS} ms later`,
         message:

@@ -34,7 +34,7 @@ export const slowService: ScriptedTest = {
     };
     for (const [i, node] of ids.entries()) {
       const driftPpm = i === slow ? -DRIFT_PPM : DRIFT_PPM;
-      t.world.begin({ id: `clock of ${node}`, kind: 'clock', node, driftPpm });
+      t.inject({ id: `clock of ${node}`, kind: 'clock', node, driftPpm });
     }
     await start(FIRST);
     await t.sleep(150);

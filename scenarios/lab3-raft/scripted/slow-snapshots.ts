@@ -31,7 +31,7 @@ export const slowSnapshots: ScriptedTest = {
       const isSent = method === 'InstallSnapshot' && reply === undefined && isOwn;
       if (isSent && id === ids[leader]) t.count('snapshots sent');
     };
-    t.world.begin({ id: 'late', kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] });
+    t.inject({ id: 'late', kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] });
     for (let i = 0; i < ROUNDS; i++) {
       for (let n = 1; n < SNAPSHOT_EVERY; n++) await cluster.start(leader, official.command());
       await official.agree();
@@ -41,7 +41,7 @@ export const slowSnapshots: ScriptedTest = {
       await official.agree();
       await t.sleep(2 * LATE_MS);
     }
-    t.world.lift('late');
+    t.heal('late');
     await official.agree();
   },
 };

@@ -28,7 +28,7 @@ export const snapshotOvertaken: ScriptedTest = {
     const follower = ((await official.checkOneLeader()) + 1) % size;
     cluster.disconnect(follower);
     for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++) await official.agree(2);
-    t.world.begin({ id: 'late', kind: 'delay', from: ids[follower]!, extraMs: LATE_MS });
+    t.inject({ id: 'late', kind: 'delay', from: ids[follower]!, extraMs: LATE_MS });
     cluster.connect(follower);
     let index = 0;
     // Stop just after a snapshot, so that the remaining commands do not trigger another one.
@@ -39,7 +39,7 @@ export const snapshotOvertaken: ScriptedTest = {
       }
       await t.sleep(PACE_MS);
     }
-    t.world.lift('late');
+    t.heal('late');
     await official.agree();
   },
 };

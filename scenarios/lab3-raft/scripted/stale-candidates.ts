@@ -31,7 +31,7 @@ export const staleCandidates: ScriptedTest = {
   plan: (stream) => ({ profile: 'lab-reliable-long-delays', faults: drawFaults(stream) }),
   async script(official, _cluster, t) {
     for (let i = 0; i < COMMANDS; i++) await official.agree(3);
-    await t.sleep(Math.max(0, TURN_MS - t.world.now()));
+    await t.sleep(Math.max(0, TURN_MS - t.now()));
     await official.checkOneLeader();
     await official.agree(3);
   },

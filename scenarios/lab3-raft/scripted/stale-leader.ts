@@ -19,11 +19,11 @@ export const staleLeader: ScriptedTest = {
     const next = await official.checkOneLeader();
     // Use a `clog` fault, which holds back all messages to the old leader. On the labs' network, a
     // `cut` would block only requests and let replies through.
-    t.world.begin({ id: 'deaf', kind: 'clog', from: ids, to: ids[old]! });
+    t.inject({ id: 'deaf', kind: 'clog', from: ids, to: ids[old]! });
     cluster.connect(old);
     cluster.crash(next);
     await official.agree(size - 2);
-    t.world.lift('deaf');
+    t.heal('deaf');
     cluster.restart(next);
     await official.agree();
   },

@@ -31,12 +31,12 @@ export const steady: ScriptedTest = {
       return counters.calls - before;
     };
     const agreed = async (): Promise<number> => {
-      const startedAt = t.world.now();
+      const startedAt = t.now();
       const index = (await cluster.start(leader, official.command()))?.index ?? Infinity;
       const isApplied = (): boolean => cluster.server(leader)!.service.lastApplied >= index;
-      while (!isApplied() && t.world.now() < startedAt + TIMEOUT_MS) await t.sleep(POLL_MS);
+      while (!isApplied() && t.now() < startedAt + TIMEOUT_MS) await t.sleep(POLL_MS);
       if (isApplied()) t.count('commands');
-      return t.world.now() - startedAt;
+      return t.now() - startedAt;
     };
     /** Measures the median commit latency, in ms. */
     const pace = async (): Promise<number> => {

@@ -54,7 +54,7 @@ export class Voters {
   onMessage(id: string, message: ObservedMessage): void {
     if (message.method !== 'RequestVote' || !message.isOwn) return;
     const { cluster, votes } = this;
-    const now = cluster.t.world.now();
+    const now = cluster.t.now();
     const view = cluster.viewOf(id);
     const term = view?.currentTerm ?? termOf(message) ?? 0;
     const vote = votes.get(id);

@@ -98,12 +98,12 @@ async function speed({ t, addClient }: ScriptRun): Promise<void> {
   const client = addClient('c0');
   // Wait for a leader before starting the clock.
   await client.get('k');
-  const begun = t.world.now();
+  const begun = t.now();
   for (let i = 0; i < SPEED_PUTS; i++) {
     const outcome = await client.put('k', String(i));
     t.expect('every put succeeds', outcome === 'OK', () => `put ${i} answered "${outcome}"`);
   }
-  const took = t.world.now() - begun;
+  const took = t.now() - begun;
   await client.check('k', String(SPEED_PUTS - 1));
   const most = timeForPuts(t, SPEED_PUTS * PUT_MS);
   t.expectInTime('puts are fast enough', took <= most, () => ({

@@ -120,12 +120,12 @@ async function leadAgain(cluster: RsmCluster, round: number): Promise<void> {
     { id: `ahead #${round}`, node: replicas.ids[old]!, ...FASTER },
     { id: `behind #${round}`, node: replicas.ids[voter]!, ...SLOWER },
   ];
-  for (const clock of clocks) t.world.begin(clock);
+  for (const clock of clocks) t.inject(clock);
   replicas.partition([[next], [old, voter]]);
   if ((await leaderAmong(cluster, [old, voter])) === old) t.count('leads again');
   submit();
   replicas.heal();
-  for (const { id } of clocks) t.world.lift(id);
+  for (const { id } of clocks) t.heal(id);
   if (mayWaitForIndex(cluster)) {
     // Fill the indices of both batches. Wait first, because a request to the server that has been
     // deposed last would itself wait for an index that nothing fills.
@@ -152,9 +152,9 @@ function expectReply({ t }: RsmCluster, requests: Promise<unknown>, ms: number):
  * `among[0]` if none is elected in time.
  */
 async function leaderAmong({ t, replicas }: RsmCluster, among: readonly number[]): Promise<number> {
-  const untilMs = t.world.now() + ELECTION_MS;
+  const untilMs = t.now() + ELECTION_MS;
   let leader: number | undefined;
-  while (leader === undefined && t.world.now() < untilMs) {
+  while (leader === undefined && t.now() < untilMs) {
     await t.sleep(POLL_MS);
     leader = await replicas.leader(among);
   }
@@ -173,11 +173,11 @@ async function goRound(
   await t.sleep(QUIET_MS);
   const deaf = `deaf #${round}`;
   const to = replicas.ids[leader]!;
-  t.world.begin({ id: deaf, kind: 'loss', atMs: t.world.now(), to, ppm: 1_000_000 });
+  t.inject({ id: deaf, kind: 'loss', atMs: t.now(), to, ppm: 1_000_000 });
   const request = cluster.submit(leader, 'inc');
   await t.sleep(DEAF_MS);
   replicas.partition([[leader], others]);
-  t.world.lift(deaf);
+  t.heal(deaf);
 
   for (let n = 0; n < meanwhile; n++) await cluster.one('null', others);
   if (learnsTermFromFollower) await connectToFollower(cluster, leader, others);

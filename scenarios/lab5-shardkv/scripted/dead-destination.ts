@@ -48,8 +48,8 @@ async function movesInTime({ t, cluster }: ScriptRun, { shard, to }: Move): Prom
       else if (reply !== undefined) answers.push(reply);
     }
   });
-  const until = t.world.now() + MOVE_MS;
-  while (answers.length === 0 && t.world.now() < until) await t.sleep(LOOK_MS);
+  const until = t.now() + MOVE_MS;
+  while (answers.length === 0 && t.now() < until) await t.sleep(LOOK_MS);
   t.expectInTime('a group that is down blocks only its own shards', answers.length > 0, () => ({
     kind: `group ${to} does not serve shard ${shard}, ${MOVE_MS} ms after the change has begun`,
     message:

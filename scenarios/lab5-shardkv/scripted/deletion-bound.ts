@@ -58,7 +58,7 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
   const { t, cluster } = run;
   // Send new requests to every group. Applying them makes each server take a fresh snapshot, which
   // omits the deleted shards.
-  t.addClient(`asker at ${t.world.now()}`, async (env) => {
+  t.addClient(`asker at ${t.now()}`, async (env) => {
     await cluster.askAll(env);
     await cluster.askAll(env);
   });

@@ -29,15 +29,15 @@ export async function moveTwice(run: ScriptRun, isMovingBack: boolean): Promise<
   const moving = (await movesTo(run, ctrler, gid)).map(({ shard }) => shard);
   const to = [...cluster.groups.values()].flatMap(({ ids }) => ids);
   const again = { ppm: 1_000_000, laterMs: [LATE_MS, LATE_MS] } as const;
-  t.world.begin({ id: 'twice', kind: 'duplicate', from: ctrler.id, to, ...again });
+  t.inject({ id: 'twice', kind: 'duplicate', from: ctrler.id, to, ...again });
   await ctrler.join(gid);
-  t.world.lift('twice');
-  const lastMs = t.world.now() + LATE_MS;
+  t.heal('twice');
+  const lastMs = t.now() + LATE_MS;
   if (isMovingBack) await ctrler.leave(gid);
   const newer = keys.filter((key) => moving.includes(shardOf(key, cluster.shards)));
   for (const key of newer) await client.put(key, `newer ${key}`, 1);
   // With a slow solution, the duplicates have already arrived.
-  await t.sleep(Math.max(0, lastMs - t.world.now()));
+  await t.sleep(Math.max(0, lastMs - t.now()));
   const got = new Map<string, GetReply>();
   const work = (async () => {
     for (const key of newer) got.set(key, await client.get(key));

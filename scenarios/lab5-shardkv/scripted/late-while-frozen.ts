@@ -26,10 +26,10 @@ export const lateWhileFrozen: ScriptedTest = {
     const gid = addGroup(run);
     const to = [...cluster.groups.values()].flatMap(({ ids }) => ids);
     const again = { ppm: 1_000_000, laterMs: [LATE_MS, LATE_MS] } as const;
-    t.world.begin({ id: 'twice', kind: 'duplicate', from: ctrler.id, to, ...again });
+    t.inject({ id: 'twice', kind: 'duplicate', from: ctrler.id, to, ...again });
     await ctrler.join(gid);
     await ctrler.leave(gid);
-    t.world.lift('twice');
+    t.heal('twice');
     // Cut off the destination, so that the controller freezes the shards but cannot install them.
     ctrler.cutOff(cluster.group(gid).ids);
     void ctrler.tryTo((config) => joined(config, cluster.serversOf(gid)));

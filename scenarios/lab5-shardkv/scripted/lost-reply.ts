@@ -37,7 +37,7 @@ export const lostReply: ScriptedTest = {
       const { client, by, value, version } = put;
       const { ids: from } = cluster.group(by);
       const id = `replies to ${client.id} lost`;
-      t.world.begin({ id, kind: 'cut', from, to: client.id });
+      t.inject({ id, kind: 'cut', from, to: client.id });
       const work = client.put(key, value, version);
       while ((await reader.get(key)).version === version) await t.sleep(1);
       await move();
@@ -47,7 +47,7 @@ export const lostReply: ScriptedTest = {
       const isKept = !isDone && (await ownerOf()) === by;
       if (isKept) {
         t.count('puts whose shard did not move');
-        t.world.lift(id);
+        t.heal(id);
       }
       t.expectInTime('a clerk finds a shard after it has moved', isDone || isKept, () => ({
         kind: `the put of ${key} has no answer ${FIND_MS} ms after its shard has moved`,

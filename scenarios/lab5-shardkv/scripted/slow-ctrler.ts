@@ -18,7 +18,7 @@ export const slowCtrler: ScriptedTest = {
     const first = await ctrler.query();
     const slow = new ScriptedCtrler(run, 'slow');
     const between = ['slow', [STORE_SERVER]] as const;
-    t.world.begin({ id: 'slow store', kind: 'delay', between, extraMs: [SLOW_MS, SLOW_MS] });
+    t.inject({ id: 'slow store', kind: 'delay', between, extraMs: [SLOW_MS, SLOW_MS] });
     await ctrler.change((now) => ({ ...joined(now, cluster.serversOf(gid)), shards: now.shards }));
     const stage = { isOver: false };
     const work = (async () => {
