@@ -3,6 +3,7 @@ import { enterProcess, isolateProcess, leaveProcess } from '../isolation/patches
 import { runningNode, type NodeRun, type RunningNode } from '../running-node.ts';
 import { followEvents } from './follow-events.ts';
 import { installHostHooks } from './host-hooks.ts';
+import { canRunMicrotasks } from './microtasks.ts';
 import { SimulatedProcess, type Launch } from './simulated-process.ts';
 import { installStandIns, isGuarded } from './stand-ins.ts';
 
@@ -50,6 +51,12 @@ export function currentProcess(): SimulatedProcess {
 /** Starts a new process on the running node, which becomes its current process. */
 export function startProcess(launch?: Launch): SimulatedProcess {
   const node = runningNode()!;
+  if (!canRunMicrotasks) {
+    node.run.refuse(
+      `Node.js ${process.versions.node} has no process._tickCallback, which Faultlab needs to ` +
+        'run Node.js code. "faultlab doctor" names the supported versions.',
+    );
+  }
   const own = processes.get(node) ?? { current: undefined, started: 0 };
   const started = new SimulatedProcess(node, ++own.started, launch);
   own.current = started;

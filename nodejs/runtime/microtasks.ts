@@ -12,6 +12,9 @@ const runQueues = host._tickCallback;
 /** The host's `process.nextTick`, which is replaced while a simulation runs. */
 export const hostNextTick: (callback: () => void) => void = process.nextTick.bind(process);
 
+/** False if this Node.js lacks the private function that {@link runMicrotasks} needs. */
+export const canRunMicrotasks: boolean = typeof runQueues === 'function';
+
 /**
  * Runs all pending microtasks now. Node.js has no public function for this, and otherwise reports
  * unhandled rejections only thousands of events later, when the node that caused them is unknown.

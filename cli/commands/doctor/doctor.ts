@@ -13,6 +13,7 @@ import { Target } from '../../../harness/run/node-target.ts';
 import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { checkGo, type GoCheck } from './check-go.ts';
+import { nodeProblems } from './check-node.ts';
 import { knownDigests } from './known-digests.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { Runs } from '../../runs.ts';
@@ -40,6 +41,7 @@ export async function doctorCommand({ json = false }: DoctorOptions): Promise<nu
     faultlab: VERSION,
     source: sourceOf(),
     node: process.versions.node,
+    nodeProblems: nodeProblems(),
     platform: `${process.platform} ${process.arch}`,
     cores: availableCores(),
     unwritable: unwritable(),
@@ -96,13 +98,16 @@ async function selfTest(
 
 type About = Readonly<Record<'faultlab' | 'source' | 'node' | 'platform', string>> & {
   readonly cores: number;
+  readonly nodeProblems: readonly string[];
   readonly unwritable: string | undefined;
   readonly go: GoCheck;
 };
 
-function printAbout({ faultlab, source, node, platform, cores, unwritable: why, go }: About): void {
+function printAbout(about: About): void {
+  const { faultlab, source, node, platform, cores, unwritable: why, go } = about;
   print(`${pc.bold(`faultlab ${faultlab}`)}  ${source}`);
   print(`node ${node}  ${platform}, ${cores} ${cores === 1 ? 'core' : 'cores'}`);
+  for (const problem of about.nodeProblems) print(pc.yellow(problem));
   print(why === undefined ? `${OUTPUT} is writable` : pc.red(`${OUTPUT}: ${why}`));
   const goNote = go.problem ?? go.warning;
   print(
