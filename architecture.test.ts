@@ -35,7 +35,7 @@ const labs = Object.keys(core);
 /** The allowed imports of every folder. A folder may import only folders listed before it. */
 const folders: Readonly<Record<string, Folder>> = {
   ...core,
-  nodejs: { imports: ['sim'], tests: ['harness', 'testing'] },
+  nodejs: { imports: ['sim'], tests: ['harness', 'report', 'testing'] },
   // harness/ and report/ do not import any lab or system. They receive a registry instead.
   harness: {
     imports: ['sim', 'porcupine-ts', 'nodejs'],

@@ -1,5 +1,7 @@
 /** Tests the faults and reports that matter to services: deployments, resets and exceptions. */
 import { describe, expect, test } from 'vitest';
+import { summarise } from '../report/sweep/tally.ts';
+import { runLine, sweepBlock } from '../report/text/run.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { simulatorOf, writeSources } from './testing/run-sources.ts';
 
@@ -116,4 +118,15 @@ test('an uncaught exception is a warning with a stack, or a failure on request',
     verdict: 'crash',
     reason: expect.stringContaining('thrown'),
   });
+});
+
+test('a passing run and a passing sweep print the stack of an uncaught exception', async () => {
+  const results = [];
+  for (const [seed, part] of ['race', 'throws', 'race', 'throws', 'race'].entries()) {
+    results.push((await simulate([part], {}, { seed })).result);
+  }
+  expect(runLine(results[1]!)).toMatch(/warning: uncaught exception on server.*\n.*at late/);
+  expect(sweepBlock(summarise('programs', results, [], false))).toMatch(
+    /warning: in 2 seeds, first in seed 1: uncaught exception on server.*\n.*at late/,
+  );
 });

@@ -60,6 +60,7 @@ export class SweepTally {
   private idleFaults: readonly string[] | undefined = undefined;
   /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
   private unchecked: readonly string[] | undefined = undefined;
+  private warning: SweepSummary['warning'] = undefined;
   private seeds = 0;
   private failures = 0;
   private faultless = 0;
@@ -82,6 +83,7 @@ export class SweepTally {
     this.codes.add(exitCodeOf(result));
     if (!isAsExpected(result)) this.addFailure(result);
     this.addActivity(result);
+    this.addWarning(result);
     this.addLatency(result.latency);
     // A run that killed its worker has no digest and no information about faults.
     if (result.digest !== '') {
@@ -127,6 +129,7 @@ export class SweepTally {
       ...(idleFaults.length > 0 && { idleFaults }),
       ...(this.seeds > 0 && this.faultless === this.seeds && { isFaultless: true }),
       ...(unchecked.length > 0 && { unchecked }),
+      ...(this.warning && { warning: this.warning }),
       digest: this.digest.hex(),
       simMs: this.simUs / 1000,
       wallMs: this.wallMs,
@@ -139,6 +142,11 @@ export class SweepTally {
   get distributions(): ReadonlyMap<string, Distribution> {
     for (const distribution of this.activity.values()) this.fillUp(distribution);
     return this.activity;
+  }
+
+  private addWarning({ warnings: [text] = [], seed }: RunResult): void {
+    if (text === undefined) return;
+    this.warning = { text, seed, ...this.warning, seeds: (this.warning?.seeds ?? 0) + 1 };
   }
 
   private addFailure(failure: RunResult): void {

@@ -51,6 +51,12 @@ function warningLines(warnings: readonly string[] = [], indent: string): string[
   return lines.map((line) => pc.yellow(indent + visible(line)));
 }
 
+function sweepWarningLines({ warning }: SweepSummary): string[] {
+  if (warning === undefined) return [];
+  const { text, seed, seeds } = warning;
+  return warningLines([`in ${counted(seeds, 'seed')}, first in seed ${seed}: ${text}`], '  ');
+}
+
 function bugLines(bug: string | undefined, indent: string): string[] {
   if (bug === undefined) return [];
   return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
@@ -162,6 +168,7 @@ export function sweepBlock(
       ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
       : []),
     ...uncheckedLines(summary.unchecked),
+    ...sweepWarningLines(summary),
     ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
     `  digest ${digest}`,
   ];
