@@ -1,9 +1,10 @@
-/** Measures simulated Node.js: HTTP requests, and the restart of a program with dependencies. */
+/** Measures simulated Node.js: HTTP requests, restarts, pages of files, and isolation. */
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { defineScenario, type Scenario } from '../harness/define/scenario.ts';
 import { nodeProgram } from '../nodejs/index.ts';
+import { Snapshot } from '../nodejs/isolation/snapshot.ts';
 import { compiledFile } from '../nodejs/load/compiled-bundle.ts';
 import type { Program } from '../sim/index.ts';
 import { runScenario } from '../testing/run-scenario.ts';
@@ -75,6 +76,24 @@ async function measure(scenario: Scenario): Promise<{ cpuMs: number; replies: nu
   return { cpuMs: medianBy(samples, (s) => s.cpuMs), replies: medianBy(samples, (s) => s.value) };
 }
 
+/** Returns the percentage of a run's time that is spent looking for patches of shared objects. */
+async function isolationShare(scenario: Scenario): Promise<number> {
+  const clock = process.hrtime.bigint.bind(process.hrtime);
+  const { value: compare } = Object.getOwnPropertyDescriptor(Snapshot.prototype, 'compare') as {
+    value: Snapshot['compare'];
+  };
+  let comparingNs = 0n;
+  Snapshot.prototype.compare = function () {
+    const from = clock();
+    const differences = compare.call(this);
+    comparingNs += clock() - from;
+    return differences;
+  };
+  const { wallMs } = await time(() => measure(scenario));
+  Snapshot.prototype.compare = compare;
+  return Number(comparingNs) / 1e4 / wallMs;
+}
+
 async function requests(write: (name: string, text: string) => string): Promise<Table> {
   const server = nodeProgram(write('server.cjs', SERVER));
   const client = write('client.cjs', CLIENT);
@@ -85,14 +104,20 @@ async function requests(write: (name: string, text: string) => string): Promise<
     (SECONDS * 1000) / cpuMs,
     cpuMs / baseline.cpuMs,
   ];
-  const rows = [rowOf('env.request', baseline)];
+  const rows: [string, ...number[]][] = [[...rowOf('env.request', baseline), 0]];
   for (const api of ['http', 'fetch']) {
     const scenario = cluster(server, (onOutput) => nodeProgram(client, { args: [api], onOutput }));
-    rows.push(rowOf(api, await measure(scenario)));
+    rows.push([...rowOf(api, await measure(scenario)), await isolationShare(scenario)]);
   }
   return {
     title: `Three servers and five clients for ${SECONDS} simulated seconds`,
-    columns: ['client', ['replies per s', 0], ['simulated s per CPU s', 0], ['CPU time ratio', 1]],
+    columns: [
+      'client',
+      ['replies per s', 0],
+      ['simulated s per CPU s', 0],
+      ['CPU time ratio', 1],
+      ['% isolation', 1],
+    ],
     rows,
   };
 }
@@ -120,11 +145,52 @@ async function restarts(write: (name: string, text: string) => string): Promise<
       },
     });
     const { cpuMs } = await measure(scenario);
-    rows.push([name, compiledFile(file).bundle.code.length / 1e6, cpuMs / RESTARTS]);
+    const megabytes = compiledFile(file).bundle.code.length / 1e6;
+    rows.push([name, megabytes, cpuMs / RESTARTS, await isolationShare(scenario)]);
   }
   return {
     title: 'Restarting an HTTP server',
-    columns: ['dependencies', ['MB of code', 2], ['CPU ms per restart', 1]],
+    columns: ['dependencies', ['MB of code', 2], ['CPU ms per restart', 1], ['% isolation', 1]],
+    rows,
+  };
+}
+
+const PAGES = `
+  const fs = require('fs');
+  const fd = fs.openSync('file', 'w+');
+  const page = Buffer.alloc(8192, 1);
+  const [pages, writes] = process.argv.slice(2).map(Number);
+  fs.writeSync(fd, Buffer.alloc(pages * page.length));
+  for (let i = 0; i < writes; i++) {
+    fs.writeSync(fd, page, 0, page.length, (i % pages) * page.length);
+    fs.readSync(fd, page, 0, page.length, ((7 * i) % pages) * page.length);
+    if (i % 10 === 0) fs.fsyncSync(fd);
+  }`;
+const PAGE_WRITES = 5000;
+
+async function pages(write: (name: string, text: string) => string): Promise<Table> {
+  const file = write('pages.cjs', PAGES);
+  const cpuMsOf = async (disk: string, count: number, writes: number): Promise<number> => {
+    const program = nodeProgram(file, { args: [String(count), String(writes)] });
+    const scenario = defineScenario({
+      name: 'pages',
+      description: 'a program writes and reads pages of one file',
+      world: { disk },
+      setup: (t) => t.addClient('host', program),
+    });
+    return (await measure(scenario)).cpuMs;
+  };
+  const pageUs = async (disk: string, count: number): Promise<number> =>
+    (1000 * ((await cpuMsOf(disk, count, PAGE_WRITES)) - (await cpuMsOf(disk, count, 0)))) /
+    PAGE_WRITES;
+  const rows: [string, ...number[]][] = [];
+  for (const disk of ['perfect', 'lossy']) {
+    const [small, large] = [await pageUs(disk, 8), await pageUs(disk, 2048)];
+    rows.push([disk, small, large, large / small]);
+  }
+  return {
+    title: 'Writing and reading a page of 8 KB, with an fsync after every ten',
+    columns: ['disk', ['CPU µs, 64 KB file', 0], ['CPU µs, 16 MB file', 0], ['ratio', 1]],
     rows,
   };
 }
@@ -135,6 +201,6 @@ export function run(): Promise<Table[]> {
       writeFileSync(join(folder, name), text);
       return join(folder, name);
     };
-    return [await requests(write), await restarts(write)];
+    return [await requests(write), await restarts(write), await pages(write)];
   });
 }

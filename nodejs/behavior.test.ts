@@ -19,6 +19,7 @@ const PROGRAMS = [
   'http.cjs',
   'dgram.cjs',
   'fs.cjs',
+  'details.cjs',
   'module.mjs',
 ];
 const args = ['first', '--second'];
@@ -33,7 +34,9 @@ async function realOutput(file: string): Promise<string[]> {
 
 async function simulatedOutput(file: string, seed: number): Promise<string[]> {
   const lines: string[] = [];
-  const onOutput = (line: string): void => void lines.push(line);
+  const onOutput = (line: string, stream: string): void => {
+    if (stream === 'stdout') lines.push(line);
+  };
   const scenario = defineScenario({
     name: 'behavior',
     description: 'runs one program',

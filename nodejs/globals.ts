@@ -8,6 +8,7 @@ import { buffer } from './modules/buffer.ts';
 import { random, webcrypto } from './modules/crypto.ts';
 import { date, intl, localMethods, temporal, temporalNow } from './modules/date.ts';
 import { fetch } from './modules/fetch.ts';
+import { bodyClasses } from './modules/form-bodies.ts';
 import { performance, PerformanceObserver } from './modules/perf-hooks.ts';
 import { nextTick, processObject } from './modules/process.ts';
 import { createConsole } from './modules/stdio.ts';
@@ -133,11 +134,14 @@ for (const name of Object.getOwnPropertyNames(globalThis)) {
   if (!Object.hasOwn(base, name)) defineLazy(base, name, () => hostGlobal(name));
 }
 
+const wrappedClasses: Globals = {};
+
 function hostGlobal(name: string): unknown {
   const value: unknown = Reflect.get(globalThis, name);
   // Node's classes are loaded on first use, so only those that some program uses are watched.
   if (/^[A-Z]/.test(name)) watchShared(name, value, 0);
-  return value;
+  if (!Object.hasOwn(bodyClasses, name)) return value;
+  return (wrappedClasses[name] ??= bodyClasses[name]!());
 }
 
 for (const name of LANGUAGE_BUILTINS) watchShared(name, Reflect.get(globalThis, name), 0);

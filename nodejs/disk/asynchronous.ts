@@ -17,10 +17,11 @@ function takeCallback(args: unknown[]): Callback | undefined {
 }
 
 function withCallback(operation: Operation): Start {
+  const argumentName = operation === operations['opendir'] ? 'callback' : 'cb';
   return (...args) => {
     const callback = takeCallback(args);
     const work = operation(...(args as never[]));
-    requireFunction(callback ?? args.at(-1), 'cb');
+    requireFunction(callback ?? args.at(-1), argumentName);
     inThreadPool(() => complete(work, callback!));
   };
 }

@@ -36,6 +36,14 @@ export class Dir {
     return this.#later(() => this.#close(), callback);
   }
 
+  [Symbol.dispose](): void {
+    if (this.#entries !== undefined) this.closeSync();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#entries !== undefined) await this.close();
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator {
     try {
       for (let entry = await this.read(); entry !== null; entry = await this.read()) yield entry;

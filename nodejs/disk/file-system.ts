@@ -62,13 +62,14 @@ export function systemCall<T>(syscall: string, paths: readonly string[], work: (
 export class FileSystem {
   cwd: string;
   umask = 0o22;
-  private readonly deprecations = new Set<string>();
   /**
    * The content of files that were overwritten in place and not synced since. The disk cannot write
    * at an offset without syncing, so these changes stay in memory until an fsync, and a crash
    * loses them all.
    */
   private readonly overwritten = new Map<string, Overwritten>();
+  /** The memory of files that were overwritten and then synced, so that it is not copied again. */
+  private readonly synced = new Map<string, { content: Uint8Array; version: number }>();
   /** The names that were created, renamed or removed since their directory was last synced. */
   private readonly changedNames = new Set<string>();
   private readonly attributes: Map<string, Attributes>;
@@ -90,13 +91,6 @@ export class FileSystem {
 
   private get store(): ReturnType<SimulatedProcess['world']['disk']> {
     return this.owner.world.disk(this.owner.life.id);
-  }
-
-  /** Emits a deprecation warning, unless this process has done so before. */
-  warnDeprecated(code: string, message: string): void {
-    if (this.deprecations.has(code)) return;
-    this.deprecations.add(code);
-    process.emitWarning(Object.assign(new Error(message), { name: 'DeprecationWarning', code }));
   }
 
   kindOf(path: string): Kind | undefined {
@@ -122,7 +116,8 @@ export class FileSystem {
   /** Explains in the trace why a file that is next to the real program is missing. */
   private hintFor(path: string): string[] {
     const real = realPathOf(path, this.owner.launch?.root);
-    if (real === path || !hostFs.existsSync(real)) return [];
+    const isInCopiedFolder = this.store.files.has(asPrefix(posix.dirname(path)));
+    if (real === path || isInCopiedFolder || !hostFs.existsSync(real)) return [];
     return [`${path} is not on the simulated disk; the option "copy" of nodeProgram puts it there`];
   }
 
@@ -177,9 +172,17 @@ export class FileSystem {
     else this.setModified(path);
   }
 
-  /** Creates a file with its content, durably. */
-  install(path: string, content: Uint8Array): void {
-    this.disk.save(path, content);
+  /**
+   * Puts a file, or a directory if there is no content, on the disk before the program starts. This
+   * is not an operation of the node, so it is not traced and no fault affects it.
+   */
+  install(path: string, content?: Uint8Array): void {
+    if (content === undefined && this.kindOf(path) !== undefined) return;
+    this.install(posix.dirname(path));
+    const name = content === undefined ? asPrefix(path) : path;
+    const stored = content === undefined ? '' : new Uint8Array(content);
+    if (isOldPlan(this.owner.run)) this.disk.save(name, stored);
+    else this.store.writeBack(name, stored, this.owner.life.id);
     this.entryChanged(path);
   }
 
@@ -197,7 +200,11 @@ export class FileSystem {
       this.overwrite(path, withBytesAt(this.read(path), data, position, false));
     } else if (this.store.profile.unsynced === 'durable') this.disk.saveAt(path, position, data);
     else {
-      const content = withBytesAt(this.read(path), data, position, false);
+      const synced = this.synced.get(path);
+      const content =
+        synced?.version === this.store.files.get(path)!.version
+          ? withBytesAt(synced.content, data, position, true)
+          : withBytesAt(this.read(path), data, position, false);
       this.overwritten.set(path, { content, ranges: [[position, data.length]] });
     }
     this.setModified(path);
@@ -253,6 +260,7 @@ export class FileSystem {
     const name = isFile ? path : asPrefix(path);
     if (!this.store.files.has(name)) throw new FileSystemError('EROFS');
     this.disk.remove(name);
+    this.synced.delete(path);
     this.overwritten.delete(path);
     this.changedNames.add(name);
     this.entryChanged(path);
@@ -341,6 +349,7 @@ export class FileSystem {
       this.disk.saveAt(path, at, content.subarray(at, at + length));
     }
     this.overwritten.delete(path);
+    this.synced.set(path, { content, version: this.store.files.get(path)!.version });
   }
 
   /** Returns the real file behind a path, if it belongs to an installed package. */

@@ -29,13 +29,12 @@ export function installFiles(
   if (disk.exists(marker)) return;
   const save = (name: string, content: string | Uint8Array): void => {
     const path = posix.resolve(fileSystem().cwd, name);
-    fileSystem().makeDirectories(posix.dirname(path));
     fileSystem().install(path, typeof content === 'string' ? Buffer.from(content) : content);
   };
   const copyTree = (name: string): void => {
     const real = resolve(folder, name);
     if (!statSync(real).isDirectory()) return save(name, readFileSync(real));
-    fileSystem().makeDirectories(posix.resolve(fileSystem().cwd, name));
+    fileSystem().install(posix.resolve(fileSystem().cwd, name));
     for (const inner of readdirSync(real).toSorted()) copyTree(`${name}/${inner}`);
   };
   for (const name of copy) copyTree(name);

@@ -3,6 +3,7 @@
  * work. The synchronous, callback and promise forms differ in when they call that function.
  */
 import type { Dirent } from 'node:fs';
+import { warnOnce } from '../runtime/warnings.ts';
 import { posix } from 'node:path';
 import { random } from '../modules/crypto.ts';
 import { EPOCH_MS, now } from '../modules/date.ts';
@@ -181,6 +182,10 @@ function mkdir(path: unknown, given?: unknown): Work<string | undefined> {
 function mkdtemp(prefix: unknown, given?: unknown): Work {
   const options = optionsOf(given);
   const start = nameOf(prefix, 'prefix');
+  if (start.endsWith('X')) {
+    const text = 'mkdtemp() templates ending with X are not portable. For details see: ';
+    warnOnce(`${text}https://nodejs.org/api/fs.html`);
+  }
   return () => {
     const path = start + random().toString(36).slice(2, 8).padEnd(6, '0');
     onPath('mkdtemp', path, (resolved) => fileSystem().makeDirectory(resolved))();
@@ -244,7 +249,7 @@ function rmdir(path: unknown, options?: Options): Work<void> {
     const message =
       'In future versions of Node.js, fs.rmdir(path, { recursive: true }) will be removed. ' +
       'Use fs.rm(path, { recursive: true }) instead';
-    fileSystem().warnDeprecated('DEP0147', message);
+    warnOnce(message, 'DEP0147');
   }
   return onPath('rmdir', path, (resolved) => {
     if (fileSystem().require(resolved) === 'file') throw new FileSystemError('ENOTDIR');
@@ -292,7 +297,7 @@ function truncate(path: unknown, length?: unknown): Work<void> {
     const message =
       'Using fs.truncate with a file descriptor is deprecated. ' +
       'Please use fs.ftruncate with a file descriptor instead.';
-    fileSystem().warnDeprecated('DEP0081', message);
+    warnOnce(message, 'DEP0081');
   }
   return withDescriptor(path, { flag: 'r+' }, (fd) => ftruncate(fd, size)());
 }

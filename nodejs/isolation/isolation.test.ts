@@ -23,6 +23,16 @@ const parts = {
   early: patch,
   late: () => setTimeout(patch, 10),
   none() {},
+  parser() {
+    const server = http.createServer(({ socket }, response) => {
+      console.log(socket.parser.patched);
+      socket.parser.patched = true;
+      response.end();
+    });
+    server.listen(80, () => http.get({ agent: false }, (response) => {
+      console.log(response.resume().socket.parser.patched);
+    }));
+  },
   host() {
     const form = new FormData();
     form.set('a', 'b');
@@ -54,6 +64,12 @@ test('a later patch is reported, and undone when the run ends', async () => {
   const { result } = await simulate(['late', 'none']);
   expect(result.warnings).toEqual([expect.stringContaining('was changed after start-up')]);
   await expectNoPatches();
+});
+
+test('a run gets no HTTP parser that an earlier run has changed', async () => {
+  const { lines } = await simulate(['parser']);
+  expect(lines).toEqual(['undefined', 'undefined', 'server 0 false']);
+  expect((await simulate(['parser'])).lines).toEqual(lines);
 });
 
 test("Node's classes show neither the host's clock nor its randomness", async () => {

@@ -1,5 +1,10 @@
 /** The host's `node:buffer`, except that no function returns uninitialized memory. */
 import host from 'node:buffer';
+import {
+  ReadableStream,
+  TextDecoderStream,
+  type ReadableByteStreamController,
+} from 'node:stream/web';
 import { addHostHook } from '../runtime/host-hooks.ts';
 import { now } from './date.ts';
 
@@ -37,6 +42,22 @@ addHostHook(host.File.prototype, 'lastModified', function (this: object) {
   if (!modifiedTimes.has(this)) modifiedTimes.set(this, now());
   return modifiedTimes.get(this);
 });
+
+/** Since Node.js 24, the host's stream of a blob waits for the host's event loop between chunks. */
+function streamOf(this: host.Blob): ReadableStream<Uint8Array> {
+  const pull = async (controller: ReadableByteStreamController): Promise<void> => {
+    if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
+    controller.close();
+    controller.byobRequest?.respond(0);
+  };
+  return new ReadableStream({ type: 'bytes', pull });
+}
+addHostHook(host.Blob.prototype, 'stream', streamOf);
+if ('textStream' in host.Blob.prototype) {
+  addHostHook(host.Blob.prototype, 'textStream', function (this: host.Blob) {
+    return streamOf.call(this).pipeThrough(new TextDecoderStream());
+  });
+}
 
 export const buffer: { readonly Buffer: unknown; readonly File: unknown } = {
   ...host,

@@ -6,7 +6,6 @@ import host from 'node:crypto';
 import { withCallback, withPromise, type AnyFunction } from '../runtime/callbacks.ts';
 import { perProcess } from '../runtime/current.ts';
 import { argumentError, codedError } from '../runtime/errors.ts';
-import { addHostHook } from '../runtime/host-hooks.ts';
 import { rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
 
 const stream = perProcess((owner) => owner.randomStream('random'));
@@ -47,9 +46,6 @@ function randomInt(first: number, second?: number): number {
   const message = `The value of "max" is out of range. It must be greater than ${min}.`;
   throw codedError('ERR_OUT_OF_RANGE', message, RangeError);
 }
-
-// `Request` and `Response` draw the boundaries of forms with this function.
-addHostHook(host, 'randomInt', randomInt);
 
 function randomUUID(): string {
   const bytes = randomBytes(16);

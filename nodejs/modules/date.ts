@@ -11,7 +11,9 @@ const { getTimezoneOffset, toUTCString } = Date.prototype;
 
 /** Returns the node's wall-clock time, as `Date.now` does. */
 export function now(): number {
-  return EPOCH_MS + Math.floor(currentProcess().nowMs);
+  const owner = currentProcess();
+  owner.countClockRead();
+  return EPOCH_MS + Math.floor(owner.nowMs);
 }
 
 /** Matches the date strings that the host does not interpret in its own time zone. */

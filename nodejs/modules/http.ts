@@ -5,6 +5,7 @@
 import { EventEmitter } from 'node:events';
 import host from 'node:http';
 import hostHttps from 'node:https';
+import { createRequire } from 'node:module';
 import { atRunEnd, runningNode } from '../running-node.ts';
 import { followRequests, isReceiving } from '../network/request-timeouts.ts';
 import { Server as NetServer, socketsOf } from '../network/server.ts';
@@ -21,12 +22,19 @@ interface HttpSocket extends Socket {
   _httpMessage?: host.ServerResponse | null;
 }
 
+/** The host's unused parsers. */
+const { parsers: parserPool } = createRequire(import.meta.url)('_http_common') as {
+  parsers?: { list: { close(): void }[] };
+};
+
 /** The sockets that may have a parser. A parser that is in use is never collected. */
 const parsing = perProcess(() => {
   const sockets = new Set<HttpSocket>();
   if (runningNode() === undefined) return sockets;
   atRunEnd(() => {
     for (const { parser } of sockets) parser?.close();
+    // A program may have changed a parser, so no later run must get that parser from the pool.
+    for (const parser of parserPool?.list.splice(0) ?? []) parser.close();
   });
   return sockets;
 });
@@ -54,8 +62,12 @@ function storeHeader(this: ResponseInternals, firstLine: string, headers: unknow
   this.sendDate = sendDate;
   if (!sendDate || /\r\ndate:/i.test(this._header)) return;
   const head = this._header;
-  const connection = head.indexOf('\r\nConnection: ');
-  const at = connection === -1 ? head.length - '\r\n\r\n'.length : connection;
+  // Node.js puts the date after the program's headers, and before those that it adds itself.
+  const given: unknown[] = Array.isArray(headers) ? headers.flat() : Object.keys(headers ?? {});
+  const added = ['Connection', 'Content-Length', 'Transfer-Encoding']
+    .filter((name) => !given.some((own) => String(own).toLowerCase() === name.toLowerCase()))
+    .map((name) => head.indexOf(`\r\n${name}: `));
+  const at = added.find((index) => index !== -1) ?? head.length - '\r\n\r\n'.length;
   this._header = `${head.slice(0, at)}\r\nDate: ${httpDate()}${head.slice(at)}`;
 }
 

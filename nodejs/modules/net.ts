@@ -4,6 +4,7 @@ import { isServer, Server } from '../network/server.ts';
 import { parseEndpoint } from '../network/endpoint.ts';
 import { Socket } from '../network/socket.ts';
 import { callable } from '../runtime/callbacks.ts';
+import { perProcess } from '../runtime/current.ts';
 import { validInteger } from '../runtime/errors.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
 
@@ -20,6 +21,9 @@ Object.defineProperty(Server, Symbol.hasInstance, {
   },
 });
 
+/** These defaults have no effect, because each node has one address. */
+const familySelection = perProcess(() => ({ isOn: true, timeoutMs: 250 }));
+
 export const net: object = simulateModule(
   'net',
   host,
@@ -30,10 +34,13 @@ export const net: object = simulateModule(
     connect,
     createConnection: connect,
     createServer: (options: unknown, listener: unknown) => new Server(options, listener),
-    getDefaultAutoSelectFamily: () => true,
-    setDefaultAutoSelectFamily() {},
-    getDefaultAutoSelectFamilyAttemptTimeout: () => 250,
-    setDefaultAutoSelectFamilyAttemptTimeout: (ms: number) => void validInteger(ms, 'value', 1),
+    getDefaultAutoSelectFamily: () => familySelection().isOn,
+    setDefaultAutoSelectFamily: (isOn: boolean) => void (familySelection().isOn = isOn),
+    getDefaultAutoSelectFamilyAttemptTimeout: () => familySelection().timeoutMs,
+    setDefaultAutoSelectFamilyAttemptTimeout(ms: number) {
+      validInteger(ms, 'value', 1);
+      familySelection().timeoutMs = Math.max(ms, 10);
+    },
   },
   ['isIP', 'isIPv4', 'isIPv6', 'BlockList', 'SocketAddress'],
 );

@@ -14,8 +14,9 @@ interface Entry {
 
 /** Returns the time since the start of the process, in ms. */
 export function uptimeMs(): number {
-  const { monotonicMs, startedMs } = currentProcess();
-  return Math.round((monotonicMs - startedMs) * 1000) / 1000;
+  const owner = currentProcess();
+  owner.countClockRead();
+  return Math.round((owner.monotonicMs - owner.startedMs) * 1000) / 1000;
 }
 
 const recorded = perProcess(() => ({ entries: [] as Entry[] }));

@@ -25,7 +25,11 @@ export function nextTick(callback: (...args: unknown[]) => void, ...args: unknow
   currentProcess().loop.nextTick(args.length === 0 ? callback : () => callback(...args));
 }
 
-const hrtimeNs = (): bigint => BigInt(Math.round(currentProcess().monotonicMs * 1000)) * 1000n;
+function hrtimeNs(): bigint {
+  const owner = currentProcess();
+  owner.countClockRead();
+  return BigInt(Math.round(owner.monotonicMs * 1000)) * 1000n;
+}
 
 function hrtime([seconds, nanoseconds]: readonly [number, number] = [0, 0]): [number, number] {
   const ns = hrtimeNs() - BigInt(seconds) * 1_000_000_000n - BigInt(nanoseconds);
@@ -96,8 +100,8 @@ function emitWarning(warning: string | Error, type?: WarningType, code?: unknown
 
 // Node's own classes emit warnings too. They emit most of those that are given as text only once
 // per thread, so a run that showed them would differ from the next.
-addHostHook(process, 'emitWarning', (warning: string | Error) => {
-  if (typeof warning !== 'string') emitWarning(warning);
+addHostHook(process, 'emitWarning', (warning: string | Error, type?: WarningType) => {
+  if (typeof warning !== 'string' || type === 'TimeoutOverflowWarning') emitWarning(warning, type);
 });
 
 /** Calls the handlers of a signal in a later event. Without handlers, the process ends. */

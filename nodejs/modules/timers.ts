@@ -14,7 +14,7 @@ import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 type TimerCallback = (...args: unknown[]) => void;
 
 /** Node.js replaces a longer delay with 1 ms. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
+export const MAX_DELAY_MS: number = 2 ** 31 - 1;
 /** The duration of one turn of the event loop. It lets time pass while code polls in a loop. */
 const IMMEDIATE_MS = 0.01;
 
@@ -113,13 +113,15 @@ class Immediate extends Timeout {
   }
 }
 
+/** Emits Node's warning for a delay above the maximum. `effect` is the warning's second line. */
+export function warnOfOverflow(ms: number, effect: string): void {
+  const text = `${ms} does not fit into a 32-bit signed integer.\n${effect}`;
+  process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
+}
+
 function delayOf(ms: unknown): number {
   const number = Number(ms);
-  if (number > MAX_DELAY_MS) {
-    const problem = `${number} does not fit into a 32-bit signed integer.`;
-    const text = `${problem}\nTimeout duration was set to 1.`;
-    process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
-  }
+  if (number > MAX_DELAY_MS) warnOfOverflow(number, 'Timeout duration was set to 1.');
   return number >= 1 && number <= MAX_DELAY_MS ? Math.trunc(number) : 1;
 }
 
@@ -216,7 +218,9 @@ export const timers: object = {
   setImmediate,
   clearTimeout: clear,
   clearInterval: clear,
-  clearImmediate: clear,
+  clearImmediate(timer: unknown) {
+    if (timer instanceof Immediate) timer.close();
+  },
 };
 
 /** Implements `AbortSignal.timeout`. */

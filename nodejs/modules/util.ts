@@ -1,11 +1,45 @@
-/** The host's `node:util`, except for the functions that read or print through the real process. */
+/** The pure functions of the host's `node:util`, and those that read or print through a process. */
 import host from 'node:util';
 import { currentProcess } from '../runtime/current.ts';
+import { simulateModule } from '../runtime/unsupported.ts';
+import { now } from './date.ts';
+import { stdout } from './stdio.ts';
 
-export const util: object = {
-  ...host,
-  deprecate: (deprecated: unknown) => deprecated,
-  debuglog: () => Object.assign(() => {}, { enabled: false }),
-  parseArgs: (config?: host.ParseArgsConfig) =>
-    host.parseArgs({ args: currentProcess().launch?.argv.slice(1) ?? [], ...config }),
-};
+const PURE = (
+  'callbackify promisify inherits format formatWithOptions inspect types diff parseEnv aborted ' +
+  'getSystemErrorMap getSystemErrorName getSystemErrorMessage convertProcessSignalToExitCode ' +
+  'stripVTControlCharacters toUSVString TextDecoder TextEncoder MIMEType MIMEParams ' +
+  'markPromiseAsHandled isDeepStrictEqual isArray isBoolean isBuffer isNull isNullOrUndefined ' +
+  'isNumber isString isSymbol isUndefined isRegExp isObject isDate isError isFunction isPrimitive'
+).split(' ');
+
+const debuglog = (): unknown => Object.assign(() => {}, { enabled: false });
+
+export const util: object = simulateModule(
+  'util',
+  host,
+  {
+    ...Object.fromEntries(Object.entries(host).filter(([name]) => name.startsWith('_'))),
+    deprecate: (deprecated: unknown) => deprecated,
+    debug: debuglog,
+    debuglog,
+    parseArgs: (config?: host.ParseArgsConfig) =>
+      host.parseArgs({ args: currentProcess().launch?.argv.slice(1) ?? [], ...config }),
+    // No simulated stream is a terminal, whatever the host's output is.
+    styleText(format: never, text: string, options?: { validateStream?: boolean }) {
+      const styled: unknown = Reflect.apply(host.styleText, host, [
+        format,
+        text,
+        { validateStream: false },
+      ]);
+      return options?.validateStream === false ? styled : text;
+    },
+    ...('log' in host && {
+      log(...args: unknown[]) {
+        const [, day, month, , time] = new Date(now()).toUTCString().split(' ');
+        stdout().write(`${Number(day)} ${month} ${time} - ${host.format(...args)}\n`);
+      },
+    }),
+  },
+  PURE,
+);

@@ -1,11 +1,14 @@
 import type { Random } from '../../sim/index.ts';
 import { isOldPlan } from '../running-node.ts';
 import type { Incarnation } from '../runtime/simulated-process.ts';
+import { databaseRequestOf } from './database-labels.ts';
 import type { NetworkInterface, Route } from './interface.ts';
-import { databaseLabelOf, labelOf } from './labels.ts';
+import { labelOf } from './labels.ts';
 
 /** A TCP segment. Sequence numbers count segments, and the SYN of each side has number 0. */
 export interface Segment {
+  /** For traces: the SQL statement or the Redis command that starts in this segment. */
+  readonly query?: string;
   /** The bytes, as a Latin-1 string, so that traces show text protocols as text. */
   readonly data?: string;
   readonly flag?: 'syn' | 'fin' | 'reset' | 'probe';
@@ -19,7 +22,7 @@ export interface Segment {
   readonly hello?: readonly [from: number, to: number, incarnation: number, socket: string];
 }
 
-type Content = Pick<Segment, 'data' | 'flag' | 'hello'>;
+type Content = Pick<Segment, 'query' | 'data' | 'flag' | 'hello'>;
 
 /** A segment that has not been acknowledged, with its message type. */
 interface Outgoing {
@@ -238,13 +241,16 @@ export class Connection {
     for (const [i, data] of written.entries()) {
       joined += data;
       if (i < written.length - 1 && (!isRandom || host.random.chance(1, 2))) continue;
-      let type = (isOld ? undefined : databaseLabelOf(joined)) ?? labelOf(joined);
+      let request = isOld ? undefined : databaseRequestOf(joined);
+      let type = request?.type ?? labelOf(joined);
       while (joined !== '') {
         const most = Math.min(joined.length, MAX_SEGMENT_BYTES);
         const size = isRandom && host.random.chance(1, 5) ? host.random.between(1, most) : most;
-        this.outgoing.push({ type, content: { data: joined.slice(0, size) } });
+        const data = joined.slice(0, size);
+        this.outgoing.push({ type, content: request ? { query: request.query, data } : { data } });
         joined = joined.slice(size);
         type = 'tcp';
+        request = undefined;
       }
     }
     this.sendMore();

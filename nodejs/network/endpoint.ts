@@ -1,5 +1,7 @@
 /** Parses and validates the arguments of `connect` and `listen`. */
+import type { LookupAddress } from 'node:dns';
 import { isIP, type AddressInfo } from 'node:net';
+import { inspect } from 'node:util';
 import {
   allowType,
   argumentError,
@@ -13,7 +15,7 @@ import {
 export type Lookup = (
   name: string,
   options: unknown,
-  done: (error: Error | null, found?: string | { address: string }[]) => void,
+  done: (error: Error | null, found?: string | LookupAddress[], family?: number) => void,
 ) => void;
 
 /** The options of `connect` and of `listen`. */
@@ -45,6 +47,16 @@ export function parseEndpoint(args: readonly unknown[]): [Endpoint, (() => void)
 
 export function addressInfo(address: string, port: number): AddressInfo {
   return { address, family: `IPv${isIP(address)}`, port };
+}
+
+/** Returns the error for an address family from a `lookup` function, unless it is 4 or 6. */
+export function familyError(family: unknown, host: string, port: number): Error | undefined {
+  if (family === undefined || family === 4 || family === 6) return undefined;
+  const message = `Invalid address family: ${inspect(family)} ${host}:${port}`;
+  return Object.assign(codedError('ERR_INVALID_ADDRESS_FAMILY', message, RangeError), {
+    host,
+    port,
+  });
 }
 
 export function invalidAddress(address: unknown): Error {

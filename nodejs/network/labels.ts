@@ -16,23 +16,3 @@ export function labelOf(data: string): string {
   const path = target.split('?')[0]!.replace(IDENTIFIER, '/:id');
   return `${method} ${path.slice(0, MAX_PATH_LENGTH)}`;
 }
-
-/** A Redis command: an array of bulk strings, of which the first is the command's name. */
-const REDIS_COMMAND = /^\*\d+\r\n\$\d+\r\n([A-Za-z][\w.]{1,24})\r\n/;
-/** Postgres' messages Query and Parse: a letter, a 32-bit length, for Parse a name, and the SQL. */
-// oxlint-disable-next-line no-control-regex
-const POSTGRES_STATEMENT = /^(?:Q\0[^]{3}|P\0[^]{3}[^\0]*\0)\s*([A-Za-z]{2,12})\b([^\0]*)/;
-const TABLE = /(?:^|\b(?:from|into|table(?: if(?: not)? exists)?))\s+([\w."]{1,40})/i;
-
-/**
- * Returns the message type for a piece of a TCP stream that starts a statement of Postgres or a
- * command of Redis, such as `SQL UPDATE account` or `REDIS SET`.
- */
-export function databaseLabelOf(data: string): string | undefined {
-  const [, command] = REDIS_COMMAND.exec(data) ?? [];
-  if (command !== undefined) return `REDIS ${command.toUpperCase()}`;
-  const [, verb, rest = ''] = POSTGRES_STATEMENT.exec(data) ?? [];
-  if (verb === undefined) return undefined;
-  const [, table] = TABLE.exec(/^update$/i.test(verb) ? rest : `,${rest}`) ?? [];
-  return `SQL ${verb.toUpperCase()}${table === undefined ? '' : ` ${table.replaceAll('"', '')}`}`;
-}

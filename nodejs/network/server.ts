@@ -1,5 +1,8 @@
 import { EventEmitter } from 'node:events';
 import { isIP, type AddressInfo } from 'node:net';
+import { posix } from 'node:path';
+import { fileSystem } from '../disk/file-system.ts';
+import { isOldPlan } from '../running-node.ts';
 import { currentProcess } from '../runtime/current.ts';
 import {
   argumentError,
@@ -166,12 +169,22 @@ Object.assign(Server.prototype, {
   },
 });
 
+/** Returns the error of listening on a Unix domain socket whose directory does not exist. */
+function pathProblem(path: string | undefined): 'EACCES' | undefined {
+  // A name that starts with a zero byte is abstract, and needs no directory.
+  if (path === undefined || path.startsWith('\0') || isOldPlan(currentProcess().run))
+    return undefined;
+  const files = fileSystem();
+  return files.kindOf(posix.resolve(files.cwd, path, '..')) === 'directory' ? undefined : 'EACCES';
+}
+
 function bind(server: Server, address: string, wanted: number, path?: string): void {
   const { listeners, nic } = tcpStack();
   const { loop } = nic.owner;
   const port = wanted === 0 ? nic.freePort(listeners) : wanted;
-  if (!nic.isOwn(address) || listeners.has(port)) {
-    const code = nic.isOwn(address) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
+  const conflict = listeners.has(port) ? 'EADDRINUSE' : pathProblem(path);
+  const code = nic.isOwn(address) ? conflict : 'EADDRNOTAVAIL';
+  if (code !== undefined) {
     const error = socketError(code, 'listen', path ? { address: path } : { address, port: wanted });
     return loop.nextTick(() => server.emit('error', error));
   }

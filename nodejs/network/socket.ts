@@ -8,7 +8,13 @@ import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import { rejectUse } from '../runtime/unsupported.ts';
 import { LOOPBACK, resolveHost } from './addresses.ts';
 import type { Connection, ConnectionError } from './connection.ts';
-import { addressInfo, checkConnectOptions, invalidAddress, parseEndpoint } from './endpoint.ts';
+import {
+  addressInfo,
+  checkConnectOptions,
+  familyError,
+  invalidAddress,
+  parseEndpoint,
+} from './endpoint.ts';
 import type { Endpoint, Lookup } from './endpoint.ts';
 import { tcpStack } from './tcp.ts';
 
@@ -109,7 +115,11 @@ export class Socket extends Duplex {
   #lookUp(name: string, options: Endpoint, port: number): void {
     const { world } = this.#owner;
     if (isIP(name) !== 0) return this.#connectTo(resolveHost(world, name)!, port, options);
-    const done: Parameters<Lookup>[2] = (error, found) => {
+    const done: Parameters<Lookup>[2] = (failure, found, foundFamily) => {
+      const error =
+        failure ??
+        familyError(Array.isArray(found) ? found[0]?.family : foundFamily, name, port) ??
+        null;
       const address = Array.isArray(found) ? found[0]?.address : found;
       const family = isIP(address ?? '');
       if (!this.connecting) return;

@@ -9,7 +9,7 @@ import {
   type Random,
   type World,
 } from '../../sim/index.ts';
-import type { NodeRun, RunningNode } from '../running-node.ts';
+import { isOldPlan, type NodeRun, type RunningNode } from '../running-node.ts';
 import { EventLoop, type LoopOwner } from './event-loop.ts';
 
 /** One incarnation of a node, as the simulator represents it. */
@@ -43,6 +43,11 @@ export interface Exit {
 /** Node's exit code if the event loop is empty while the entry file still awaits a promise. */
 const UNSETTLED_AWAIT = 13;
 
+/** Code that reads a clock this often in one event is waiting for that clock to advance. */
+const FREE_CLOCK_READS = 10_000;
+/** The time that each further read takes. */
+const CLOCK_READ_US = 10;
+
 /** The state of Node.js on one incarnation of one node. A crash discards it. */
 export class SimulatedProcess implements LoopOwner {
   readonly run: NodeRun;
@@ -71,6 +76,7 @@ export class SimulatedProcess implements LoopOwner {
   private hasReportedExit = false;
   private firstEvent: number;
   private settledEvent = -1;
+  private clockReads = { event: -1, count: 0 };
 
   /** @param ordinal the number of this process among those of the node's incarnation */
   constructor({ env, run }: RunningNode, ordinal: number, launch?: Launch) {
@@ -106,6 +112,15 @@ export class SimulatedProcess implements LoopOwner {
   /** Like `env.monotonic()`, but not an env call. */
   get monotonicMs(): number {
     return usToMs(this.life.clock.elapsed(this.world.kernel.stepNow));
+  }
+
+  /** Call this when the program reads a clock, so that a loop that waits for a time can end. */
+  countClockRead(): void {
+    const { kernel } = this.world;
+    if (this.clockReads.event !== kernel.event) this.clockReads = { event: kernel.event, count: 0 };
+    if (++this.clockReads.count <= FREE_CLOCK_READS || isOldPlan(this.run)) return;
+    kernel.spentUs += CLOCK_READ_US;
+    this.life.hold(kernel.stepNow);
   }
 
   get exitCode(): number {

@@ -576,6 +576,23 @@ describe('memory', () => {
   });
 });
 
+test.each(['perfect', 'lossy'])(
+  'saveAt and readAt access a part of a file (%s)',
+  async (profile) => {
+    const parts: unknown[] = [];
+    const { found } = await crashAfter(profile, ({ disk }) => {
+      disk.save('a', Uint8Array.of(1, 2, 3));
+      disk.saveAt('a', 1, Uint8Array.of(7));
+      parts.push(disk.readAt('a', 1, 5));
+      disk.saveAt('a', 4, Uint8Array.of(8));
+      disk.saveAt('a', 1, Uint8Array.of(9));
+      expect(() => disk.saveAt('none', 0, Uint8Array.of(1))).toThrow('is not a binary file');
+    });
+    expect(parts).toEqual([Uint8Array.of(7, 3)]);
+    expect(found).toEqual({ a: Uint8Array.of(1, 9, 3, 0, 8) });
+  },
+);
+
 test('load returns the saved JSON, or the initial value if there is no file', async () => {
   const loaded: unknown[] = [];
   const live: NodeProgram = (env) => {

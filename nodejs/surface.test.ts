@@ -1,0 +1,99 @@
+/**
+ * Goes through all globals, modules and exports of the running Node.js. Each must be simulated,
+ * refused, or listed here as pure. CI runs this on every supported version, so that an addition to
+ * Node.js cannot reach the host's clock, randomness, files or network unnoticed.
+ */
+import { execFileSync } from 'node:child_process';
+import { builtinModules, createRequire } from 'node:module';
+import { expect, test } from 'vitest';
+import { builtinModule } from './builtin-modules.ts';
+import { LANGUAGE_BUILTINS, NEEDS_PROCESS, REPLACED } from './load/global-names.ts';
+import { inSomeProcess } from './runtime/current.ts';
+
+/** The other globals that only compute, or that cannot be instantiated without a refused one. */
+const PURE_GLOBALS: readonly string[] = (
+  'Infinity NaN undefined parseFloat parseInt isFinite isNaN eval escape unescape decodeURI ' +
+  'decodeURIComponent encodeURI encodeURIComponent atob btoa structuredClone Proxy EvalError ' +
+  'ReferenceError URIError SuppressedError DOMException QuotaExceededError Uint8ClampedArray ' +
+  'BigInt64Array BigUint64Array Float16Array DisposableStack AsyncDisposableStack URLPattern ' +
+  'TransformStreamDefaultController WritableStreamDefaultController WritableStreamDefaultWriter ' +
+  'ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest ' +
+  'ReadableByteStreamController ReadableStreamDefaultController ByteLengthQueuingStrategy ' +
+  'CountQueuingStrategy TextEncoderStream TextDecoderStream MessageEvent CloseEvent ErrorEvent ' +
+  'MessagePort Performance PerformanceEntry PerformanceMeasure PerformanceObserverEntryList ' +
+  'PerformanceResourceTiming Crypto CryptoKey SubtleCrypto Navigator Storage'
+).split(' ');
+
+/** The modules that are about text or values only. */
+const PURE_MODULES = /^(assert|path|querystring|string_decoder|util\/types)(\/|$)/;
+/** The modules that refuse every function which their source does not list as pure. */
+const ALLOW_LISTED = /^(async_hooks|crypto|fs|http|net|perf_hooks|util|v8|zlib)$/;
+
+/** The pure functions of the other modules. */
+const PURE_EXPORTS: Readonly<Record<string, string>> = {
+  buffer: 'transcode isUtf8 isAscii btoa atob Blob resolveObjectURL',
+  events:
+    'addAbortListener once on getEventListeners getMaxListeners setMaxListeners init ' +
+    'listenerCount EventEmitter EventEmitterAsyncResource',
+  readline:
+    'Interface clearLine clearScreenDown createInterface cursorTo emitKeypressEvents moveCursor',
+  'readline/promises': 'Interface Readline createInterface',
+  stream:
+    'Stream Readable Writable Duplex Transform PassThrough duplexPair pipeline addAbortSignal ' +
+    'finished destroy compose isDestroyed isDisturbed isErrored isReadable isWritable ' +
+    'setDefaultHighWaterMark getDefaultHighWaterMark _isArrayBufferView _isUint8Array ' +
+    '_uint8ArrayToBuffer',
+  'stream/consumers': 'arrayBuffer blob buffer bytes json text',
+  'stream/promises': 'finished pipeline',
+  'stream/web': 'ReadableStream WritableStream TransformStream ReadableStreamTee',
+  url:
+    'Url URL URLSearchParams parse resolve resolveObject format domainToASCII domainToUnicode ' +
+    'urlToHttpOptions fileURLToPathBuffer',
+};
+
+test('every global is simulated, refused or pure', () => {
+  // The test runner adds globals of its own, and `--eval` would add the modules.
+  const input = 'console.log(Object.getOwnPropertyNames(globalThis).join(" "))';
+  const output = execFileSync(process.execPath, ['--input-type=module'], { input });
+  const names = String(output)
+    .trim()
+    .split(' ')
+    .filter((name) => !builtinModules.includes(name));
+  const simulated = [...REPLACED, ...NEEDS_PROCESS, 'queueMicrotask'];
+  const known = new Set([...simulated, ...LANGUAGE_BUILTINS, ...PURE_GLOBALS]);
+  expect(names).toContain('fetch');
+  expect(names.filter((name) => !known.has(name))).toEqual([]);
+});
+
+/** Loading one of these modules changes the process or prints a warning. */
+const NOT_LOADED = /^(node:|_|domain$|repl$|punycode$|sys$|wasi$|trace_events$)/;
+
+/** Returns the names of the functions that a module has in common with the host's module. */
+function sharedFunctions(name: string): string[] {
+  const host = createRequire(import.meta.url)(`node:${name}`) as Record<string, unknown>;
+  const own = inSomeProcess(() => builtinModule(name)) as Record<string, unknown>;
+  return Object.keys(host).filter(
+    (key) => typeof own[key] === 'function' && own[key] === host[key],
+  );
+}
+
+test('every function of a module is simulated, refused or pure', () => {
+  const unknown = builtinModules
+    .filter((name) => ![NOT_LOADED, PURE_MODULES, ALLOW_LISTED].some((kind) => kind.test(name)))
+    .flatMap((name) => {
+      const pure = new Set([...(PURE_EXPORTS[name]?.split(' ') ?? []), ...PURE_GLOBALS]);
+      return sharedFunctions(name)
+        .filter((key) => !pure.has(key))
+        .map((key) => `${name}.${key}`);
+    });
+  expect(sharedFunctions('stream')).toContain('pipeline');
+  expect(unknown).toEqual([]);
+});
+
+test.each(builtinModules.filter((name) => /^(node:|repl$|domain$|wasi$|_http_c)/.test(name)))(
+  'the functions of %s are refused',
+  (name) => {
+    const { start } = inSomeProcess(() => builtinModule(name)) as { start: () => void };
+    expect(start).toThrow('which Faultlab does not simulate');
+  },
+);
