@@ -31,6 +31,26 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npm run test:deep -- --shard ${{ matrix.shard }}/4
 
+  # The example has dependencies of its own, so the test suites cannot run it.
+  bank:
+    name: the Postgres example
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npm run build
+      - working-directory: examples/bank
+        run: |
+          npm install --no-audit --no-fund
+          sweep='node ../../cli/faultlab.js sweep bank.scenario.ts --count 10'
+          $sweep --set api=api-fixed.js
+          $sweep | grep 'deposits succeeded, but the balance is'
+
   chaos:
     name: chaos, part ${{ matrix.shard }}
     runs-on: ubuntu-latest
