@@ -19,6 +19,8 @@ export interface FileInput {
 export interface FileResult {
   /** `exists`, `not-found` or an error of the system's own. Undefined if the call succeeded. */
   readonly error?: string | undefined;
+  /** True if a mutation failed part-way. It stays pending in the history. */
+  readonly isIncomplete?: boolean | undefined;
   /** The offset at which a record was appended. */
   readonly offset?: number | undefined;
   /** The blocks that were read. Padding is the empty string. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Env, Random } from '../../sim/index.ts';
+import { NO_ANSWER } from '../define/history.ts';
 import type { Hint } from '../define/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
@@ -83,8 +84,12 @@ const hint: Hint = {
  * Returns a workload whose clients append records to `/log0`, `/log1`, ..., overwrite regions of
  * `/data0`, `/data1`, ..., and create and rename empty files.
  * @param ops the operations to draw from. Default: all, with mutations the most frequent
+ * @param recordBlocks the maximum number of blocks in an appended record. Default: 2
  */
-export function fileWorkload(ops: readonly FileOp[] = USUAL_OPS): Workload<ClientLoad, FileClient> {
+export function fileWorkload(
+  ops: readonly FileOp[] = USUAL_OPS,
+  recordBlocks: number = 2,
+): Workload<ClientLoad, FileClient> {
   return {
     params: {
       ...workFields,
@@ -101,7 +106,7 @@ export function fileWorkload(ops: readonly FileOp[] = USUAL_OPS): Workload<Clien
         const load = loadOfClient(params, i, needs);
         const isReader = i === 0 && needs.hasReader === true;
         return Array.from({ length: load.operations }, () =>
-          drawIntent(random, isReader ? 'read' : random.pick(ops), load),
+          drawIntent(random, isReader ? 'read' : random.pick(ops), load, recordBlocks),
         );
       }),
     addClient: addFileClient,
@@ -126,13 +131,13 @@ export function fileWorkload(ops: readonly FileOp[] = USUAL_OPS): Workload<Clien
   };
 }
 
-function drawIntent(random: Random, op: FileOp, load: ClientLoad): Intent {
+function drawIntent(random: Random, op: FileOp, load: ClientLoad, recordBlocks: number): Intent {
   const common = { op, thinkMs: random.between(0, load.thinkMs) };
   const [log, data] = ['/log', '/data'].map((kind) => `${kind}${random.below(load.keys)}`) as [
     string,
     string,
   ];
-  if (op === 'append') return { ...common, path: log, size: random.between(1, 2) };
+  if (op === 'append') return { ...common, path: log, size: random.between(1, recordBlocks) };
   if (op === 'write')
     return { ...common, path: data, offset: random.between(4, 8), size: random.between(1, 4) };
   if (op === 'read') return { ...common, path: random.pick([log, data]) };
@@ -152,7 +157,9 @@ function addFileClient(
     const opened = new Set<string>();
     for (const [i, { op, path, to = path, offset, size, replica, thinkMs }] of intents.entries()) {
       const record = (input: Partial<FileInput>, work: () => Promise<FileResult>) =>
-        t.record(env, { op, path, ...input }, work);
+        t.record(env, { op, path, ...input }, work, (result) =>
+          result?.isIncomplete === true ? NO_ANSWER : result,
+        );
       if (['append', 'write', 'read'].includes(op) && !opened.has(path)) {
         opened.add(path);
         await record({ op: 'create' }, () => client.create(path));

@@ -5,9 +5,10 @@ import {
   healToLan,
   type NodeContext,
   type Pack,
+  type Plan,
   settableMs,
 } from '../../harness/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import type { AuditorConfig, Certificate, Sct } from './contract.ts';
 import { proofLengths, proofs, shortProofs } from './figure.ts';
@@ -29,19 +30,32 @@ import { type CtParams, makeCaller, visitWorkload } from './workload.ts';
 
 type Context = NodeContext<CtParams, CtLayers, CtObserver, CtEvent>;
 
+/**
+ * Returns how far the monotonic clocks of two nodes can move apart in a run, in ms. The offset of a
+ * clock fault does not count, because it changes only the wall clock.
+ */
+function maxDriftMs({ clocks, faults }: Plan, { warmUpMs, chaosMs, convergeMs }: CtParams): number {
+  const runMs = warmUpMs + chaosMs + 2 * convergeMs;
+  const ofFaults = faults.map((fault) => {
+    if (fault.kind !== 'clock') return 0;
+    const { atMs, untilMs = atMs + runMs, driftPpm = 0, skipMs = 0 } = fault;
+    return skipMs + (Math.abs(driftPpm) * (untilMs - atMs)) / 1e6;
+  });
+  const ofProfile = (2 * clockProfileByName(clocks).driftPpm * runMs) / 1e6;
+  return Math.ceil(ofFaults.reduce((sum, ms) => sum + ms, ofProfile));
+}
+
 function auditorConfig(
   env: Env,
   { params, observer: { signatures }, report, t }: Context,
 ): AuditorConfig {
   const { browsers, mergeMs, gossipMs, skewMs } = params;
-  const { clocks, faults } = t.plan;
-  const canDrift = clocks !== 'perfect' || faults.some(({ kind }) => kind === 'clock');
   return {
     log: 'log',
     peers: [...fleet('b', browsers), 'monitor'].filter((id) => id !== env.id),
     mergeMs,
     gossipMs,
-    maxSkewMs: canDrift ? Infinity : skewMs,
+    maxSkewMs: skewMs + maxDriftMs(t.plan, params),
     verifySct: (sct) => sct.by === 'log' && signatures.verify('sct', sct),
     verifyHead: (head) => head.by === 'log' && signatures.verify('head', head),
     accuse(reason) {

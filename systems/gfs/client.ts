@@ -7,6 +7,8 @@ import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
 /** The result of a call. A call that returns an error has changed nothing. */
 export interface GfsResult {
   readonly error?: 'invalid-path' | 'invalid-range' | 'not-found' | 'exists' | undefined;
+  /** True if an HDFS append lost its lease after only a part of the record was stored. */
+  readonly isIncomplete?: boolean | undefined;
   readonly offset?: number | undefined;
   readonly blocks?: readonly string[] | undefined;
 }

@@ -40,14 +40,15 @@ export class Leadership {
   readonly changes: MembershipChanges;
   readonly transfer: Transfer;
   private readonly replica: ReplicaContext;
-  private readonly electedAt: number;
+  /** The time since which each member has been sent heartbeats in this term. */
+  private memberSince = new Map<string, number>();
   private readonly contacts = new Map<string, Contact>();
   private round = 0;
   private reads: PendingRead[] = [];
 
   constructor(replica: ReplicaContext) {
     this.replica = replica;
-    this.electedAt = replica.node.env.monotonic();
+    this.noteMembers(replica.node.env.monotonic());
     this.changes = new MembershipChanges(replica, this);
     this.transfer = new Transfer(replica);
   }
@@ -59,6 +60,7 @@ export class Leadership {
   tick(nowMs: number): void {
     const { replica } = this;
     const { configuration, state, node } = replica;
+    this.noteMembers(nowMs);
     const hasHeardMajority = isQuorum(configuration, (id) => this.isReachable(id, nowMs));
     if (!node.rules.keepsLeading(hasHeardMajority)) return replica.stepDown();
     this.transfer.tick(nowMs);
@@ -85,9 +87,18 @@ export class Leadership {
     this.changes.end();
   }
 
-  /** Returns true if a server has replied within the last election timeout. */
+  private noteMembers(nowMs: number): void {
+    const members = membersOf(this.replica.configuration);
+    this.memberSince = new Map(members.map((id) => [id, this.memberSince.get(id) ?? nowMs]));
+  }
+
+  /**
+   * Returns true if a server has replied within the last election timeout. A server that has just
+   * become a member gets one election timeout for its first reply.
+   */
   isReachable(id: string, nowMs: number): boolean {
-    const heardAt = this.contacts.get(id)?.heardAt ?? this.electedAt;
+    const { heardAt: repliedAt = -Infinity } = this.contacts.get(id) ?? {};
+    const heardAt = Math.max(repliedAt, this.memberSince.get(id) ?? -Infinity);
     return id === this.replica.id || nowMs - heardAt < this.replica.node.config.electionMs;
   }
 

@@ -22,6 +22,8 @@ const BULK_BYTES = 4000;
 export const absentServer: ZooKeeperScenario = {
   name: 'zookeeper/absent-server',
   description: 'a server misses a watched change behind a snapshot, or the end of a session',
+  // Keep the watcher connected during the cut, so that only the server under test can notify it.
+  defaults: { dropsIsolated: false },
   checks: [],
   plan(_, { servers, sessionMs }, turn = 0) {
     const absent = `s${turn % servers}`;

@@ -1,8 +1,9 @@
 import type { Bug } from '../../harness/index.ts';
-import type { ClientConnection } from './contract.ts';
+import type { Env } from '../../sim/index.ts';
+import type { ClientConnection, ZooKeeperConfig } from './contract.ts';
 import { isRead, type Reply, type Request } from './messages.ts';
 import type { ZooKeeperLayers } from './reference.ts';
-import { type Client, Server } from './server.ts';
+import { type Client, Server, type ServerRules } from './server.ts';
 
 class EagerReadServer extends Server {
   override onRequest(connection: ClientConnection, request: Request): void {
@@ -31,6 +32,21 @@ class SyncingServer extends Server {
 
   protected override reply(client: Client, reply: Reply): void {
     if (Number.isInteger(reply.id)) super.reply(client, reply);
+  }
+}
+
+/** A server that starts a new session for a client whose session it cannot find. */
+class ForgivingServer extends Server {
+  private readonly tree: ZooKeeperConfig['tree'];
+
+  constructor(env: Env, config: ZooKeeperConfig, rules: ServerRules) {
+    super(env, config, rules);
+    this.tree = config.tree;
+  }
+
+  override onRequest(connection: ClientConnection, request: Request): void {
+    const isUnknown = request.op === 'connect' && this.tree.session(request.session) === undefined;
+    super.onRequest(connection, isUnknown ? { ...request, session: 0 } : request);
   }
 }
 
@@ -116,5 +132,16 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     scenarios: ['zookeeper/local-reads'],
     seam: 'contract',
     layers: { makeZooKeeperServer: (...args) => new SyncingServer(...args) },
+  },
+  {
+    id: 'ZK8',
+    title: 'An expired session is silently replaced with a new one',
+    guarantee: 'every request fails once its session has expired',
+    lesson:
+      'A client that has paused does not know that its lock is gone. If its requests still ' +
+      "succeed, it overwrites its successor's data, and its release deletes its successor's lock.",
+    scenarios: ['zookeeper/expired-session'],
+    seam: 'contract',
+    layers: { makeZooKeeperServer: (...args) => new ForgivingServer(...args) },
   },
 ];

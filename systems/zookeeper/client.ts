@@ -1,4 +1,7 @@
-/** The client library (§2.2). It keeps one session, which moves between servers as they fail. */
+/**
+ * The client library (§2.2). It keeps one session, which moves between servers as they fail. Once
+ * the session has expired, every request fails until the application asks for a new session.
+ */
 import type { Env } from '../../sim/index.ts';
 import { type Connection, Connections } from '../parts/connection.ts';
 import {
@@ -15,6 +18,11 @@ import type { Write } from './tree.ts';
 export type Result = Omit<Reply, 'error'> & {
   readonly error?: Reply['error'] | 'connection lost';
 };
+
+/** Returns true if a request failed because its connection or its session has ended. */
+export function isInterrupted({ error }: Result): boolean {
+  return error === 'connection lost' || error === 'session expired';
+}
 
 interface Call {
   readonly request: Request;
@@ -46,6 +54,7 @@ export class ZooKeeper {
   private link: Connection | undefined;
   private connection = 0;
   private isConnected = false;
+  private isExpired = false;
   private sentAt = 0;
   private lastId = 0;
   private readonly waiting: Call[] = [];
@@ -70,6 +79,7 @@ export class ZooKeeper {
   request(request: Read | Write, onChange?: () => void): Promise<Result> {
     return new Promise((done) => {
       const call = { request: { ...request, id: ++this.lastId }, done };
+      if (this.isExpired) return this.fail(call, 'session expired');
       if (onChange !== undefined && 'watch' in request) {
         const event = watchedBy(request);
         this.watches.set(event, [...(this.watches.get(event) ?? []), onChange]);
@@ -77,6 +87,21 @@ export class ZooKeeper {
       if (this.isConnected) this.send(call);
       else this.unsent.push(call);
     });
+  }
+
+  /**
+   * Starts a new session if the current one has expired. The library never does this on its own,
+   * because the application may still rely on an ephemeral znode of the old session, such as a lock.
+   */
+  replaceExpiredSession(): void {
+    if (!this.isExpired) return;
+    this.isExpired = false;
+    this.session = 0;
+    this.connectSoon();
+  }
+
+  private fail({ request, done }: Call, error: Result['error']): void {
+    done({ id: request.id, zxid: this.zxid, error });
   }
 
   private send(call: Call): void {
@@ -100,10 +125,8 @@ export class ZooKeeper {
       request: { ...request, id: 0 },
       done: (result) => {
         if (result.error === 'connection lost') return;
-        this.session = result.session ?? 0;
-        // A reply without a session ID means that the session has expired. Reconnect to start a new
-        // session.
-        if (this.session === 0) return this.reconnect();
+        if (result.session === undefined) return session === 0 ? this.reconnect() : this.expire();
+        this.session = result.session;
         this.isConnected = true;
         for (const call of this.unsent.splice(0)) this.send(call);
       },
@@ -130,21 +153,32 @@ export class ZooKeeper {
     }
   }
 
-  /**
-   * Closes the connection and schedules a new one. Fails the pending requests, and triggers all
-   * watches so that the application reads again.
-   */
+  private expire(): void {
+    this.isExpired = true;
+    this.disconnect();
+    for (const call of this.unsent.splice(0)) this.fail(call, 'session expired');
+  }
+
   private reconnect(): void {
+    this.disconnect();
+    this.connectSoon();
+  }
+
+  private connectSoon(): void {
+    this.env.setTimer(this.sessionMs / 50, () => this.connect());
+  }
+
+  /**
+   * Closes the connection. Fails the pending requests, and triggers all watches so that the
+   * application reads again.
+   */
+  private disconnect(): void {
     if (this.link !== undefined) this.connections.close(this.link);
     this.link = undefined;
     this.isConnected = false;
-    const { zxid } = this;
     this.listener?.onConnectionLost();
-    for (const { request, done } of this.waiting.splice(0)) {
-      done({ id: request.id, zxid, error: 'connection lost' });
-    }
+    for (const call of this.waiting.splice(0)) this.fail(call, 'connection lost');
     this.triggerWatches(this.watches.keys());
-    this.env.setTimer(this.sessionMs / 50, () => this.connect());
   }
 
   /**

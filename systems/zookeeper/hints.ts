@@ -1,5 +1,6 @@
 import type { Hint } from '../../harness/index.ts';
 import { invariants } from './invariants.ts';
+import { EXPIRY_CHECK } from './session-checker.ts';
 
 export const hints: readonly Hint[] = [
   {
@@ -64,6 +65,16 @@ export const hints: readonly Hint[] = [
     questions: [
       'Does checkConnections() return the sessions of clients that only send pings?',
       "Do you reply 'session expired' only if a connect entry's outcome has isValid: false?",
+    ],
+  },
+  {
+    checks: [EXPIRY_CHECK],
+    guarantee: 'a client learns that it has lost its ephemeral znodes before it can act again',
+    source: 'ZooKeeper §2.2, §4.4',
+    tests: [],
+    questions: [
+      'What do you reply to a connect request whose session is no longer in the tree?',
+      "What do you do when an expire entry ends the session of one of this server's connections?",
     ],
   },
   {

@@ -30,6 +30,8 @@ export class ZooKeeperObserver {
    * `zookeeper/paused-holder` pauses this client.
    */
   holder: string | undefined;
+  /** Maps each session that has expired to the zxid of its `expire` entry. */
+  readonly expiries: Map<number, number> = new Map();
   /** The sequential znodes that clients have created. */
   readonly sequentialNodes: { readonly zxid: number; readonly path: string }[] = [];
   /**
@@ -49,9 +51,10 @@ export class ZooKeeperObserver {
     this.t = t;
   }
 
-  onEvent({ state: { zxid, nodes } }: AppliedEvent): void {
+  onEvent({ entry, outcome, state: { zxid, nodes } }: AppliedEvent): void {
     this.isNewEntry = !this.states.has(zxid);
     if (!this.isNewEntry) return;
+    if (entry.op === 'expire' && outcome.isValid) this.expiries.set(entry.session, zxid);
     const copy = { ...nodes };
     this.states.set(zxid, copy);
     this.t.reveal('tree', '', () => copy);

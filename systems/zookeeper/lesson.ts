@@ -162,7 +162,8 @@ export const neverBack: Lesson = {
       act: 'Crash the holder of the lock',
       setup:
         'Bob crashes without deleting his znode. He created it as ephemeral, which ties it to ' +
-        'his session. A session lasts as long as its client keeps contacting a server.',
+        'his session. A session lasts as long as its client keeps contacting a server that can ' +
+        'reach the leader.',
       change: lockRun,
       names: lockNames,
       panels: ['Znodes'],

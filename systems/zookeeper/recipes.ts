@@ -1,5 +1,5 @@
 /** Locks and leader election, built on the client API as in §2.4. They run entirely on clients. */
-import type { ZooKeeper } from './client.ts';
+import { isInterrupted, type ZooKeeper } from './client.ts';
 
 /** A held lock. Its znode is ephemeral, so the lock is released when the session ends. */
 export interface Lock {
@@ -14,8 +14,8 @@ export interface Lock {
 /** Creates a regular znode, unless it exists. */
 export async function ensureNode(zk: ZooKeeper, path: string): Promise<void> {
   for (;;) {
-    const { error } = await zk.request({ op: 'create', path, data: '' });
-    if (error !== 'connection lost') return;
+    zk.replaceExpiredSession();
+    if (!isInterrupted(await zk.request({ op: 'create', path, data: '' }))) return;
   }
 }
 
@@ -45,6 +45,7 @@ export async function lock(zk: ZooKeeper, root: string, name: string): Promise<L
   }
 }
 
+/** Releases a lock. If the session has expired, the lock has been released already. */
 export async function unlock(zk: ZooKeeper, { path }: Lock): Promise<void> {
   for (;;) {
     const { error } = await zk.request({ op: 'delete', path, version: -1 });
@@ -61,9 +62,13 @@ export async function leaderOf(zk: ZooKeeper, root: string): Promise<string | un
   return first === undefined ? undefined : (await zk.request({ op: 'getData', path: first })).data;
 }
 
-/** Returns the current children of a znode, ordered by their sequence numbers. */
+/**
+ * Returns the current children of a znode, ordered by their sequence numbers. It may start a new
+ * session, so a caller that had an ephemeral znode must look for it in the result.
+ */
 async function list(zk: ZooKeeper, root: string): Promise<readonly string[]> {
   for (;;) {
+    zk.replaceExpiredSession();
     void zk.request({ op: 'sync' });
     const { children, error } = await zk.request({ op: 'getChildren', path: root });
     if (children !== undefined) return children.toSorted((a, b) => numberOf(a) - numberOf(b));

@@ -7,6 +7,7 @@ import type { Env } from '../../sim/index.ts';
 import { type Connection, Connections, type Receiver } from '../parts/connection.ts';
 import { serveMachine, type ServiceReplica } from '../parts/service.ts';
 import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
+import { MajorityContact } from './majority-contact.ts';
 import type { Request } from './messages.ts';
 import { SessionTracker } from './session-tracker.ts';
 import type { ClientEntry, Entry, Outcome, Tree, TreeState } from './tree.ts';
@@ -28,6 +29,8 @@ export interface AppliedEvent {
 export interface ReplicaConfig {
   readonly servers: readonly string[];
   readonly sessionMs: number;
+  /** True to disconnect all clients while no majority can be reached. Default: false. */
+  readonly dropsIsolated?: boolean;
   readonly tree: Tree;
   readonly createServer: (config: ZooKeeperConfig) => ZooKeeperServer;
   readonly report: (event: AppliedEvent) => void;
@@ -40,7 +43,10 @@ export class Replica implements StateMachine {
   private readonly sessions: SessionTracker;
   private readonly connections: Connections;
   private readonly log: ServiceReplica;
+  private readonly contact: MajorityContact;
+  private readonly clients = new Set<ClientConnection>();
   private toLeader: Connection | undefined;
+  private toLeaderSince = 0;
   private wasLeader = false;
 
   constructor(env: Env, config: ReplicaConfig) {
@@ -49,6 +55,7 @@ export class Replica implements StateMachine {
     this.config = config;
     this.server = config.createServer({ tree, sessionMs, submit: (entry) => this.send({ entry }) });
     this.sessions = new SessionTracker(env, sessionMs);
+    this.contact = new MajorityContact(env, config.servers.length, sessionMs / 3);
     this.connections = new Connections(env, sessionMs / 20, (link) => this.accept(link));
     this.log = serveMachine(env, config.servers, this);
     this.tick();
@@ -65,25 +72,51 @@ export class Replica implements StateMachine {
     let client: ClientConnection | undefined;
     return {
       receive: (message) => {
-        if (!('op' in (message as object))) return this.onForwarded(message as ToLeader);
+        if (!('op' in (message as object))) return this.onFollower(link(), message as ToLeader);
         client ??= this.clientConnectionOf(link());
-        this.server.onRequest(client, message as Request);
+        const request = message as Request;
+        if (request.op !== 'connect' && this.isIsolated()) this.drop(client);
+        else this.server.onRequest(client, request);
       },
       closed: () => {
-        if (client !== undefined) this.server.onClosed(client);
+        if (client !== undefined && this.clients.delete(client)) this.server.onClosed(client);
       },
     };
   }
 
+  /** Returns true if this server must not serve clients, because it cannot reach a majority. */
+  private isIsolated(): boolean {
+    // The leader's acknowledgements prove its majority, because it closes the connection otherwise.
+    const { heardAt = 0 } = this.toLeader ?? {};
+    if (heardAt > this.toLeaderSince) this.contact.confirm(heardAt);
+    return this.config.dropsIsolated === true && this.contact.isLost;
+  }
+
+  private drop(client: ClientConnection): void {
+    client.close();
+    this.server.onClosed(client);
+  }
+
+  private onFollower(link: Connection, message: ToLeader): void {
+    if (this.isLeader) this.contact.onFollower(link.peer);
+    this.onForwarded(message);
+    if (this.isIsolated()) this.connections.close(link);
+  }
+
   private clientConnectionOf(link: Connection): ClientConnection {
-    return {
+    const client: ClientConnection = {
       id: link.id,
       get heardAt() {
         return link.heardAt;
       },
       send: (message) => link.send(message),
-      close: () => this.connections.close(link),
+      close: () => {
+        this.clients.delete(client);
+        this.connections.close(link);
+      },
     };
+    this.clients.add(client);
+    return client;
   }
 
   // --- the atomic broadcast ---------------------------------------------------------------------
@@ -103,6 +136,7 @@ export class Replica implements StateMachine {
 
   private reconnect(leader: string | undefined): void {
     if (this.toLeader !== undefined) this.connections.close(this.toLeader);
+    this.toLeaderSince = this.env.monotonic();
     const receiver = { receive: () => {}, closed: () => void (this.toLeader = undefined) };
     this.toLeader = leader === undefined ? undefined : this.connections.connect(leader, receiver);
   }
@@ -130,6 +164,7 @@ export class Replica implements StateMachine {
   private tick(): void {
     const { env, config, sessions } = this;
     env.show({ role: this.isLeader ? 'leader' : 'follower' });
+    if (this.isIsolated()) for (const client of this.clients) this.drop(client);
     const heard = this.server.checkConnections();
     if (!Array.isArray(heard)) {
       throw new TypeError(`checkConnections() must return an array, not ${JSON.stringify(heard)}`);
@@ -149,6 +184,7 @@ export class Replica implements StateMachine {
   doOp(entry: Entry): true {
     const { tree, report } = this.config;
     const outcome = tree.doOp(entry);
+    this.contact.confirm(this.env.monotonic());
     this.env.show({ zxid: tree.zxid });
     report({ type: 'applied', entry, outcome, state: tree.state });
     this.env.point('server:applied-before-reply');

@@ -97,6 +97,28 @@ const trees: ZooKeeperScenario = {
   },
 };
 
+const expiredSession: ZooKeeperScenario = {
+  name: 'zookeeper/expired-session',
+  description: 'clients are paused or cut off until their sessions expire, and then continue',
+  defaults: { clients: 3, thinkMs: 150 },
+  atLeast: { 'expired sessions': 1 },
+  clientSide: { workload: treeWorkload, client: connect },
+  plan(stream, { clients, sessionMs, warmUpMs }) {
+    const random = stream('faults');
+    const faults = fleet('c', clients).map((node): FaultAction => {
+      const atMs = warmUpMs + random.below(sessionMs);
+      const untilMs = atMs + random.between(sessionMs, 3 * sessionMs);
+      const away = { id: `away ${node}`, atMs, untilMs };
+      return random.pick<FaultAction>([
+        { ...away, kind: 'pause', node },
+        { ...away, kind: 'cut', between: [node] },
+        { ...away, kind: 'clog', from: node },
+      ]);
+    });
+    return { faults };
+  },
+};
+
 const locks: ZooKeeperScenario = {
   name: 'zookeeper/locks',
   basedOn: 'zookeeper/chaos',
@@ -285,6 +307,7 @@ export const scenarios: readonly ZooKeeperScenario[] = [
   { name: 'zookeeper/chaos', atLeast: { 'under faults': 2 } },
   quiet,
   trees,
+  expiredSession,
   locks,
   configuration,
   cutOff,

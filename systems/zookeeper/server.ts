@@ -68,7 +68,7 @@ export class Server implements ZooKeeperServer {
 
   /**
    * Handles a `connect` request. A session that the local tree knows is accepted at once, so that
-   * its client can read even if this server is cut off from the others.
+   * its client can read without waiting for the leader.
    */
   private connect(client: Client, request: Request & Connect): void {
     const { tree, submit } = this.config;

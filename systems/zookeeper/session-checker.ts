@@ -13,10 +13,11 @@ import {
 } from './messages.ts';
 import { childrenIn, parentOf } from './tree.ts';
 
-/** The ZooKeeper-specific parameters of a scenario: the ensemble's size and the session timeout. */
+/** The ZooKeeper-specific parameters of a scenario. */
 export interface EnsembleParams {
   readonly servers: number;
   readonly sessionMs: number;
+  readonly dropsIsolated: boolean;
 }
 
 /** The objects that a client's checks need: the running test, and the recorded tree states. */
@@ -42,6 +43,8 @@ export function connect(
   );
 }
 
+export const EXPIRY_CHECK = 'every request fails once its session has expired';
+
 const WRITES: readonly string[] = ['create', 'delete', 'setData', 'sync'];
 
 class SessionChecker implements ClientListener {
@@ -49,6 +52,8 @@ class SessionChecker implements ClientListener {
   private readonly t: ClientContext['t'];
   private readonly observer: ZooKeeperObserver;
   private seen = 0;
+  /** The session that the client's last `connect` continued or started. */
+  private session = 0;
   private pending: { readonly id: number; readonly sentMs: number }[] = [];
   /** The time at which the client sent its last completed write. */
   private wroteMs = -Infinity;
@@ -108,6 +113,7 @@ class SessionChecker implements ClientListener {
     }));
     if (request === undefined || next === undefined) return;
     this.checkExpiry(request, reply, next.sentMs);
+    this.checkSessionIsLive(request, reply);
     if (request.op === 'create' && request.isSequential) this.checkSequence(reply);
     if (isRead(request)) this.checkRead(request, reply);
   }
@@ -142,6 +148,19 @@ class SessionChecker implements ClientListener {
         }),
       );
     } else if (WRITES.includes(op)) this.wroteMs = sentMs;
+  }
+
+  private checkSessionIsLive(request: Request, { zxid, error, session = 0 }: Reply): void {
+    const { t, client } = this;
+    if (request.op === 'connect') this.session = request.session || session;
+    const expiredAt = this.observer.expiries.get(this.session) ?? Infinity;
+    if (error === 'session expired') return t.count('expired sessions');
+    t.expect(EXPIRY_CHECK, zxid < expiredAt, () => ({
+      message:
+        `the session of ${client} expired at zxid ${expiredAt}, but its ${request.op} request ` +
+        `was served at zxid ${zxid}`,
+      kind: 'a request of an expired session was served',
+    }));
   }
 
   private checkSequence({ zxid, path }: Reply): void {

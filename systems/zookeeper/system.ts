@@ -36,6 +36,10 @@ export const zookeeper: Pack = defineSystem({
     // entry is on its disk.
     servers: z.int().min(2).max(9).default(3).describe('number of servers'),
     sessionMs: settableMs(600, 1200, "time after which a silent client's session expires"),
+    dropsIsolated: z
+      .boolean()
+      .default(true)
+      .describe('a server that has lost contact with the majority disconnects its clients'),
   },
   // Faults start only after `warmUpMs`, which leaves time for the first leader election.
   defaults: { operations: 30, warmUpMs: 1000 },
@@ -59,6 +63,7 @@ export const zookeeper: Pack = defineSystem({
         const replica = new Replica(env, {
           servers: fleet('s', params.servers),
           sessionMs: params.sessionMs,
+          dropsIsolated: params.dropsIsolated,
           tree: new Tree(rules),
           createServer: (config) => makeZooKeeperServer(env, config, rules),
           report,

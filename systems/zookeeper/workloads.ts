@@ -11,7 +11,7 @@ import {
   type Workload,
 } from '../../harness/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
-import type { Result, ZooKeeper } from './client.ts';
+import { isInterrupted, type Result, type ZooKeeper } from './client.ts';
 import type { Read } from './messages.ts';
 import { ensureNode } from './recipes.ts';
 import type { Write } from './tree.ts';
@@ -36,9 +36,11 @@ const withoutHistoryChecks: Omit<Workload<ClientLoad, ZooKeeper>, 'drawClients' 
 export function textClient(zk: ZooKeeper, syncs: boolean): TextClerk {
   const read = async (path: string): Promise<Result> => {
     for (;;) {
+      // This client has no ephemeral znodes, so it loses nothing with its session.
+      zk.replaceExpiredSession();
       if (syncs) void zk.request({ op: 'sync' });
       const result = await zk.request({ op: 'getData', path, watch: true }, () => {});
-      if (result.error !== 'connection lost') return result;
+      if (!isInterrupted(result)) return result;
     }
   };
   const append = async (path: string, text: string): Promise<string> => {
@@ -93,6 +95,7 @@ export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
       const zk = connect(env);
       for (const path of PARTS) await ensureNode(zk, path);
       for (const [i, { op, thinkMs }] of intents.entries()) {
+        zk.replaceExpiredSession();
         await t.record(env, { op }, () =>
           op === 'write'
             ? writeConfiguration(env, zk, `${env.id}.${i}`, thinkMs)
@@ -114,7 +117,7 @@ async function writeConfiguration(
   const send = (write: Write): void => {
     // Stop after a lost connection, because writes are ordered only within one connection.
     if (isLost) return;
-    void zk.request(write).then(({ error }) => (isLost ||= error === 'connection lost'));
+    void zk.request(write).then((result) => (isLost ||= isInterrupted(result)));
   };
   send({ op: 'delete', path: READY, version: -1 });
   for (const path of PARTS) {
@@ -161,20 +164,27 @@ const TREE_OPERATIONS: Readonly<Record<string, (path: string) => Read | Write>> 
 };
 const TREE_PATHS: readonly string[] = ['/a', '/b', '/a/c', '/a/d', '/b/c', '/a/c/e'];
 
+/** The planned operation with which a client replaces its session, if that has expired. */
+const NEW_SESSION = 'new session';
+const TREE_OPERATION_NAMES: readonly string[] = [...Object.keys(TREE_OPERATIONS), NEW_SESSION];
+
 /** Clients create, watch and delete random znodes. Many of their requests return errors. */
 export const treeWorkload: Workload<ClientLoad, ZooKeeper> = {
   ...withoutHistoryChecks,
   drawClients(stream, params) {
     const work = { ...params, keys: (random: Random) => random.pick(TREE_PATHS) };
-    const ops = Object.keys(TREE_OPERATIONS);
-    return drawClients(stream, params.clients, (random) => drawKeyed(random, ops, work));
+    return drawClients(stream, params.clients, (random) =>
+      drawKeyed(random, TREE_OPERATION_NAMES, work),
+    );
   },
   addClient(t, client, connect) {
-    const intents = t.intentsOf(client, keyedIntent(Object.keys(TREE_OPERATIONS)));
+    const intents = t.intentsOf(client, keyedIntent(TREE_OPERATION_NAMES));
     t.addClient(client.id, async (env) => {
       const zk = connect(env);
       for (const { op, key, thinkMs } of intents) {
-        await t.record(env, { op, key }, () => zk.request(TREE_OPERATIONS[op]!(key)));
+        await t.record(env, { op, key }, async () =>
+          op === NEW_SESSION ? zk.replaceExpiredSession() : zk.request(TREE_OPERATIONS[op]!(key)),
+        );
         await env.sleep(thinkMs);
       }
     });

@@ -12,6 +12,8 @@ interface Stream {
   sentAt?: number | undefined;
   /** The offset in the file of the first stored block. */
   offset?: number | undefined;
+  /** The offset in the file after the last stored block. */
+  continuesAt?: number | undefined;
 }
 
 /** A client whose `append` opens the file, streams packets, calls `hflush` and closes the file. */
@@ -24,8 +26,9 @@ export class HdfsClient extends GfsClient {
       const location = await this.locate({ path, index, isMutation: true });
       if (location.error !== undefined) return { error: location.error };
       const outcome = await this.writeTo(location, stream);
-      const isDone = outcome === 'flushed';
+      const isDone = outcome === 'flushed' || outcome === 'split';
       await this.askMaster('close', { chunk: location.chunk, version: location.version, isDone });
+      if (outcome === 'split') return { isIncomplete: true };
       if (isDone) return { offset: stream.offset };
       index = location.index + Number(outcome === 'full');
     }
@@ -38,11 +41,14 @@ export class HdfsClient extends GfsClient {
   private async writeTo(
     location: Location,
     stream: Stream,
-  ): Promise<'flushed' | 'full' | 'failed'> {
+  ): Promise<'flushed' | 'full' | 'failed' | 'split'> {
     const { chunk, version, index, replicas } = location;
     const { chunkBlocks } = this.settings;
     const acknowledge = (at: number, count: number): void => {
-      if (count > 0) stream.offset ??= index * chunkBlocks + at;
+      if (count > 0) {
+        stream.offset ??= index * chunkBlocks + at;
+        stream.continuesAt = index * chunkBlocks + at + count;
+      }
       stream.unacknowledged = stream.unacknowledged.slice(count);
       stream.sentAt = undefined;
     };
@@ -56,6 +62,11 @@ export class HdfsClient extends GfsClient {
     }
     const { offset: end } = await this.rpc(replicas[0]!, 'length', { chunk, version });
     if (end === undefined) return 'failed';
+    // If another writer has appended after a stored part of the record, the record can no longer
+    // be completed. A write that fails after losing its lease leaves such a fragment in HDFS too.
+    if (stream.continuesAt !== undefined && stream.continuesAt !== index * chunkBlocks + end) {
+      return 'split';
+    }
     if (end + stream.unacknowledged.length > chunkBlocks) {
       const padding = Array.from({ length: chunkBlocks - end }, () => '');
       return (await this.flush(location, end, padding)) ? 'full' : 'failed';

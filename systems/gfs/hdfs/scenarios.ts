@@ -40,7 +40,8 @@ const filesOnlyGrow: Check = {
 
 const hdfs = {
   layers: hdfsLayers,
-  clientSide: appendsOnly,
+  // A record of more than two blocks takes several packets, so a failure can interrupt it.
+  clientSide: { ...appendsOnly, workload: fileWorkload(['append', 'append', 'read'], 4) },
   checks: [...fileWorkload().checks, recordsAreUnique, filesOnlyGrow],
 };
 
