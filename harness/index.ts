@@ -82,7 +82,7 @@ export {
   settableMs,
   throughPhases,
 } from './define/phases.ts';
-export type { ClientPlan, Intent } from './define/plan.ts';
+export type { ClientPlan, Intent, Plan } from './define/plan.ts';
 export {
   defineScenario,
   type ClusterInvariant,
@@ -101,10 +101,11 @@ export { namingAnomalies, type RegisterView } from './judge/name-anomaly.ts';
 export { judgedOn } from './judge/part-of-history.ts';
 export { chaosProbes, oneRunIn, seen, withFault } from './judge/probes.ts';
 export type { Check } from './judge/check.ts';
-export { witnessed, type Witnessed } from './judge/witness.ts';
+export { witnessed, type Witnessed, byRequest } from './judge/witness.ts';
 export { defineSystem } from './system/define-system.ts';
 export { type Adversary, type Lie, liarsOf } from './system/adversary.ts';
 export type { Reseal } from './system/falsify.ts';
+export { type DeposedSide, deposeServers } from './system/deposed-server.ts';
 export { anyMinority, anyOf, inEachGroup, type Outage, type OutageKind } from './system/outages.ts';
 export { type MessageFilter, nthMessage, runningNode, Traffic } from './system/traffic.ts';
 export type { CrashTolerance } from './system/standard-faults.ts';
@@ -147,7 +148,7 @@ export {
   type Workload,
 } from './workload/workload.ts';
 export { FaultSwitch } from './workload/fault-switch.ts';
-export { drawClients } from './workload/clients.ts';
+export { drawClients, remainingIntents } from './workload/clients.ts';
 export { addClosedLoop } from './workload/closed-loop.ts';
 export { drawKeyed, keyedIntent, workFields } from './workload/keyed.ts';
 export {

@@ -9,6 +9,8 @@ export interface HistoryLine {
   readonly id: number;
   readonly client: string;
   readonly session?: string;
+  /** The client's incarnation. Set only if the client has restarted. */
+  readonly incarnation?: number;
   readonly invoked: number;
   completed?: number;
   /** `pending` if the operation never returned; `failed` if it is known to have had no effect. */
@@ -23,6 +25,11 @@ export interface HistoryLine {
   event?: number;
   /** System-specific metadata, such as a log index or a commit timestamp. */
   tags?: Readonly<Record<string, string | number>>;
+}
+
+/** Returns the name of an operation's session. A client starts a new session when it restarts. */
+export function sessionOf({ client, incarnation }: HistoryLine): string {
+  return incarnation === undefined ? client : `${client} (incarnation ${incarnation})`;
 }
 
 /** Output for {@link History.record} that marks an operation as having had no effect. */
@@ -59,16 +66,19 @@ export class History {
    * operation returns, it stays pending.
    * @param toOutput converts the result to the model's output, {@link NO_EFFECT} or {@link
    *   NO_ANSWER}. By default the result is recorded unchanged
+   * @param incarnation the client's incarnation. Default: 1
    */
   async record<T>(
     client: string,
     input: unknown,
     work: () => Promise<T>,
     toOutput: (result: T) => unknown = (result) => result,
+    incarnation: number = 1,
   ): Promise<T> {
     const line: HistoryLine = {
       id: this.lines.length,
       client,
+      ...(incarnation > 1 && { incarnation }),
       invoked: this.sequence++,
       status: 'pending',
       input: pack(input).value,

@@ -1,7 +1,7 @@
 import type { Scenario } from './scenario.ts';
 
 /** The required fields of a definition, with their types. */
-export type Needed = Readonly<Record<string, 'string' | 'function' | 'object'>>;
+export type Needed = Readonly<Record<string, 'string' | 'boolean' | 'function' | 'object'>>;
 
 /** Describes the first missing or mistyped field, or returns undefined if all are valid. */
 export function fieldProblem(entry: object, needed: Needed): string | undefined {

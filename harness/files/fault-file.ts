@@ -32,8 +32,8 @@ const base = { id: z.string().min(1), atMs: ms, untilMs: ms.optional() };
 /** The fields that are specific to each kind of fault. */
 const fields = {
   loss: { ...messages, ppm, burstPpm: ppm.optional() },
-  duplicate: { ...messages, ppm, laterMs: range.optional() },
-  delay: { ...messages, extraMs: range, ppm: ppm.optional() },
+  duplicate: { ...messages, ppm, laterMs: range.optional(), typePpm: ppm.optional() },
+  delay: { ...messages, extraMs: range, ppm: ppm.optional(), typePpm: ppm.optional() },
   reorder: { ...messages, windowMs: z.int().min(1), ppm: ppm.optional() },
   priorities: { ...messages, windowMs: z.int().min(1) },
   corrupt: { ...messages, ppm },

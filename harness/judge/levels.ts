@@ -14,7 +14,7 @@ import {
   type Model,
   type TransactionOperation,
 } from '../../porcupine-ts/index.ts';
-import type { HistoryLine } from '../define/history.ts';
+import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
 import { linearizable, type LinearizableOptions, MAX_STEPS, toOperation } from './linearizable.ts';
 import type { Finding, StoryLine } from './verdict.ts';
@@ -27,7 +27,7 @@ const MAX_STORY_LINES = 12;
  * guarantee, the operations involved and the strongest level that still holds.
  *
  * The workload must write each value only once per key, or the verdict may be `unknown`. Each
- * client name is one session.
+ * incarnation of a client is one session.
  *
  * @param model - `registerModel`, `casRegisterModel`, `versionedKvModel` or `appendListModel`
  * @param options - the default name of the check is the level
@@ -48,7 +48,7 @@ export function consistent<S, I, O>(
     model: model.name,
     judge(run) {
       const lines = run.history.filter((line) => line.status !== 'failed');
-      const recorded = lines.map((line) => toOperation<I, O>(line));
+      const recorded = lines.map((line) => toOperation<I, O>({ ...line, client: sessionOf(line) }));
       const operations = reading === undefined ? recorded : recorded.map(reading(run));
       return toFinding(model, lines, checkConsistency(model, operations, { level, maxSteps }));
     },

@@ -1,15 +1,29 @@
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
-import type { HistoryLine } from '../define/history.ts';
+import { firstRequestNumber } from '../../sim/index.ts';
+import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
 import type { Finding } from './verdict.ts';
 
 /** The position of one client operation in the order in which the servers applied operations. */
 export interface Witnessed {
   readonly client: string;
-  /** The 0-based index of the operation among its client's operations. */
+  /** The operation's number among its client's operations, counted from `firstRequestNumber`. */
   readonly number: number;
   /** A log position or timestamp. Lower values come first, and ties keep the given order. */
   readonly at: number;
+}
+
+/** Maps `<client> <number>` to each operation, where `number` is that of {@link Witnessed}. */
+export function byRequest(history: readonly HistoryLine[]): Map<string, HistoryLine> {
+  const counts = new Map<string, number>();
+  return new Map(
+    history.map((line) => {
+      const { client, incarnation = 1 } = line;
+      const index = counts.get(sessionOf(line)) ?? 0;
+      counts.set(sessionOf(line), index + 1);
+      return [`${client} ${firstRequestNumber({ incarnation }) + index}`, line];
+    }),
+  );
 }
 
 const NAME = 'the order that the servers report explains every result';
@@ -35,11 +49,7 @@ export function witnessed<S, I, O, C>(
     judge({ history }, cluster) {
       const order = orderOf(cluster);
       if (order === undefined) return undefined;
-      const byClient = new Map<string, HistoryLine[]>();
-      for (const line of history) {
-        if (!byClient.has(line.client)) byClient.set(line.client, []);
-        byClient.get(line.client)!.push(line);
-      }
+      const lines = byRequest(history);
       const seen = new Set<HistoryLine>();
       let state = model.init();
       /**
@@ -47,7 +57,7 @@ export function witnessed<S, I, O, C>(
        */
       let latest: HistoryLine | undefined;
       for (const { client, number } of order.toSorted((a, b) => a.at - b.at)) {
-        const line = byClient.get(client)?.[number];
+        const line = lines.get(`${client} ${number}`);
         if (line === undefined) {
           const message = `the servers applied operation ${number}, which ${client} never sent`;
           return violation(message, `${client} never asked for its ${number}th`);

@@ -289,12 +289,12 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   }
 
   record<T>(
-    client: { readonly id: string },
+    client: { readonly id: string; readonly incarnation?: number },
     input: unknown,
     work: () => Promise<T>,
     toOutput?: (result: T) => unknown,
   ): Promise<T> {
-    return this.history.record(client.id, input, work, toOutput);
+    return this.history.record(client.id, input, work, toOutput, client.incarnation);
   }
 
   expect(check: string, holds: boolean, problem: () => Problem): void {

@@ -23,6 +23,7 @@ const OPTIONAL: Needed = {
   observer: 'function',
   recoveryMs: 'function',
   tolerates: 'function',
+  clientsRestart: 'boolean',
   adversary: 'object',
   parts: 'object',
   invariants: 'object',

@@ -5,6 +5,7 @@ import type { Layers } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import { ADVERSARY, startLying } from './adversary.ts';
+import { DEPOSITIONS } from './deposed-server.ts';
 import { expectServed, toleratedLoss } from './outages.ts';
 import { lastFaultEndMs } from './standard-faults.ts';
 import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
@@ -45,7 +46,8 @@ export class SystemCluster implements Cluster {
     this.events = new EventDispatcher(t, this.observer, invariants ?? []);
     if (system.adversary !== undefined) startLying(t, system.adversary, this.observer);
     const servers = this.addServers();
-    const clients = t.clients.filter(({ id }) => !servers.includes(id) && id !== ADVERSARY);
+    const otherEntries = new Set([...servers, ADVERSARY, DEPOSITIONS]);
+    const clients = t.clients.filter(({ id }) => !otherEntries.has(id));
     this.clients = clients.map(({ id }) => id);
     for (const [index, client] of clients.entries()) {
       system.workload.addClient(t, client, (env) => this.connect(env, index));

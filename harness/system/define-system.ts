@@ -13,7 +13,13 @@ import { checksEvents, eventFields, type SystemEvent } from './events.ts';
 import { outageHint, outagesProblem } from './outages.ts';
 import type { Check } from '../judge/check.ts';
 import { Streams } from '../../sim/index.ts';
-import { type StandardScenario, standardScenarios, targetsOf } from './standard-scenarios.ts';
+import {
+  CLIENT_RESTARTS,
+  type StandardScenario,
+  standardScenarios,
+  targetsOf,
+  widenPlan,
+} from './standard-scenarios.ts';
 import { unknownNameProblem } from '../define/needed.ts';
 
 /**
@@ -79,7 +85,7 @@ export function defineSystem<
     ...(packFieldsOf(system) as Partial<PackDefinition>),
     name: system.name,
     scenarios: [
-      ...scenarioSpecsOf(system).map((spec) => buildScenario(system, params, spec)),
+      ...scenarioSpecsOf(system, defaults).map((spec) => buildScenario(system, params, spec)),
       ...(system.measurements ?? []).map((scenario) => ({ ...scenario, isGraded: false })),
     ],
     contracts: Object.assign({}, system.contract, ...Object.values(system.parts ?? {})),
@@ -102,12 +108,13 @@ function toleranceProblem(system: AnyDefinition, params: Phases): string | undef
  * Returns the standard scenarios, with any changes that the system makes to them, followed by the
  * system's own scenarios.
  */
-function scenarioSpecsOf(system: AnyDefinition): ScenarioSpec[] {
+function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[] {
   const { prefix = system.name, without = {} } = system;
   const specs = new Map<string, ScenarioSpec>();
-  for (const [kind, { suits, ...standard }] of Object.entries(standardScenarios)) {
+  for (const [kind, { suits, loadFor, ...standard }] of Object.entries(standardScenarios)) {
     const name = `${prefix}/${kind}`;
-    if (!(kind in without) && suits?.(system) !== false) specs.set(name, { ...standard, name });
+    if (kind in without || suits?.(system) === false) continue;
+    specs.set(name, { ...standard, name, defaults: (loadFor?.(defaults) ?? {}) as object });
   }
   const unmodified = new Set(specs.keys());
   for (const own of (system.scenarios ?? []) as readonly ScenarioSpec[]) {
@@ -125,12 +132,17 @@ function scenarioSpecsOf(system: AnyDefinition): ScenarioSpec[] {
 function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): Scenario {
   const params = spec.params === undefined ? common : common.extend(spec.params);
   const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
-  const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...fields } = spec;
+  const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...rest } = spec;
+  const { widensWindows = false, ...fields } = rest;
   const optional = exportsOfPart(shared, spec);
   const system: ResolvedSystem = {
     ...shared,
     ...clientSide,
-    layers: { ...shared.layers, ...layers },
+    layers: {
+      ...shared.layers,
+      ...(shared.clientsRestart && { [CLIENT_RESTARTS.marker]: true }),
+      ...layers,
+    },
     contract: { ...shared.contract, ...optional },
     invariants: invariants ?? shared.invariants ?? [],
   };
@@ -162,8 +174,13 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
     sizes: shared.sizes,
     world: { profile: 'lan', ...system.world },
     clients: (stream, drawn) => system.workload.drawClients(stream, drawn),
-    plan: (stream, drawn, turn = 0) =>
-      plan?.(stream, drawn as never, turn) ?? planFor?.(system, stream, drawn as never, turn) ?? {},
+    plan(stream, values, turn = 0) {
+      const phases = values as unknown as Phases;
+      const drawn = plan?.(stream, phases, turn) ?? planFor?.(system, stream, phases, turn) ?? {};
+      // Every third plan stays as it was drawn, because additional faults can also hide a bug.
+      const isWidened = widensWindows === 'always' || (widensWindows && turn % 3 !== 0);
+      return isWidened ? widenPlan(system, stream, phases, drawn) : drawn;
+    },
     setup: (t) => new SystemCluster(t as Tester<never, Layers>, system),
     async run(t, cluster) {
       await (run?.(t as Tester<never, Layers>, cluster) ?? cluster.audit());
@@ -179,6 +196,8 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
 /** Returns the exports that a scenario's part adds to the contract. */
 function exportsOfPart(system: AnyDefinition, { name, part }: ScenarioSpec): object {
   if (part === undefined) return {};
+  // All systems share this marker, so it is not among the exports that identify a system.
+  if (part === CLIENT_RESTARTS.part) return { [CLIENT_RESTARTS.marker]: [] };
   const { parts = {} } = system;
   const problem = unknownNameProblem([part], Object.keys(parts), '"parts"');
   rejectIf(system, problem && `scenario ${name}: "part": ${problem}`);

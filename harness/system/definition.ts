@@ -105,6 +105,13 @@ export interface SystemScenario<
   readonly layers?: Partial<L>;
   /** Set this to false if a correct implementation of the contract may fail the scenario. */
   readonly isGraded?: boolean;
+  /**
+   * True to add slow fsyncs, second crashes, losses before crashes and late message types to two
+   * thirds of the plans, or `always` to add them to all. The scenario must then demand nothing that
+   * such faults can prevent. Default: false, but true in most standard scenarios and those that are
+   * based on them.
+   */
+  readonly widensWindows?: boolean | 'always';
   /** Replaces the system's workload and client. The workload must use the same parameters. */
   readonly clientSide?: ClientSide<P, L, O, E, Partial<P>, unknown>;
   /** Replaces the checks of the workload and the system. */
@@ -130,9 +137,12 @@ export type StandardScenarioName =
   | 'crash-at-point'
   | 'isolate-role'
   | 'late-duplicates'
+  | 'short-windows'
   | 'near-timeouts'
   | 'delay-then-cut'
+  | 'deposed-server'
   | 'replace-servers'
+  | 'restart-clients'
   | 'slow-network'
   | 'outage'
   | 'derived-lies';
@@ -157,6 +167,11 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
    * `anyMinority(servers)`. It adds the standard scenario `outage`. Default: none.
    */
   tolerates?(params: P): readonly Outage[];
+  /**
+   * True if a client may crash and restart. It adds the standard scenario `restart-clients`, in an
+   * optional part that a solution joins by exporting `survivesClientRestarts = true`. Default: false.
+   */
+  readonly clientsRestart?: boolean | undefined;
   /** The nodes that may lie. It adds the standard scenario `derived-lies`. Default: none. */
   readonly adversary?: Adversary<P, O> | undefined;
   /** Properties of the reported events. Default: none. */

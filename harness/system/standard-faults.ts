@@ -108,6 +108,12 @@ export const lateDuplicates: DrawFaults = (random, targets) => {
   return [{ id: 'copies', kind: 'duplicate', ...copies, atMs: 0, untilMs }, ...crashes];
 };
 
+/** Like {@link lateDuplicates}, but a copy arrives while its original may still be in progress. */
+export const earlyDuplicates: DrawFaults = (random, targets) =>
+  lateDuplicates(random, targets).map((fault) =>
+    fault.kind === 'duplicate' ? { ...fault, ppm: 700_000, laterMs: [1, 5] } : fault,
+  );
+
 /** Holds the messages of a link for just under or just over a timeout, and then delivers them. */
 export const linksHeldNearTimeouts: DrawFaults = (random, targets) =>
   inEpisodes(random, targets, (id, atMs) => {
@@ -175,6 +181,24 @@ export const serversReplaced: DrawFaults = (random, targets) => {
   return [absence, ...crashes];
 };
 
+/**
+ * Restarts clients in the middle of their operations. Messages are slow and duplicated, so that the
+ * requests and replies of an earlier incarnation arrive after those of the next one.
+ */
+export const clientRestarts: DrawFaults = (random, targets) =>
+  inEpisodes(random, targets, (id, atMs) => {
+    const node = random.pick(targets.clients);
+    const crashMs = atMs + random.between(1, 3 * QUICK_RESTART_MS);
+    const downMs = random.between(1, random.pick([QUICK_RESTART_MS, 2 * longestMs(targets)]));
+    const extraMs = [1, 2 * QUICK_RESTART_MS] as const;
+    const before = { between: [node] as const, atMs, untilMs: crashMs };
+    return [
+      { id: `${id} delay`, kind: 'delay', extraMs, ...before },
+      { id: `${id} copies`, kind: 'duplicate', ppm: 500_000, laterMs: extraMs, ...before },
+      { id: `${id} crash`, kind: 'crash', node, atMs: crashMs, untilMs: crashMs + downMs },
+    ];
+  });
+
 /** Draws {@link EPISODES} groups of faults. Each group starts soon after the previous one ends. */
 function inEpisodes(
   random: Random,
@@ -198,7 +222,8 @@ function drawStart(random: Random, { fromMs }: FaultTargets): number {
   return fromMs + random.below(START_WINDOW_MS);
 }
 
-function longestMs({ timeoutsMs }: FaultTargets): number {
+/** Returns the longest of the system's timeouts. */
+export function longestMs({ timeoutsMs }: FaultTargets): number {
   return Math.max(...timeoutsMs);
 }
 

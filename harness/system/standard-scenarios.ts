@@ -6,8 +6,10 @@ import type { ClientPlan, Decisions } from '../define/plan.ts';
 import type { DrawStream, Layers } from '../define/scenario.ts';
 import { chaosProbes } from '../judge/probes.ts';
 import { drawCrashes } from '../workload/crash-table.ts';
-import type { ClientNeeds } from '../workload/workload.ts';
+import type { ClientLoad, ClientNeeds } from '../workload/workload.ts';
 import { drawLies, LIES } from './adversary.ts';
+import { deposeServers, drawDepositions } from './deposed-server.ts';
+import { widenWindows } from './short-windows.ts';
 import { drawOutage } from './outages.ts';
 import type { ResolvedSystem } from './cluster.ts';
 import type { StandardScenarioName, SystemScenario } from './definition.ts';
@@ -20,6 +22,8 @@ export interface StandardScenario extends Omit<
 > {
   /** Returns false if the scenario makes no sense for a system. Default: it suits every system. */
   suits?(system: ResolvedSystem): boolean;
+  /** Returns the scenario's default load, given the system's. Default: the system's load. */
+  loadFor?(load: Partial<ClientLoad>): Partial<ClientLoad>;
   /**
    * Draws the scenario's plan. `system` is a parameter because a system may override the workload
    * for this one scenario.
@@ -32,10 +36,17 @@ export interface StandardScenario extends Omit<
   ): Partial<Decisions>;
 }
 
+/** The optional part that `restart-clients` belongs to, and the export by which a solution joins. */
+export const CLIENT_RESTARTS = {
+  part: 'client-restarts',
+  marker: 'survivesClientRestarts',
+} as const;
+
 export const standardScenarios: Readonly<Record<StandardScenarioName, StandardScenario>> = {
   chaos: {
     description: 'random crashes, partitions, pauses and message faults, all at once',
     isChaos: true,
+    widensWindows: true,
     atLeast: { 'under faults': 5 },
     probes: chaosProbes,
     planFor: planStandardChaos,
@@ -56,6 +67,17 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     description: 'duplicated messages arrive late, after their receiver has restarted',
     ...scheduled(schedules.lateDuplicates),
   },
+  'short-windows': {
+    description: 'servers restart under twice the load, with slow fsyncs and losses before a crash',
+    suits: canCrash,
+    atLeast: { crashes: 1 },
+    ...scheduled(schedules.earlyDuplicates),
+    widensWindows: 'always',
+    loadFor: ({ clients, operations }) => ({
+      ...(clients !== undefined && { clients: Math.max(clients, Math.min(2 * clients, 8)) }),
+      ...(operations !== undefined && { operations: Math.ceil(operations / 2) }),
+    }),
+  },
   'near-timeouts': {
     description: 'links hold their messages for just under or just over a timeout',
     atLeast: { 'under faults': 10 },
@@ -66,11 +88,30 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     atLeast: { 'under faults': 10 },
     ...scheduled(schedules.delaysThenCuts),
   },
+  'deposed-server': {
+    description:
+      'a client keeps reading from a server that is cut off, while others write elsewhere',
+    suits: (system) => system.tolerates !== undefined,
+    atLeast: { lost: 1 },
+    planFor: planDepositions,
+    async run(t, cluster) {
+      await deposeServers(t);
+      await cluster.healAndFinish();
+    },
+  },
   'replace-servers': {
     description: 'every server restarts, one after the other, while a client is away',
     suits: canCrash,
     atLeast: { crashes: 1 },
     ...scheduled(schedules.serversReplaced),
+  },
+  'restart-clients': {
+    description: 'clients crash in the middle of an operation, and restart',
+    suits: (system) => system.clientsRestart === true,
+    part: CLIENT_RESTARTS.part,
+    atLeast: { crashes: 1, operations: 1 },
+    ...scheduled(schedules.clientRestarts),
+    widensWindows: false,
   },
   'slow-network': {
     description: 'every message takes up to an eighth of the shortest timeout, for the whole run',
@@ -120,6 +161,44 @@ function planOutage(
   };
 }
 
+function planDepositions(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+  turn: number,
+): Partial<Decisions> {
+  const targets = targetsOf(system, stream, params);
+  const { kinds = lastingKinds } = system.chaos?.(stream, params) ?? {};
+  const options = { turn, stepsClocks: (kinds.clock ?? 0) > 0 };
+  const { entry, spanMs } = drawDepositions(stream('faults'), targets, options);
+  // A stale read needs a write and then a read soon after the cut, so no client may finish early.
+  const { operations, thinkMs = 0 } = params as Partial<ClientLoad>;
+  const load = operations !== undefined && {
+    operations: 2 * operations,
+    thinkMs: Math.max(thinkMs, Math.ceil(spanMs / operations)),
+  };
+  const needs = { spanMs, hasReader: true };
+  return {
+    ...drawProfiles(system, stream, params),
+    clients: [...drawPlanEntries(system, stream, { ...params, ...load }, needs), entry],
+    faults: schedules.randomPhases(stream('phases'), targets),
+  };
+}
+
+/** Applies {@link widenWindows} to a drawn plan, within the limits that the system declares. */
+export function widenPlan(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+  drawn: Partial<Decisions>,
+): Partial<Decisions> {
+  const own: DrawStream = (name) => stream(`windows/${name}`);
+  const { disks = DISKS } = system.chaos?.(own, params) ?? {};
+  const targets = targetsOf(system, own, params);
+  const chaosEndMs = params.warmUpMs + params.chaosMs;
+  return widenWindows(own('faults'), drawn, { targets, disks, chaosEndMs });
+}
+
 /** Draws lies, and in half of the runs also faults, so that the liars take part in recoveries. */
 function planDerivedLies(
   system: ResolvedSystem,
@@ -149,8 +228,9 @@ function planDerivedLies(
 function scheduled(
   drawFaults: schedules.DrawFaults,
   needs: ClientNeeds = {},
-): Pick<StandardScenario, 'planFor' | 'run'> {
+): Pick<StandardScenario, 'planFor' | 'run' | 'widensWindows'> {
   return {
+    widensWindows: true,
     planFor(system, stream, params) {
       const targets = targetsOf(system, stream, params);
       const faults = drawFaults(stream('faults'), targets);

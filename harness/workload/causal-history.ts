@@ -1,6 +1,6 @@
 /** The operations that {@link causalWorkload} records, and the checks on their history. */
 import { type ConsistencyLevel, registerModel } from '../../porcupine-ts/index.ts';
-import type { HistoryLine } from '../define/history.ts';
+import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { JsonObject } from '../define/plan.ts';
 import type { Check } from '../judge/check.ts';
 import { consistent } from '../judge/levels.ts';
@@ -78,7 +78,8 @@ export function finalValueProblem(
 ): string | undefined {
   const observers = new Set<string>();
   let isWritten = value === null;
-  for (const { client, status, ...line } of history) {
+  for (const line of history) {
+    const [client, { status }] = [sessionOf(line), line];
     const input = line.input as CausalInput;
     if (input.op === 'snapshot' || input.key !== key) continue;
     if (input.op === 'read') {

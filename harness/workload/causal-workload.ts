@@ -15,7 +15,7 @@ import {
   LEVEL_CHECK,
   satisfiesLevel,
 } from './causal-history.ts';
-import { drawClients } from './clients.ts';
+import { drawClients, remainingIntents } from './clients.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
 
@@ -180,7 +180,7 @@ function addSession(
   }
   const run = async (env: Env): Promise<void> => {
     const clerk = connect(env);
-    for (const [i, { site, atMs, thinkMs, ...intent }] of intents.entries()) {
+    for (const [i, { site, atMs, thinkMs, ...intent }] of remainingIntents(intents)) {
       if (atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
       const input =
         intent.op === 'write' ? { ...intent, value: intent.value ?? `${env.id}.${i}` } : intent;

@@ -31,6 +31,22 @@ export function drawClients(
   });
 }
 
+/** The number of operations that each client has started, by the client's list of operations. */
+const started = new WeakMap<readonly unknown[], number>();
+
+/**
+ * Yields a client's operations with their indexes. After a restart of the client, it continues with
+ * the first operation that has not started. The interrupted operation stays pending in the history,
+ * and a value that is made from an index stays unique.
+ * @param intents the result of one call of `t.intentsOf`, which all incarnations must share
+ */
+export function* remainingIntents<I>(intents: readonly I[]): Generator<[index: number, intent: I]> {
+  for (let i = started.get(intents) ?? 0; i < intents.length; i++) {
+    started.set(intents, i + 1);
+    yield [i, intents[i]!];
+  }
+}
+
 /**
  * The times after which a client may give up a write, in ms. 1 ms allows only one attempt, and the
  * longer times allow several.

@@ -5,7 +5,7 @@ import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import type { FinishedRun } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
-import { drawClients } from './clients.ts';
+import { drawClients, remainingIntents } from './clients.ts';
 import { type DirectoryCall, directoryModel, type DirectoryResult } from './directory-model.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
@@ -116,7 +116,7 @@ function addDirectoryClient(
   const intents = t.intentsOf(plan, intentSchema);
   t.addClient(plan.id, async (env) => {
     const client = connect(env);
-    for (const [i, { server, thinkMs, ...planned }] of intents.entries()) {
+    for (const [i, { server, thinkMs, ...planned }] of remainingIntents(intents)) {
       const call = planned.op === 'write' ? { ...planned, content: `${env.id}.${i}` } : planned;
       const isRead = call.op === 'list' || call.op === 'read';
       const unknown = isRead ? NO_EFFECT : NO_ANSWER;

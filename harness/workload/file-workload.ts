@@ -4,7 +4,7 @@ import { NO_ANSWER } from '../define/history.ts';
 import type { Hint } from '../define/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
-import { drawClients } from './clients.ts';
+import { drawClients, remainingIntents } from './clients.ts';
 import {
   type FileInput,
   type FileResult,
@@ -155,7 +155,9 @@ function addFileClient(
   t.addClient(plan.id, async (env) => {
     const client = connect(env);
     const opened = new Set<string>();
-    for (const [i, { op, path, to = path, offset, size, replica, thinkMs }] of intents.entries()) {
+    for (const [i, { op, path, to = path, offset, size, replica, thinkMs }] of remainingIntents(
+      intents,
+    )) {
       const record = (input: Partial<FileInput>, work: () => Promise<FileResult>) =>
         t.record(env, { op, path, ...input }, work, (result) =>
           result?.isIncomplete === true ? NO_ANSWER : result,

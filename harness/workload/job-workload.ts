@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Env, LaterReply } from '../../sim/index.ts';
 import type { Hint } from '../define/pack.ts';
 import type { Check } from '../judge/check.ts';
-import { drawClients } from './clients.ts';
+import { drawClients, remainingIntents } from './clients.ts';
 import { loadOfClient, type Workload } from './workload.ts';
 
 /** One execution of a program. */
@@ -98,7 +98,7 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
       const intents = t.intentsOf(client, intent);
       t.addClient(client.id, async (env) => {
         const submit = connect(env);
-        for (const [i, { op, seed, thinkMs }] of intents.entries()) {
+        for (const [i, { op, seed, thinkMs }] of remainingIntents(intents)) {
           await env.sleep(thinkMs);
           const job = { id: `${client.id}.${i}`, program: op, seed, width: t.params.width };
           const outcome = await t.record(env, job, () => submit(job));

@@ -5,8 +5,8 @@ import type { DrawStream } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
-import { drawClients } from './clients.ts';
-import { drawKeyed, keyedIntent, runKeyed, type KeyedOperations, type KeyedWork } from './keyed.ts';
+import { drawClients, remainingIntents } from './clients.ts';
+import { drawKeyed, keyedIntent, type KeyedOperations, type KeyedWork } from './keyed.ts';
 
 /** A client of a store that maps keys to strings. Every key starts as the empty string. */
 export interface TextClerk {
@@ -69,7 +69,13 @@ export function addTextClient(
   makeClerk: (env: Env) => TextClerk,
 ): void {
   const intents = t.intentsOf(client, keyedIntent<Op>(['get', 'put', 'append']));
-  t.addClient(client.id, (env) => runKeyed(env, recorded(t, env, makeClerk(env)), intents));
+  t.addClient(client.id, async (env) => {
+    const operations = recorded(t, env, makeClerk(env));
+    for (const [i, { op, key, thinkMs }] of remainingIntents(intents)) {
+      await operations[op](key, `${env.id}.${i}`);
+      await env.sleep(thinkMs);
+    }
+  });
 }
 
 /** Wraps a clerk so that its operations are recorded in the history. */

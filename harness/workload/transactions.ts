@@ -10,6 +10,7 @@ import { linearizable } from '../judge/linearizable.ts';
 import { namingAnomalies } from '../judge/name-anomaly.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
 import { bankSteps } from './bank-registers.ts';
+import { remainingIntents } from './clients.ts';
 
 /** One step of a transaction. It reads an account and may change it. */
 export interface Step {
@@ -201,7 +202,7 @@ export function addTransactionClient(
   const intents = t.intentsOf(client, intent);
   t.addClient(client.id, async (env) => {
     const transact = recordedTransact(t, env, connect(env));
-    for (const { op, steps, thinkMs } of intents) {
+    for (const [, { op, steps, thinkMs }] of remainingIntents(intents)) {
       await transact({ op, steps });
       await env.sleep(thinkMs);
     }

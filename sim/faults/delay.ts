@@ -1,5 +1,13 @@
 import { ppmProblem, rangeProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
-import { describeMessages, drawUs, happens, onMessages, shaping } from './message-rule.ts';
+import {
+  describeMessages,
+  describeTypeShare,
+  drawUs,
+  happens,
+  onMessages,
+  shaping,
+  someTypes,
+} from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /** Adds a random delay to messages. A delayed message may arrive after its sender has timed out. */
@@ -9,18 +17,24 @@ export interface Delay extends FaultBase, Messages {
   readonly extraMs: readonly [number, number];
   /** Probability that a message is delayed, in parts per million. Default: every message. */
   readonly ppm?: number | undefined;
+  /** Probability that a type of message is affected at all, in ppm. Default: every type. */
+  readonly typePpm?: number | undefined;
 }
 
 export const delay: FaultKind<Delay> = {
   isAwaited: true,
-  problem: ({ extraMs, ppm }) => rangeProblem('extraMs', extraMs) ?? ppmProblem('ppm', ppm),
-  describe: (action) => `delay ${describeMessages(action)} by ${action.extraMs.join('-')} ms`,
+  problem: ({ extraMs, ppm, typePpm }) =>
+    rangeProblem('extraMs', extraMs) ?? ppmProblem('ppm', ppm) ?? ppmProblem('typePpm', typePpm),
+  describe: (action) =>
+    `delay ${describeMessages(action)} by ${action.extraMs.join('-')} ms` +
+    describeTypeShare(action.typePpm),
   start(site, action) {
     const { id, extraMs, ppm = 1_000_000 } = action;
-    const shape = shaping(site, id, (fate, draws) => {
+    const isAffected = someTypes(site, id, action.typePpm);
+    const shape = shaping(site, id, (fate, draws, lane) => {
       const isHit = happens(draws, ppm);
       const extraUs = drawUs(draws, extraMs);
-      if (isHit) fate.delayUs += extraUs;
+      if (isHit && isAffected(lane)) fate.delayUs += extraUs;
     });
     return onMessages(site, action, shape);
   },

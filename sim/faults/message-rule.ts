@@ -68,6 +68,30 @@ export function shaping(
   };
 }
 
+/**
+ * Returns a predicate that is true for a random subset of all message types. Each type has its own
+ * random stream, so the subset does not depend on the order in which the types are first sent.
+ */
+export function someTypes(
+  { streams }: FaultSite,
+  id: string,
+  typePpm: number | undefined,
+): (lane: MessageType) => boolean {
+  if (typePpm === undefined) return () => true;
+  const isChosen = new Map<string, boolean>();
+  return ({ type }) => {
+    if (!isChosen.has(type)) {
+      isChosen.set(type, happens(streams.once(`fault/${id}/type/${type}`), typePpm));
+    }
+    return isChosen.get(type)!;
+  };
+}
+
+/** Describes the `typePpm` field of a fault, as a suffix for the fault's description. */
+export function describeTypeShare(typePpm: number | undefined): string {
+  return typePpm === undefined ? '' : `, for ${typePpm / 10_000} % of the message types`;
+}
+
 /** Returns true with probability `ppm` per million. Always consumes exactly one draw. */
 export function happens(draws: Random, ppm: number): boolean {
   return scale(draws.uint32(), 1_000_000) < ppm;

@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { MakeAuroraWriter, Volume } from './contract.ts';
@@ -58,7 +58,7 @@ export function makeClient(
   readers: readonly string[] = WRITERS,
 ): (steps: readonly Step[]) => Promise<readonly number[]> {
   const caller = new GroupCaller(env, 2 * RETRY_MS);
-  let number = 0;
+  let number = firstRequestNumber(env);
   return (steps) => {
     checkSteps(steps);
     const reserved = steps.find(({ key }) => key.startsWith(SESSION_PREFIX));

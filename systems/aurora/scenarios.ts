@@ -298,6 +298,7 @@ export const scenarios: readonly AuroraScenario[] = [
       'every commit and the write quorum',
     defaults: { groups: 1 },
     atLeast: { recoveries: 2 },
+    widensWindows: true,
     plan(stream, _, turn = 0) {
       const random = stream('faults');
       const nodes = random.shuffle(fleet('s', 6));

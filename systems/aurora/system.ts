@@ -101,6 +101,7 @@ export const aurora: Pack = defineSystem({
   client: (env) => makeClient(env),
   tolerates: ({ groups }) =>
     inEachGroup([anyOf(WRITERS), ...volumeOf(groups).groups.map((nodes) => anyOf(nodes, 2))]),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),
   // Aim extra faults at the writers. Most nodes are storage nodes, so faults at randomly chosen
   // nodes would rarely cause a failover and a recovery.

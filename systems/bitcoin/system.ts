@@ -142,6 +142,7 @@ export const bitcoin: Pack = defineSystem({
     },
   },
   client: (env, { params, observer }) => new Wallet(env, observer, params.miners),
+  clientsRestart: true,
   timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),
   tolerates: outagesOf,
   adversary: {

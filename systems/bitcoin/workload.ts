@@ -10,6 +10,7 @@ import {
   type SystemParams,
   type Workload,
   workFields,
+  remainingIntents,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { BitcoinObserver } from './checks.ts';
@@ -156,7 +157,7 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
       );
     t.addClient(client.id, async (env) => {
       const wallet = connect(env);
-      for (const [coin, { op, node, thinkMs }] of intents.entries()) {
+      for (const [coin, { op, node, thinkMs }] of remainingIntents(intents)) {
         const kind = PAYMENTS.find((one) => one === op);
         if (kind !== undefined)
           await t.record(env, { op, node }, () => wallet.pay(kind, coin, node));

@@ -84,6 +84,7 @@ export const blockstack: Pack = defineSystem({
       nodes: [id, ...fleet('c', clients).filter((_, i) => i % NAME_NODES.length === index)],
       kinds: ['cut-off'],
     })),
+  clientsRestart: true,
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
     observer.expectAgreement(true);

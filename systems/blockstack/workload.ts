@@ -6,6 +6,7 @@ import {
   type SystemParams,
   type Workload,
   workFields,
+  remainingIntents,
 } from '../../harness/index.ts';
 import { MINERS, NAME_NODES } from './nodes.ts';
 import { LEVEL_LIES } from './relay.ts';
@@ -102,7 +103,7 @@ export const nameWorkload: Workload<ClientLoad, User> = {
     const intents = t.intentsOf(client, intentSchema);
     t.addClient(client.id, async (env) => {
       const user = connect(env);
-      for (const [i, intent] of intents.entries()) {
+      for (const [i, intent] of remainingIntents(intents)) {
         const { op, name = `${env.id}.id` } = intent;
         await t.record(
           env,

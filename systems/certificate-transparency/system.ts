@@ -143,6 +143,7 @@ export const certificateTransparency: Pack = defineSystem({
     monitor: { nodes: () => ['monitor'], start: startMonitor },
   },
   client: makeCaller,
+  clientsRestart: true,
   timeouts: ({ mergeMs }) => ({ merge: mergeMs }),
   adversary: {
     coalitions: () => [['log']],

@@ -12,6 +12,7 @@ import {
   type SystemParams,
   type Workload,
   workFields,
+  remainingIntents,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Certificate, Sct } from './contract.ts';
@@ -120,7 +121,7 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
       );
     t.addClient(client.id, async (env) => {
       const call = connect(env);
-      for (const [i, { op, browser, thinkMs }] of intents.entries()) {
+      for (const [i, { op, browser, thinkMs }] of remainingIntents(intents)) {
         const kind = VISITS.find((one) => one === op);
         if (kind === undefined) await call('log', 'lie', { lie: op, victim: browser });
         else

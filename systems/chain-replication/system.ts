@@ -70,6 +70,7 @@ export const chainReplication: Pack = defineSystem({
   },
   client: (env, { observer, layers }) =>
     new GroupClient(env, observer.group).texts(layers.queried, 'query', 'update'),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRANSMIT_MS }),
   selectors: {
     head: (_, { observer }) => observer.expendable(0),

@@ -96,6 +96,7 @@ export const chardonnay: Pack = defineSystem({
     },
   },
   client: (env, context) => connect(env, context, context.params.readsSnapshots),
+  clientsRestart: true,
   timeouts: ({ leaseEpochs, epochMs, giveUpMs }) => ({
     lease: leaseEpochs * epochMs,
     giveUp: giveUpMs,

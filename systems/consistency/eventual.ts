@@ -4,7 +4,7 @@
  * miss a write get it later through anti-entropy. If the quorums overlap (R + W > N), a read
  * returns the last completed write.
  */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { RegisterClient, RegisterConfig } from './contract.ts';
 import { isNewer, Store, type Version } from './store.ts';
 
@@ -60,11 +60,12 @@ export class QuorumClient implements RegisterClient {
    * This client's Lamport clock. It is never less than the timestamp of any version it has seen.
    */
   private clock = 0;
-  private number = 0;
+  private number: number;
   private onReply: (reply: QuorumMessage, replica: string) => void = () => {};
 
   constructor(env: Env, config: RegisterConfig) {
     this.env = env;
+    this.number = firstRequestNumber(env);
     this.config = config;
     const receive = (reply: QuorumMessage, replica: string): void => {
       if (reply.number === this.number) this.onReply(reply, replica);
@@ -84,7 +85,10 @@ export class QuorumClient implements RegisterClient {
   async write(key: string, value: string): Promise<void> {
     // The read advances the clock past every completed write, so that this write wins over them.
     if (this.readsBeforeWriting()) await this.read(key);
-    const version = { key, value, time: ++this.clock, writer: this.env.id };
+    // A restart resets the clock, so each incarnation needs its own name to keep versions distinct.
+    const { id, incarnation } = this.env;
+    const writer = incarnation === 1 ? id : `${id}.${incarnation}`;
+    const version = { key, value, time: ++this.clock, writer };
     await this.askAll('store', { version }, this.config.writeQuorum);
   }
 

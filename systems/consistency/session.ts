@@ -3,7 +3,7 @@
  * token that records which writes the client has seen. A replica that lacks some of them waits
  * before replying, so that the client can safely switch replicas.
  */
-import { type Env, LaterReply } from '../../sim/index.ts';
+import { type Env, firstRequestNumber, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { RegisterClient, RegisterConfig } from './contract.ts';
 
@@ -37,11 +37,12 @@ export function covers(applied: Token, token: Token): boolean {
 export class SessionClient implements RegisterClient {
   private readonly env: Env;
   private readonly config: RegisterConfig;
-  private number = 0;
+  private number: number;
   private token: Token = [];
 
   constructor(env: Env, config: RegisterConfig) {
     this.env = env;
+    this.number = firstRequestNumber(env);
     this.config = config;
   }
 

@@ -103,6 +103,7 @@ export const consistency: Pack = defineSystem({
     },
   },
   client: (env, { layers, params }) => layers.makeRegisterClient(env, configOf(params)),
+  clientsRestart: true,
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'], disks: ['perfect'] }),

@@ -2,7 +2,7 @@
  * The COPS client library. It tracks the client's causal dependencies (the context, §4.3), and runs
  * get transactions (§4.6).
  */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { type CopsClient, type CopsConfig, serverOf } from './contract.ts';
 import type { Dependency, GetReply, PutReply, Write } from './messages.ts';
@@ -25,10 +25,11 @@ export class ClientLibrary implements CopsClient {
   /** COPS-GT only: the highest version of each key in this client's causal past. */
   private readonly all = new Map<string, number>();
   private stableBelow = 0;
-  private puts = 0;
+  private puts: number;
 
   constructor(env: Env, config: CopsConfig) {
     this.env = env;
+    this.puts = firstRequestNumber(env);
     this.config = config;
   }
 

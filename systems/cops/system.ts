@@ -89,6 +89,7 @@ export const cops: Pack = defineSystem({
   },
   // A datacenter is only cut off, because its clients are lost with it and do not restart.
   tolerates: (params) => sitesOf(params).map((nodes) => ({ nodes, kinds: ['cut-off'] })),
+  clientsRestart: true,
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),

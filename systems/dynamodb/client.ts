@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { RouterTokens } from './admission.ts';
@@ -38,11 +38,12 @@ export class TableClient {
   private readonly firstValue: number;
   private readonly admission: Admission;
   private readonly caller: GroupCaller;
-  private requests = 0;
+  private requests: number;
 
   /** @param firstValue the value that a missing item is treated as having */
   constructor(env: Env, table: Table, firstValue: number, admission: Admission = {}) {
     this.env = env;
+    this.requests = firstRequestNumber(env);
     this.table = table;
     this.firstValue = firstValue;
     this.admission = admission;

@@ -13,7 +13,7 @@ import {
   type Transact,
   type Witnessed,
 } from '../../harness/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { TableClient } from './client.ts';
 import type { DynamoPartition, Outcome, ReadingEvent, Table } from './contract.ts';
@@ -117,7 +117,7 @@ export class TableObserver {
    * records which read transaction supplied the result of each operation.
    */
   transactWith(env: Env, client: TableClient): Transact {
-    let started = 0;
+    let started = firstRequestNumber(env);
     const onRefused = (reason: string): void => {
       this.refused++;
       this.t.count(reason);

@@ -91,6 +91,7 @@ export const dynamodb: Pack = defineSystem({
     });
     return observer.transactWith(env, client);
   },
+  clientsRestart: true,
   timeouts: (params) => ({ retransmit: tableOf(params).repeatMs, recovery: STALLED_MS }),
   tolerates(params) {
     const { coordinators, ledger, partitions } = tableOf(params);

@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Layout } from './manager.ts';
@@ -13,11 +13,12 @@ export class Application {
   private readonly layout: Layout;
   /** The machine on which the application runs, followed by its fallback machines in order. */
   private machines: readonly string[];
-  private number = 0;
+  private number: number;
 
   /** @param machine the index of the machine on which the application starts */
   constructor(env: Env, layout: Layout, machine: number) {
     this.env = env;
+    this.number = firstRequestNumber(env);
     this.layout = layout;
     this.machines = [...layout.machines.slice(machine), ...layout.machines.slice(0, machine)];
   }

@@ -207,13 +207,18 @@ export const scenarios: readonly FarmScenario[] = [
   { name: 'farm/chaos', atLeast: { operations: 80, commits: 80, aborts: 10, recoveries: 1 } },
   // In these standard scenarios, four applications attempt 30 transactions each. Only 100 must
   // finish, because an application abandons a transaction when its machine fails.
-  ...['crash-at-point', 'isolate-role', 'late-duplicates', 'near-timeouts', 'delay-then-cut'].map(
-    (kind) => ({
-      name: `farm/${kind}`,
-      defaults: { operations: 30 },
-      atLeast: { operations: 100 },
-    }),
-  ),
+  ...[
+    'crash-at-point',
+    'isolate-role',
+    'late-duplicates',
+    'near-timeouts',
+    'delay-then-cut',
+    'deposed-server',
+  ].map((kind) => ({
+    name: `farm/${kind}`,
+    defaults: { operations: 30 },
+    atLeast: { operations: 100 },
+  })),
   {
     name: 'farm/quiet',
     description: 'applications transfer money without any faults',

@@ -80,6 +80,7 @@ export const farm: Pack = defineSystem({
   },
   client: (env, { observer, index }) =>
     env.id === 'auditor' ? connectAuditor(env, observer) : connect(env, observer.layout, index),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS }),
   recoveryMs: recoveryMsOf,
   tolerates: outagesOf,

@@ -2,7 +2,7 @@
  * The code around a file server that acquires and renews its lease (§6), and the client that sends
  * it file system calls.
  */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { callWithRetries } from '../parts/call.ts';
 import { Lease } from '../parts/lease.ts';
 import { retryUntilReply } from '../parts/retry.ts';
@@ -209,7 +209,7 @@ export function makeClient(
   { retryMs }: Timing,
   bytes = 0,
 ): (server: string, call: FileCall) => Promise<FileReply | undefined> {
-  let number = 0;
+  let number = firstRequestNumber(env);
   return async (server, call) => {
     const send = async (
       request: object,

@@ -110,6 +110,7 @@ export const frangipani: Pack = defineSystem({
           ...fleet('c', clients).filter((_, i) => nodes.includes(`s${i % servers}`)),
         ],
       })),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, 'write margin': leaseMs / 3 }),
   scenarios: [...scenarios, ...families],
   measurements: [writeSharing],

@@ -66,6 +66,7 @@ export const gfs: Pack = defineSystem({
     },
   },
   client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, unreachable: 360 }),
   // A chunk that was created before all chunkservers had started needs time to get its replicas.
   tolerates: ({ chunkservers, leaseMs }) =>

@@ -98,6 +98,7 @@ export const grove: Pack = defineSystem({
   },
   client: (env, { params, layers }) =>
     new GroupClient(env, groupOf(params)).texts(layers.asked, 'read', 'write'),
+  clientsRestart: true,
   timeouts: ({ leaseMs, silenceMs }) => ({ lease: leaseMs, silence: silenceMs }),
   // Inject no clock faults, because leases are safe only if clock error stays within `clockMs`.
   chaos: () => ({ disks: ['perfect', 'lossy'], kinds: { ...replicatedKinds, clock: 0 } }),

@@ -101,6 +101,7 @@ export const lambda: Pack = defineSystem({
     },
   },
   client: () => undefined,
+  clientsRestart: true,
   timeouts: ({ rotateMs }) => ({ cache: CACHE_TIMEOUT_MS, rotation: rotateMs }),
   // The cache servers only speed reads up, so functions must start even without any of them.
   tolerates: ({ caches }) => [{ nodes: fleet('z', caches) }, ...anyOf(fleet('z', caches))],

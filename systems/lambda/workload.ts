@@ -11,6 +11,7 @@ import {
   loadOfClient,
   type TaskMonitor,
   type Workload,
+  remainingIntents,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Image, LambdaWorker } from './contract.ts';
@@ -212,7 +213,7 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
   addClient(t, client) {
     const intents = t.intentsOf(client, intent);
     t.addClient(client.id, async (env) => {
-      for (const [i, { op, image, worker, thinkMs }] of intents.entries()) {
+      for (const [i, { op, image, worker, thinkMs }] of remainingIntents(intents)) {
         await env.sleep(thinkMs);
         // Wrap the index, because shrinking a failing run may have removed the planned worker.
         const node = op === 'publish' ? 'publisher' : `w${worker % t.params.workers}`;

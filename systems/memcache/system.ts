@@ -126,6 +126,7 @@ export const memcache: Pack = defineSystem({
   },
   client: (env, context) => connect(env, context),
   tolerates: (params) => anyOf(cachesOf(params)),
+  clientsRestart: true,
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),

@@ -1,5 +1,5 @@
 /** The web server's side of the look-aside cache (§2, §3.2.1, §3.3, §4.3 and §5). */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import type { GetReply, Item } from './cache-server.ts';
 import {
@@ -22,10 +22,11 @@ export class LookAsideWebServer implements WebServer {
   protected readonly config: WebServerConfig;
   private readonly region: Region;
   protected readonly master: string;
-  protected writes = 0;
+  protected writes: number;
 
   constructor(env: Env, config: WebServerConfig) {
     this.env = env;
+    this.writes = firstRequestNumber(env);
     this.config = config;
     this.region = config.regions[config.region]!;
     this.master = config.regions[0]!.database;

@@ -1,4 +1,4 @@
-import type { Env, Random } from '../../sim/index.ts';
+import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
 import { type Group, nodeOf, type View } from './membership.ts';
 import { ServiceClient } from './service.ts';
 
@@ -45,11 +45,6 @@ export interface Texts {
  * longer because its request may pass through several servers.
  */
 const TIMEOUT_FACTOR = 3;
-/**
- * The number of request IDs reserved for each incarnation of a client, so that a restarted client
- * never reuses an ID.
- */
-const REQUESTS_PER_INCARNATION = 1_000_000_000;
 
 /**
  * A client of a replicated key/value store whose set of servers can change. It has one request in
@@ -74,9 +69,7 @@ export class GroupClient {
     this.env = env;
     this.master = new ServiceClient(env, masters, TIMEOUT_FACTOR * repeatMs);
     this.repeatMs = TIMEOUT_FACTOR * repeatMs;
-    // Servers remember the request numbers from before this client restarted, and would treat a
-    // reused number as a duplicate. Start in a new range.
-    this.number = (env.incarnation - 1) * REQUESTS_PER_INCARNATION;
+    this.number = firstRequestNumber(env);
     env.receive({
       reply: ({ number, value }: Reply) => {
         const { done } = this;

@@ -1,5 +1,5 @@
 /** Clients of the key/value store, and clients that propose single values directly to Paxos. */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { PaxosPeer, Status } from './contract.ts';
 import type { Command, StoreService } from './store.ts';
 
@@ -15,7 +15,7 @@ export interface StoreClient {
 
 /** Creates a client that sends each command to random servers until one replies. */
 export function connectToStore(env: Env, servers: readonly string[]): StoreClient {
-  let number = 0;
+  let number = firstRequestNumber(env);
   const ask = async (key: string, text?: string): Promise<string> => {
     const command: Command = { client: env.id, number: number++, key, text };
     for (;;) {

@@ -69,6 +69,7 @@ export const paxos: Pack = defineSystem({
     },
   },
   client: (env, { observer }) => connectToStore(env, observer.servers),
+  clientsRestart: true,
   timeouts: ({ waitMs }) => ({ round: waitMs, client: CLIENT_TIMEOUT_MS }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
   afterHealing: (t) => readAtEveryServer(t),

@@ -13,6 +13,7 @@ import {
   type Tester,
   workFields,
   type Workload,
+  remainingIntents,
 } from '../../harness/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
@@ -73,7 +74,7 @@ export const proposalWorkload: Workload<ClientLoad, Proposer> = {
     const intents = t.intentsOf(client, proposeIntent);
     t.addClient(client.id, async (env) => {
       const proposer = connect(env);
-      for (const [i, { seq, server, thinkMs }] of intents.entries()) {
+      for (const [i, { seq, server, thinkMs }] of remainingIntents(intents)) {
         const value = `${env.id}.${i}`;
         await t.record(env, { seq, value }, () => proposer(seq, value, server));
         await env.sleep(thinkMs);

@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { Sign, Signed } from '../parts/signatures.ts';
 import type { Group } from './contract.ts';
 import type { Reply } from './messages.ts';
@@ -11,7 +11,7 @@ export class Client {
   private readonly sign: Sign;
   private readonly rules: PbftRules;
   private readonly repeatMs: number;
-  private t = 0;
+  private t: number;
   /** The view of the last accepted reply, which identifies the likely primary. */
   private view = 0;
   private replies: Signed<Reply>[] = [];
@@ -19,6 +19,7 @@ export class Client {
 
   constructor(env: Env, group: Group, sign: Sign, rules: PbftRules, repeatMs: number) {
     this.env = env;
+    this.t = firstRequestNumber(env);
     this.group = group;
     this.sign = sign;
     this.rules = rules;

@@ -59,6 +59,7 @@ export const pbft: Pack = defineSystem({
     },
   },
   client: (env, { observer, layers }) => observer.connect(env, layers),
+  clientsRestart: true,
   timeouts: ({ timeoutMs, repeatMs }) => ({ view: timeoutMs, retransmit: repeatMs }),
   tolerates: ({ f }) => anyOf(replicasOf(f), f),
   adversary: {

@@ -3,10 +3,13 @@ import {
   addTextClient,
   type ClientPlan,
   type Cluster,
+  type DeposedSide,
+  deposeServers,
   fleet,
   type Intent,
   type Tester,
 } from '../../harness/index.ts';
+import type { Random } from '../../sim/index.ts';
 import type { AdminRequest, Outcome } from './contract.ts';
 import { drawEpisode, episodeSchema, type Interruption, resizingOf } from './episode.ts';
 import { EpisodeRun, LATENCY_MS } from './episode-run.ts';
@@ -19,7 +22,14 @@ import {
   START_MS,
   THREE_NODES,
 } from './scenarios.ts';
-import { EPISODES, jointWorkload, makeClient, type RaftParams } from './workload.ts';
+import {
+  type ChangeRequest,
+  EPISODES,
+  jointWorkload,
+  makeAdministrator,
+  makeClient,
+  type RaftParams,
+} from './workload.ts';
 
 const JOINT = 'joint-consensus';
 
@@ -103,6 +113,47 @@ const interruptedJointChanges: RaftScenario = {
     ['reconfigure', 'last', 'random'],
     ['reconfigure', 'learner', 'random'],
   ]),
+};
+
+/**
+ * Returns the `run` of a scenario that deposes servers. Just before each cut, an administrator who
+ * can reach both sides sends the request that `requestFor` returns.
+ */
+function deposeDuring(
+  requestFor: (side: DeposedSide, random: Random) => ChangeRequest,
+): NonNullable<RaftScenario['run']> {
+  return async (t, cluster) => {
+    let count = 0;
+    await deposeServers(t, (side) =>
+      t.addClient(`admin${count++}`, async (env) => {
+        await makeAdministrator(t, env)(requestFor(side, env.random));
+      }),
+    );
+    await cluster.healAndFinish();
+  };
+}
+
+const deposedServer: RaftScenario = {
+  name: 'raft-beyond/deposed-server',
+  // A read that waits for a round of heartbeats would block the reader for the whole cut.
+  defaults: { groups: 1, keys: 1, changes: 0, reads: 'lease' },
+  run: deposeDuring(({ victim, allies }, random) => ({
+    group: 0,
+    op: random.pick(['add', 'remove', 'transfer'] as const),
+    server: random.pick([victim, ...allies, 's0', 's1', 's2']),
+  })),
+};
+
+const deposedInJointChange: RaftScenario = {
+  name: 'raft-beyond/deposed-in-joint-change',
+  basedOn: deposedServer.name,
+  description: 'a server is cut off while it makes the servers on its side the only voters',
+  part: JOINT,
+  run: deposeDuring(({ victim, allies }) => ({
+    group: 0,
+    op: 'reconfigure',
+    voters: [victim, ...allies],
+  })),
 };
 
 const jointChaos: RaftScenario = {
@@ -346,4 +397,6 @@ export const changeScenarios: readonly RaftScenario[] = [
   figure10,
   interruptedJointChanges,
   jointChaos,
+  deposedServer,
+  deposedInJointChange,
 ];

@@ -116,6 +116,7 @@ export const raftBeyond: Pack = defineSystem({
     },
   },
   client: (env, { params }) => makeClient(env, params),
+  clientsRestart: true,
   timeouts: ({ electionMs }) => ({ election: electionMs, longestElection: 2 * electionMs }),
   tolerates: ({ nodes, replicas }) => anyOf(fleet('s', nodes), (replicas - 1) >> 1),
   selectors: { leader: (_, { observer }) => observer.leaderOf(0)?.id },

@@ -13,7 +13,7 @@ import {
   type TextClerk,
   type Workload,
 } from '../../harness/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { AdminRequest, Outcome, ReadMode, ReconfigureRequest } from './contract.ts';
 
 /** The parameters that describe the cluster. */
@@ -93,7 +93,7 @@ export function makeClient(env: Env, settings: RaftSettings, pinnedNode?: Pinned
     if (outcome.status === 'ok') return outcome.value;
     throw new Error(`a read or an append was rejected: ${JSON.stringify(outcome)}`);
   };
-  let number = 0;
+  let number = firstRequestNumber(env);
   return {
     async get(key) {
       const { reads } = settings;

@@ -70,6 +70,7 @@ export const ray: Pack = defineSystem({
     },
   },
   client: (env) => jobClient(env, 'driver'),
+  clientsRestart: true,
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
   async afterHealing(t, { observer }) {

@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { GroupCaller, retryUntilReply } from '../parts/retry.ts';
 import { type Age, checkSteps, type Step } from '../parts/transaction.ts';
 import type { Outcome, ReadReply, Universe } from './contract.ts';
@@ -44,11 +44,12 @@ export class SpannerClient {
   private readonly rules: SpannerRules;
   private readonly caller: GroupCaller;
   /** The number of the current transaction, counted from 0. */
-  private number = -1;
+  private number: number;
   private attempts = 0;
 
   constructor(env: Env, universe: Universe, rules: SpannerRules) {
     this.env = env;
+    this.number = firstRequestNumber(env) - 1;
     this.tt = new TrueTime(env);
     this.universe = universe;
     this.rules = rules;

@@ -10,7 +10,7 @@ import {
   type Tester,
   type Transact,
 } from '../../harness/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { partOf, type Step } from '../parts/transaction.ts';
 import { type CommittedTransaction, SpannerClient } from './client.ts';
 import type { SpannerEvent, Universe } from './contract.ts';
@@ -80,7 +80,7 @@ export function connect(
 ): Transact {
   const client = new SpannerClient(env, observer.universe, t.layers(env).rules);
   observer.addClient(env.id, client);
-  let nextNumber = 0;
+  let nextNumber = firstRequestNumber(env);
   return (steps) =>
     new Promise((resolve) => {
       const [number, isReadOnly] = [nextNumber++, steps.every(isRead)];

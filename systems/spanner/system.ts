@@ -59,6 +59,7 @@ export const spanner: Pack = defineSystem({
   checks: [timestampOrder],
   roles: { replica: { nodes: replicasOf, start: startReplica, crashPoints, isSynchronous: true } },
   client: (env, { t, observer }) => connect(env, t, observer),
+  clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS, giveUp: GIVE_UP_MS }),
   tolerates: (params) =>
     inEachGroup(Object.values(universeOf(params).groups).map((nodes) => anyMinority(nodes))),

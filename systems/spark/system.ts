@@ -140,6 +140,7 @@ export const spark: Pack = defineSystem({
     },
   },
   client: (env) => jobClient(env, 'driver'),
+  clientsRestart: true,
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
   scenarios,

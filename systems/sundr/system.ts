@@ -81,6 +81,7 @@ export const sundr: Pack = defineSystem({
     onLie: (observer, lie) => observer.onLie(lie),
   },
   client: makeApplication,
+  clientsRestart: true,
   timeouts: ({ lockMs }) => ({ lock: lockMs, call: 300 }),
   count(t, { observer }) {
     t.count('detected lies', observer.alarms.size);

@@ -10,8 +10,9 @@ import {
   type SystemParams,
   type Workload,
   workFields,
+  remainingIntents,
 } from '../../harness/index.ts';
-import type { Env, Random } from '../../sim/index.ts';
+import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
 import { ALL_LIES, type Lie } from './lying-server.ts';
 import type { FileRequest, FileResult } from './user-machine.ts';
 
@@ -41,7 +42,7 @@ export interface Application {
 }
 
 export function makeApplication(env: Env): Application {
-  let number = 0;
+  let number = firstRequestNumber(env);
   const call = async <Reply>(node: string, method: string, request: object): Promise<Reply> => {
     for (;;) {
       const reply = await env.call(node, method, request, { timeoutMs: 400 });
@@ -104,7 +105,7 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
     }
     t.addClient(client.id, async (env) => {
       const application = connect(env);
-      for (const [i, { op, user, owner, file, thinkMs }] of intents.entries()) {
+      for (const [i, { op, user, owner, file, thinkMs }] of remainingIntents(intents)) {
         const value = `${env.id}.${i}`;
         if (op === 'fetch') {
           const input = { op: 'get', key: keyOf(owner, file), user };

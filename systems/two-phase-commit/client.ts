@@ -1,4 +1,4 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { TransactionRequest } from './contract.ts';
@@ -7,7 +7,7 @@ import type { TransactionRequest } from './contract.ts';
 export class TransactionClient {
   private readonly caller: GroupCaller;
   private readonly coordinator: readonly string[];
-  private nextNumber = 0;
+  private nextNumber: number;
 
   /**
    * Creates a client.
@@ -16,6 +16,7 @@ export class TransactionClient {
   constructor(env: Env, coordinator: readonly string[], repeatMs: number) {
     this.caller = new GroupCaller(env, repeatMs);
     this.coordinator = coordinator;
+    this.nextNumber = firstRequestNumber(env);
   }
 
   /**

@@ -1,6 +1,7 @@
 /** The checks on the events that workers and coordinators report. */
 import {
   bankModel,
+  byRequest,
   type Check,
   type Cluster,
   type EventInvariant,
@@ -115,11 +116,8 @@ export class CommitObserver {
       this.outcomes.get(tid)?.outcome === 'COMMITTED' ? position : [],
     );
     const ordered = new Set(order.map(({ client, number }) => `${client} ${number}`));
-    const counts = new Map<string, number>();
-    for (const { client, status } of this.t.history.lines) {
-      const number = counts.get(client) ?? 0;
-      counts.set(client, number + 1);
-      if (status === 'ok' && !ordered.has(`${client} ${number}`)) return undefined;
+    for (const [request, { status }] of byRequest(this.t.history.lines)) {
+      if (status === 'ok' && !ordered.has(request)) return undefined;
     }
     return order;
   }

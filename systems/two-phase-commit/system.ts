@@ -77,6 +77,7 @@ export const twoPhaseCommit: Pack = defineSystem({
     },
   },
   client: (env, { params, index }) => connect(env, params, index),
+  clientsRestart: true,
   timeouts: () => ({ retransmit: TIMEOUTS.repeatMs, giveUp: TIMEOUTS.giveUpMs }),
   selectors: {
     'those who lead': (_, { observer }) => observer.coordinatorNodes(true),

@@ -2,7 +2,7 @@
 import { linearizable, stringWorkload } from '../../harness/index.ts';
 import type { ClientLoad, TextClerk, Workload } from '../../harness/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { Packet, Reply } from './guest.ts';
 
 const RETRY_MS = 60;
@@ -12,7 +12,7 @@ const RETRY_MS = 60;
  * paper, clients instead use one network address, which moves to whichever host is live.
  */
 export function makeClient(env: Env, hosts: readonly string[]): Required<Omit<TextClerk, 'put'>> {
-  let number = 0;
+  let number = firstRequestNumber(env);
   let resolvePending: ((value: string) => void) | undefined;
   env.receive({
     reply(reply: Reply) {

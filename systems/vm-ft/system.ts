@@ -62,6 +62,7 @@ export const vmFt: Pack = defineSystem({
     },
   },
   client: (env, { params }) => makeClient(env, fleet('h', params.hosts)),
+  clientsRestart: true,
   timeouts: ({ timeoutMs }) => ({ failure: timeoutMs }),
   recoveryMs: ({ timeoutMs }) => timeoutMs + REJOIN_MS,
   selectors: {

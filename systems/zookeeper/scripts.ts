@@ -78,7 +78,8 @@ export function addIdleReader(context: ClientContext, cutMs: number): void {
       return t.record(env, { op: 'getData', key: path }, () => zk.request({ op: 'getData', path }));
     };
     const beforeCut = await readAt(cutMs - 500);
-    t.expect('an idle client keeps its session', beforeCut.error !== 'no node', () => {
+    const isGone = beforeCut.error === 'no node' || beforeCut.error === 'session expired';
+    t.expect('an idle client keeps its session', !isGone, () => {
       return 'the ephemeral znode of a client that only sent pings is gone';
     });
     const afterCut = await readAt(cutMs + 10);

@@ -75,6 +75,7 @@ export const zookeeper: Pack = defineSystem({
     },
   },
   client: (env, context) => textClient(connect(env, context), true),
+  clientsRestart: true,
   timeouts: ({ sessionMs }) => ({
     session: sessionMs,
     write: sessionMs / 3,

@@ -9,6 +9,7 @@ import {
   type TextClerk,
   workFields,
   type Workload,
+  remainingIntents,
 } from '../../harness/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
 import { isInterrupted, type Result, type ZooKeeper } from './client.ts';
@@ -94,7 +95,7 @@ export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
     t.addClient(client.id, async (env) => {
       const zk = connect(env);
       for (const path of PARTS) await ensureNode(zk, path);
-      for (const [i, { op, thinkMs }] of intents.entries()) {
+      for (const [i, { op, thinkMs }] of remainingIntents(intents)) {
         zk.replaceExpiredSession();
         await t.record(env, { op }, () =>
           op === 'write'
