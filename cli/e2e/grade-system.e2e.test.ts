@@ -28,7 +28,7 @@ writeFileSync(
   join(folder, 'mirror.ts'),
   `import { anyMinority, defineSystem, stringWorkload } from 'faultlab/scenarios';
 ${readerWith(ALL, HONEST)}
-const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut'];
+const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut', 'short-windows', 'deposed-server'];
 export default defineSystem({
   name: 'mirror',
   defaults: { operations: 5, clients: 2, convergeMs: 20_000 },
@@ -90,6 +90,19 @@ test('a solution that relies on one server scores 50, although most tests pass',
 
   expect(grade).toMatchObject({ score: 50, counted: 5, tests: 6 });
   expect(grade.lacks).toMatch(/keeps serving/);
+});
+
+test('a lesser failure does not hide an essential check', async () => {
+  // The wrong value fails a check at once, and the single server would fail in an outage later.
+  const source = readerWith(`['s0']`, HONEST).replace('return reply;', `return 'wrong';`);
+
+  expect((await gradeOf(source)).grade.lacks).toMatch(/keeps serving/);
+});
+
+test('an essential check that the code never reaches limits the score', async () => {
+  const source = readerWith(ALL, HONEST).replace('return reply;', 'return reply; else throw 1;');
+
+  expect((await gradeOf(source)).grade.cap?.reason).toMatch(/^mirror\/outage failed before/);
 });
 
 test('--duration adds seeds to the chaos scenario only', async () => {

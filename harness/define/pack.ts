@@ -60,6 +60,8 @@ export interface Hint {
    * contains one of them. Default: none.
    */
   readonly thrownIn?: readonly string[];
+  /** Restricts the hint to these scenarios. Default: all scenarios. */
+  readonly scenarios?: readonly string[];
   /** Restricts the hint to some runs. The first matching hint is shown. Default: all runs. */
   when?(run: HintedRun): boolean;
   /**
@@ -88,6 +90,16 @@ export interface Pack {
   readonly topic?: string;
   /** One sentence that says what problem the system solves, and how. Default: none. */
   readonly summary?: string;
+  /**
+   * The parts of a system's lab that hold the idea in its paper's title. Their tests count as not
+   * passed if a solution does not implement them. Default: none.
+   */
+  readonly requiredParts?: readonly string[];
+  /**
+   * True if the task of a system's lab is to implement consensus. A solution that imports Faultlab's
+   * Raft then scores at most 50. Default: false.
+   */
+  readonly isConsensusLab?: boolean;
   /** The file that exports the pack, relative to the package root. Used in error messages. */
   readonly file?: string;
   /** The number of the course lab. Unset if the pack is not a lab. */
@@ -135,4 +147,9 @@ export function courseCatchOf(
 /** Returns the known bugs of a pack. */
 export function bugsOf(pack: Pick<Pack, 'specimens'>): readonly KnownBug[] {
   return pack.specimens;
+}
+
+/** Returns true if a hint's restrictions to scenarios and runs allow this run. */
+export function appliesTo(hint: Hint, run: HintedRun): boolean {
+  return hint.scenarios?.includes(run.scenario) !== false && hint.when?.(run) !== false;
 }

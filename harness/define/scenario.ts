@@ -11,7 +11,7 @@ import type { Check, Probe } from '../judge/check.ts';
 import type { AutoFaults } from './auto-faults.ts';
 import { recordOrigin } from './origin.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
-import type { ClientPlan, Decisions } from './plan.ts';
+import type { ClientPlan, Decisions, Plan } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import type { CheckTitles } from '../judge/check-titles.ts';
@@ -128,6 +128,10 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   run(t: Tester<P, L>, cluster: C): Promise<void>;
   /** The names of the checks that depend on events that the code under test reports. */
   readonly eventChecks?: readonly string[] | undefined;
+  /** The names of the checks on the protocol's main idea; see {@link Hint.isEssential}. */
+  readonly essentialChecks?: readonly string[] | undefined;
+  /** Returns the assumptions of the protocol that a plan's faults break. Default: none. */
+  brokenAssumptions?(plan: Plan): readonly { readonly id: string; readonly message: string }[];
   /** Describes the checks that could not be applied to the finished run. Default: none. */
   unchecked?(cluster: C): readonly string[];
 }

@@ -1,4 +1,4 @@
-import type { Hint, HintedRun, Pack } from '../define/pack.ts';
+import { appliesTo, type Hint, type HintedRun, type Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { storedCheckName, PREMISE } from '../judge/stored-check-names.ts';
 import { ofLab, suiteOf } from './suite.ts';
@@ -23,6 +23,8 @@ export interface GradedTest {
   readonly eventChecks?: readonly string[] | undefined;
   /** The optional exports that the test's part needs and the solution lacks. It then cannot run. */
   readonly missingExports?: readonly string[] | undefined;
+  /** True if the test counts toward the score even if the solution lacks its part. */
+  readonly isRequired?: boolean | undefined;
 }
 
 /**
@@ -82,7 +84,8 @@ export function gradedTests(
 const SYSTEM_WEIGHT = 4;
 
 /** Returns the tests for a system that is not a lab: its graded scenarios that should pass. */
-function systemTests({ name: system, scenarios }: Pack, exported: readonly string[]): GradedTest[] {
+function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
+  const { name: system, scenarios, requiredParts = [] } = pack;
   const tests = scenarios
     .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
     .filter((scenario) => has(scenario, exported))
@@ -99,6 +102,7 @@ function systemTests({ name: system, scenarios }: Pack, exported: readonly strin
         isChaos,
         eventChecks,
         ...(missing.length > 0 && { missingExports: missing }),
+        ...(requiredParts.includes(part ?? '') && { isRequired: true }),
       };
     });
   const parts = [...new Set([system, ...tests.map(({ part }) => part)])];
@@ -149,9 +153,7 @@ export function hintOn(
   const isIn = (method: string): boolean => new RegExp(`[ .]${method} \\(`).test(stack);
   return (
     all.find(({ thrownIn = [] }) => thrownIn.some(isIn)) ??
-    all.find(
-      ({ checks, when }) => checks.map(storedCheckName).includes(check) && when?.(run) !== false,
-    )
+    all.find((hint) => hint.checks.map(storedCheckName).includes(check) && appliesTo(hint, run))
   );
 }
 

@@ -69,6 +69,8 @@ export interface CodeInfo {
   readonly hash: string;
   /** A short description of the code; see {@link UserCode.about}. */
   readonly about?: string | undefined;
+  /** See {@link UserCode.raftImports}. */
+  readonly raftImports?: readonly string[] | undefined;
   /** The names that the code exports. */
   readonly exported: readonly string[];
   /**

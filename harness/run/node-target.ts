@@ -50,8 +50,15 @@ export async function inspectCode(
   loaders: readonly CodeLoader[] = [],
 ): Promise<CodeInfo> {
   const code = await loadImplementation(impl, modules, loaders);
-  const { hash, about, origins } = code;
-  return { hash, about, origins, exported: Object.keys(code.load()), variables: code.variables() };
+  const { hash, about, origins, raftImports } = code;
+  return {
+    hash,
+    about,
+    origins,
+    raftImports,
+    exported: Object.keys(code.load()),
+    variables: code.variables(),
+  };
 }
 
 /** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */

@@ -28,6 +28,7 @@ import type { Scenario, Selector } from '../define/scenario.ts';
 import type { Revealed } from '../define/view.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
+import { withAssumptions } from './broken-assumptions.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
@@ -136,10 +137,11 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   options.judging?.();
   const found = verdictOf(scenario, tester);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
-  const result = resultOf(scenario, tester, finding);
+  const started = asStarted(plan, tester.world.faultsStarted);
+  const result = resultOf(scenario, tester, finding && withAssumptions(finding, scenario, started));
   const unchecked = finding === undefined ? uncheckedOf(scenario, tester, options) : [];
   const run: Run = {
-    plan: asStarted(plan, tester.world.faultsStarted),
+    plan: started,
     result: unchecked.length === 0 ? result : { ...result, unchecked },
     history: tester.history.lines,
     unmatchedOverrides: tester.world.network.overrides.unmatched,

@@ -33,6 +33,12 @@ const MAX_WARNINGS = 3;
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
 
+/** The parameter that turns off all safety and performance checks that are not essential. */
+export const ESSENTIAL_ONLY = 'essentialOnly';
+
+/** In a run with {@link ESSENTIAL_ONLY}, counts the distinct essential checks that were made. */
+export const ESSENTIAL_COUNTER = 'essential checks';
+
 /** Reads part of an input file; see {@link Tester.readInput}. */
 export type ReadInput = (file: string, from: number, to: number) => string;
 
@@ -61,6 +67,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   hasFinished = false;
   /** Stored names of the checks that are turned off in this run. */
   private readonly uncounted: ReadonlySet<string>;
+  /** With {@link ESSENTIAL_ONLY}, whether each essential check was made, by its stored name. */
+  private readonly essential: Map<string, boolean> | undefined;
   /** Class of the assertion that failed, if any. */
   failedClass: ViolationClass | undefined = undefined;
   readonly heapBytes: () => number | undefined;
@@ -107,6 +115,11 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.params = plan.params;
     const stricter = hasCourseRules(plan.params) ? scenario.stricter : [];
     this.uncounted = new Set([...(stricter ?? [])].map(storedCheckName));
+    const essential = (scenario.essentialChecks ?? []).map(storedCheckName);
+    this.essential =
+      plan.params[ESSENTIAL_ONLY] === true
+        ? new Map(essential.map((name) => [name, false]))
+        : undefined;
     this.world = world;
     this.history = new History(world.kernel);
     this.implementation = implementation;
@@ -132,9 +145,19 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.world.addNode(TESTER, tracked(program, this), { isImmune: true });
   }
 
-  /** Returns false if a check is turned off in this run. */
-  isCounted(check: string): boolean {
-    return !this.uncounted.has(storedCheckName(check));
+  /**
+   * Returns false if a check that is about to be made is turned off in this run. A liveness check
+   * stays on with {@link ESSENTIAL_ONLY}, because later checks rely on the progress that it asserts.
+   */
+  isCounted(check: string, kind: ViolationClass = 'safety'): boolean {
+    const name = storedCheckName(check);
+    const wasMade = this.essential?.get(name);
+    if (wasMade === false) {
+      this.essential!.set(name, true);
+      this.count(ESSENTIAL_COUNTER);
+    }
+    if (this.essential !== undefined && wasMade === undefined) return kind === 'liveness';
+    return !this.uncounted.has(name);
   }
 
   /** Stops the simulation, so that the checks can run. */
@@ -376,7 +399,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     holds: boolean,
     problem: () => Problem,
   ): void {
-    if (holds || !this.isCounted(check)) return;
+    if (holds && this.essential === undefined) return;
+    if (!this.isCounted(check, kind) || holds) return;
     this.failedClass ??= kind;
     const { kernel } = this.world;
     const violation = new InvariantViolation(check, problem());

@@ -1,15 +1,17 @@
 import { z } from 'zod';
 import { definePack, PACK_FIELDS, type PackDefinition } from '../define/define-pack.ts';
-import type { Hint, Pack } from '../define/pack.ts';
+import { appliesTo, type Hint, type Pack } from '../define/pack.ts';
 import { PackError } from '../define/check-packs.ts';
 import { type ParamsSchema, withDefaults } from '../define/params.ts';
 import { phaseFields, type Phases } from '../define/phases.ts';
+import type { Plan } from '../define/plan.ts';
 import { defineScenario, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
+import { assumptionsBrokenBy, type BrokenAssumption } from './assumptions.ts';
 import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
 import { type ResolvedSystem, SystemCluster } from './cluster.ts';
 import type { Cluster, SystemDefinition, SystemScenario } from './definition.ts';
-import { checksEvents, eventFields, type SystemEvent } from './events.ts';
+import { checkFields, checksEvents, type SystemEvent } from './events.ts';
 import { outageHint, outagesProblem } from './outages.ts';
 import type { Check } from '../judge/check.ts';
 import { Streams } from '../../sim/index.ts';
@@ -65,7 +67,7 @@ export function defineSystem<
 >(definition: SystemDefinition<Own, W, C, L, O, E>): Pack {
   const system = definition as unknown as AnyDefinition;
   rejectIf(system, definitionProblem(system, PACK_FIELDS));
-  const shared = { ...system.workload.params, ...phaseFields, ...eventFields };
+  const shared = { ...system.workload.params, ...phaseFields, ...checkFields };
   const clash = Object.keys(system.params ?? {}).find((name) => name in shared);
   rejectIf(
     system,
@@ -81,15 +83,23 @@ export function defineSystem<
   const defaults = params.parse({}) as unknown as Phases;
   rejectIf(system, timeoutsProblem(system.timeouts(defaults)));
   rejectIf(system, toleranceProblem(system, defaults));
+  const hints = [
+    ...(system.hints ?? []),
+    ...(system.workload.hints ?? []),
+    livenessHint,
+    outageHint,
+  ];
   return definePack({
     ...(packFieldsOf(system) as Partial<PackDefinition>),
     name: system.name,
     scenarios: [
-      ...scenarioSpecsOf(system, defaults).map((spec) => buildScenario(system, params, spec)),
+      ...scenarioSpecsOf(system, defaults).map((spec) =>
+        buildScenario({ ...system, hints }, params, spec),
+      ),
       ...(system.measurements ?? []).map((scenario) => ({ ...scenario, isGraded: false })),
     ],
     contracts: Object.assign({}, system.contract, ...Object.values(system.parts ?? {})),
-    hints: [...(system.hints ?? []), ...(system.workload.hints ?? []), livenessHint, outageHint],
+    hints,
   });
 }
 
@@ -170,6 +180,10 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
       ...system.invariants!.filter(({ isObserved }) => isObserved !== true),
       ...checks.filter(needsEvents),
     ].map(({ name }) => name),
+    essentialChecks: (shared.hints ?? [])
+      .filter((hint) => hint.isEssential && appliesTo(hint, { scenario: spec.name, activity: {} }))
+      .flatMap((hint) => hint.checks),
+    brokenAssumptions: (drawn) => assumptionsOf(system, drawn),
     selectors: system.selectors,
     sizes: shared.sizes,
     world: { profile: 'lan', ...system.world },
@@ -191,6 +205,12 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
       ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
     ],
   });
+}
+
+function assumptionsOf(system: ResolvedSystem, { faults, params, seed }: Plan): BrokenAssumption[] {
+  const streams = new Streams(seed);
+  const targets = targetsOf(system, (name) => streams.stream(name), params as unknown as Phases);
+  return assumptionsBrokenBy(faults, targets, system.clientsRestart === true);
 }
 
 /** Returns the exports that a scenario's part adds to the contract. */

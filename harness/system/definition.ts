@@ -169,7 +169,8 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   tolerates?(params: P): readonly Outage[];
   /**
    * True if a client may crash and restart. It adds the standard scenario `restart-clients`, in an
-   * optional part that a solution joins by exporting `survivesClientRestarts = true`. Default: false.
+   * optional part that a solution joins by exporting `survivesClientRestarts = true`.
+   * Default: false.
    */
   readonly clientsRestart?: boolean | undefined;
   /** The nodes that may lie. It adds the standard scenario `derived-lies`. Default: none. */

@@ -7,8 +7,14 @@ import { z } from 'zod';
 import type { Env, Problem } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 
-/** The parameter that turns off the checks on reported events. Every system has it. */
-export const eventFields: { readonly checkEvents: z.ZodOptional<z.ZodBoolean> } = {
+/** The parameters that turn off some checks. Every system has them. */
+export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
+  essentialOnly: z
+    .boolean()
+    .optional()
+    .describe(
+      "true turns off the safety and cost checks, except those on the protocol's main idea",
+    ),
   checkEvents: z
     .boolean()
     .optional()

@@ -36,7 +36,7 @@ export interface StandardScenario extends Omit<
   ): Partial<Decisions>;
 }
 
-/** The optional part that `restart-clients` belongs to, and the export by which a solution joins. */
+/** The optional part of `restart-clients`, and the export by which a solution joins it. */
 export const CLIENT_RESTARTS = {
   part: 'client-restarts',
   marker: 'survivesClientRestarts',

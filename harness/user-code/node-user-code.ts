@@ -9,6 +9,7 @@ import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { compile, type UserModules } from './node-compile.ts';
+import { raftImportsIn } from './raft-imports.ts';
 import { UserCodeError } from './user-code-error.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 
@@ -34,6 +35,8 @@ export interface UserCode {
   readonly neverHits?: readonly string[] | undefined;
   /** Activity counters that cannot be measured for this code. Sweeps do not require them. */
   readonly neverCounts?: readonly string[] | undefined;
+  /** The functions that the code imports from Faultlab and that run Faultlab's Raft. */
+  readonly raftImports?: readonly string[] | undefined;
   /** True if the code's events take a lot of real time. */
   readonly isSlow?: boolean;
   /** Evaluates the code with fresh module state and returns its exports. */
@@ -158,7 +161,18 @@ export async function loadUserCode(
     const place = definitionOf(exported, code);
     return place && `    at ${exported} (${filename}:${place})`;
   };
-  return { name: path, hash, evaluate, load, mapStack, variables, frameOf, checkBuiltins };
+  const raftImports = raftImportsIn(code);
+  return {
+    name: path,
+    hash,
+    raftImports,
+    evaluate,
+    load,
+    mapStack,
+    variables,
+    frameOf,
+    checkBuiltins,
+  };
 }
 
 /** Returns true if an unmapped stack frame belongs to bundled user code. */

@@ -22,6 +22,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
     const figures = error === undefined ? [score, counted, tests] : ['', '', ''];
     // Do not write 0, which would be mistaken for a real score.
     if (notJudged !== undefined) figures.splice(0, 3, 'not judged', '', '');
+    else if (grade.isInterrupted) figures[0] = '';
     const why = notJudged ?? (grade.isInterrupted ? 'interrupted' : undefined);
     const warnings = [...remarks, ...(why === undefined ? [] : [why])].join('; ');
     const { about = '' } = grade;

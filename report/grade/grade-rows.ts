@@ -46,6 +46,8 @@ export interface GradeRow {
   readonly notRun?: string | undefined;
   /** The exports that the solution lacks for the test's part. The test is then not scored. */
   readonly missingExports?: readonly string[] | undefined;
+  /** True if the test counts as not passed when its part is not implemented. */
+  readonly isRequired?: boolean | undefined;
   /** Describes the checks that no seed could apply, for example for lack of reported events. */
   readonly unchecked?: readonly string[] | undefined;
   /** The checks on reported events that were applied. Unset if the test has no such checks. */
@@ -99,6 +101,12 @@ export interface Share {
   readonly tests: number;
 }
 
+/** A limit on a score, and its reason as a clause that can follow "because". */
+export interface ScoreCap {
+  readonly score: number;
+  readonly reason: string;
+}
+
 /** The grade of one solution. In `grade --json` it follows the solution's rows. */
 export interface Grade extends Share, Coverage {
   readonly format: 1;
@@ -110,10 +118,12 @@ export interface Grade extends Share, Coverage {
   readonly notes?: readonly string[] | undefined;
   /** Why the solution has no score, if that is not the solution's fault. */
   readonly notJudged?: string | undefined;
-  /** The percentage of tests that passed with every seed, rounded down. */
+  /** The percentage of tests that passed with every seed, rounded down. 0 if interrupted. */
   readonly score: number;
   /** The defining guarantee that the solution lacks, which limits its score. */
   readonly lacks?: string | undefined;
+  /** A limit on the score for another reason than `lacks`. */
+  readonly cap?: ScoreCap | undefined;
   readonly official: Share;
   readonly beyond: Share;
   readonly parts: readonly (Share & { readonly part: string })[];
@@ -136,11 +146,12 @@ export const MAX_SCORE_WITHOUT_PROTOCOL = 50;
 
 /** Returns the row of a test for which no seed has run. */
 export function emptyRow(file: string, test: GradedTest, seeds: number): GradeRow {
-  const { name, scenario, set, lab, part, isOfficial } = test;
+  const { name, scenario, set, lab, part, isOfficial, isRequired } = test;
   const identity = { file, test: name, scenario, set, lab, part, isOfficial };
   return {
     format: 1,
     ...identity,
+    ...(isRequired && { isRequired }),
     verdict: 'unknown',
     seeds,
     ran: 0,
@@ -224,7 +235,7 @@ function warningFor(ran: number, seeds: number, summary: SweepSummary): string |
 /** The inputs of {@link gradeOf}. */
 export interface GradeParts extends Pick<
   Grade,
-  'file' | 'code' | 'about' | 'notes' | 'kinds' | 'remarks'
+  'file' | 'code' | 'about' | 'notes' | 'kinds' | 'remarks' | 'cap'
 > {
   readonly rows: readonly GradeRow[];
   readonly runs: number;
@@ -252,7 +263,8 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
   // The checks on reported events count as one test of their own, and the other tests are scored
   // without them. Leaving out the events can therefore only lower a score.
   const events = coverage.events && { counted: Number(coverage.events === 'held'), tests: 1 };
-  const all = sum(share(rows), events);
+  const lacking = allRows.filter((row) => row.isRequired && row.missingExports !== undefined);
+  const all = sum(share([...rows, ...lacking]), events);
   const lacks = given.kinds.find(({ hint }) => hint?.isEssential === true)?.hint!.guarantee;
   const percent = all.tests === 0 ? 0 : Math.floor((100 * all.counted) / all.tests);
   const stricter = rows.flatMap((row) => row.stricter?.verdict ?? []);
@@ -267,7 +279,7 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
     ...all,
     ...given,
     ...coverage,
-    score: lacks === undefined ? percent : Math.min(percent, MAX_SCORE_WITHOUT_PROTOCOL),
+    score: given.isInterrupted ? 0 : Math.min(percent, limitOf(lacks, given.cap)),
     ...(lacks !== undefined && { lacks }),
     official: share(rows.filter(({ isOfficial }) => isOfficial)),
     beyond: sum(share(rows.filter(({ isOfficial }) => !isOfficial)), events),
@@ -279,6 +291,10 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
     courseFailures: [...new Set(rows.flatMap(courseFailureOf))],
     exitCode: hasOnlyCompileErrors ? ExitCode.usage : exitCode,
   };
+}
+
+function limitOf(lacks: string | undefined, cap: ScoreCap | undefined): number {
+  return Math.min(lacks === undefined ? 100 : MAX_SCORE_WITHOUT_PROTOCOL, cap?.score ?? 100);
 }
 
 function verdictOnEvents({ isOfficial, stricter }: GradeRow): Verdict[] {

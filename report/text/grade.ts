@@ -110,7 +110,9 @@ export class GradeTable {
     const lines = [`${name}  ${result}${beside}`];
     const [first = stricter?.failures[0]] = failures;
     const isRepeated = first?.signature !== undefined && first.signature === this.lastSignature;
-    if (first !== undefined && (!isRepeated || first.details !== undefined || row.isOfficial)) {
+    // The failures of a system are described once, by kind, below the table.
+    const isDescribed = row.isOfficial || (row.lab !== undefined && !isRepeated);
+    if (first !== undefined && (isDescribed || first.details !== undefined)) {
       this.lastSignature = first.signature;
       const { seed, check, where } = first;
       const place = where === undefined ? '' : ` (${where})`;
@@ -119,8 +121,10 @@ export class GradeTable {
         check === undefined && first.details !== undefined ? [`Repeat: ${first.repro}`] : [];
       lines.push(...[...(first.details ?? []), ...repeat].map((line) => `   ${clean(line)}`));
     }
+    const scored = row.isRequired === true ? ', and counts toward the score' : '';
     const missing =
-      row.missingExports && `${row.part} needs the export ${row.missingExports.join(' and ')}`;
+      row.missingExports &&
+      `${row.part} needs the export ${row.missingExports.join(' and ')}${scored}`;
     const problem = row.compileErrors ?? row.unsupported ?? row.notRun ?? missing;
     if (problem !== undefined && problem !== this.lastProblem) {
       lines.push(...problem.split('\n').map((line) => `   ${clean(line)}`));
@@ -172,8 +176,11 @@ function gradeLines(grade: Grade, width: number): string[] {
   const formula = [FORMULA, official.tests > 0 && OFFICIAL_RULES, grade.events && EVENT_RULES]
     .filter(Boolean)
     .join(' ');
+  const scoreWord = grade.isInterrupted
+    ? 'no score, because the grade was interrupted'
+    : `score ${score}`;
   const scoreText = [
-    `score ${score}: ${grade.counted} of ${tests} tests pass${shares}`,
+    `${scoreWord}: ${grade.counted} of ${tests} tests pass${shares}`,
     ...gapCounts(grade),
   ].join('; ');
   return [
@@ -183,7 +190,7 @@ function gradeLines(grade: Grade, width: number): string[] {
     ),
     ...(perPart.length > 1 ? wrap(perPart.join('   '), ' ', width) : []),
     ...wrap(scoreText, ' ', width).map((line) => pc.bold(line)),
-    ...wrap(formula, ' ', width).map((line) => pc.dim(line)),
+    ...(grade.isInterrupted ? [] : wrap(formula, ' ', width).map((line) => pc.dim(line))),
     ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
     ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
     ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
@@ -202,14 +209,15 @@ function gapCounts({ notImplemented = [], notRun = [], unchecked = [] }: Grade):
 }
 
 /** Names the tests and checks that did not run, and explains a limit on the score. */
-function gapTexts({ notRun = [], unchecked = [], lacks }: Grade): string[] {
+function gapTexts({ notRun = [], unchecked = [], lacks, cap }: Grade): string[] {
   const limit = `The score is at most ${MAX_SCORE_WITHOUT_PROTOCOL}`;
   return [
     ...(notRun.length > 0 ? [`not run: ${notRun.join(', ')}`] : []),
     ...unchecked.map((text) => `not checked: ${text}`),
-    ...(lacks === undefined
+    ...(lacks === undefined || cap?.score === 0
       ? []
       : [`${limit}, because the protocol's main promise is not kept: ${lacks}.`]),
+    ...(cap === undefined ? [] : [`The score is at most ${cap.score}, because ${cap.reason}.`]),
   ];
 }
 
@@ -217,7 +225,10 @@ function gapTexts({ notRun = [], unchecked = [], lacks }: Grade): string[] {
 function failureLines(kinds: readonly FailureKind[], width: number): string[] {
   const detailed = kinds
     .slice(0, MAX_KINDS)
-    .flatMap((kind, i) => [...kindLines(kind, i + 1, width), '']);
+    .flatMap((kind, i) => {
+      const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
+      return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
+    });
   const others = kinds
     .slice(MAX_KINDS)
     .flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width));
@@ -227,8 +238,9 @@ function failureLines(kinds: readonly FailureKind[], width: number): string[] {
 
 /**
  * Formats a failure kind: the symptom, the violated guarantee, and the commands to reproduce it.
+ * @param hintedAt the number of the first kind that has the same hint
  */
-function kindLines(kind: FailureKind, number: number, width: number): string[] {
+function kindLines(kind: FailureKind, number: number, hintedAt: number, width: number): string[] {
   const { count, tests, smallest, test, where, hint, folder, faults } = kind;
   const named = tests.slice(0, MAX_TESTS).join(', ') + (tests.length > MAX_TESTS ? ', ...' : '');
   const runs = `${count} ${count === 1 ? 'run' : 'runs'} of ${named}`;
@@ -241,7 +253,9 @@ function kindLines(kind: FailureKind, number: number, width: number): string[] {
     ...field('shortest', `${test.name}, seed ${smallest.seed}`, width),
   ];
   if (where !== undefined) lines.push(...field('at', where, width));
-  if (hint !== undefined) {
+  if (hint !== undefined && hintedAt < number) {
+    lines.push(...field('must hold', `see failure ${hintedAt}`, width));
+  } else if (hint !== undefined) {
     lines.push(
       ...field('must hold', hint.guarantee, width),
       ...field('source', hint.source, width),
@@ -304,8 +318,13 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
     courseFailures.length > 2 ? [`and ${courseFailures.length - 2} other official tests`] : [];
   failures.unshift(...courseFailures.slice(0, 2), ...others);
   return [
-    `${name}  ${String(score).padStart(5)} ${shares}`,
-    ...[...failures, ...remarks, ...gapCounts(grade)].flatMap((text) => wrap(text, '   ', width)),
+    `${name}  ${(grade.isInterrupted ? '-' : String(score)).padStart(5)} ${shares}`,
+    ...[
+      ...failures,
+      ...remarks,
+      ...gapCounts(grade),
+      ...(grade.cap ? [grade.cap.reason] : []),
+    ].flatMap((text) => wrap(text, '   ', width)),
     ...(grade.isInterrupted ? [pc.yellow('   interrupted; these results are incomplete')] : []),
   ].join('\n');
 }

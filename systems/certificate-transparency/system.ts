@@ -178,7 +178,7 @@ export const certificateTransparency: Pack = defineSystem({
     },
     {
       checks: ['a forged certificate is exposed'],
-      when: ({ scenario }) => scenario === 'ct/split',
+      scenarios: ['ct/split'],
       isEssential: true,
       guarantee: 'a log cannot show different trees to different auditors without being noticed',
       source: 'RFC 6962, §5',

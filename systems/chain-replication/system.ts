@@ -116,7 +116,7 @@ export const chainReplication: Pack = defineSystem({
   hints: [
     {
       checks: [textsAreLinearizable.name],
-      when: ({ scenario }) => scenario === 'chain/one-left',
+      scenarios: ['chain/one-left'],
       isEssential: true,
       guarantee:
         'all servers apply the same updates in the same order, so any one can continue alone',

@@ -9,7 +9,7 @@ export const hints: readonly Hint[] = [
   isolationHint('chardonnay/contention'),
   {
     checks: [snapshotsShowEpochs.name],
-    when: ({ scenario }) => scenario === EPOCHS_SCENARIO,
+    scenarios: [EPOCHS_SCENARIO],
     isEssential: true,
     guarantee: 'a snapshot shows the versions of a past epoch, and none of the current one',
     source: "the lab's handout",

@@ -99,7 +99,7 @@ export const cops: Pack = defineSystem({
   hints: [
     {
       checks: [LEVEL_CHECK],
-      when: ({ scenario }) => scenario === 'cops/album',
+      scenarios: ['cops/album'],
       isEssential: true,
       guarantee: 'a replicated write becomes visible only after the writes that it depends on',
       source: 'COPS §4.3, §4.4',

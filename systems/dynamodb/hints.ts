@@ -34,7 +34,7 @@ export const hints: readonly Hint[] = [
   },
   {
     checks: [transactionsAreSerializable.name],
-    when: ({ scenario }) => scenario === tornReads.name,
+    scenarios: [tornReads.name],
     isEssential: true,
     guarantee: 'a read transaction takes no locks, and yet sees all or none of a transaction',
     source: 'DynamoDB transactions §3.4',

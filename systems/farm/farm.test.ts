@@ -9,6 +9,7 @@ import type { FarmLayers } from './reference.ts';
 import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import { bugsOf } from '../../harness/define/pack.ts';
 
 const { scenarios, figures = [] } = farm;
@@ -48,7 +49,10 @@ test('a transaction that starts before recovery (FA8) is both committed and abor
   const chaos = scenarios.find(({ isChaos }) => isChaos)!;
   const { layers } = bugsOf(farm).find(({ id }) => id === 'FA8')!;
 
-  const buggy = await runScenario(chaos, 5, { layers });
+  // The loss that the scenario adds before the crash would hide this rare failure.
+  const plan = makePlan(chaos, '5');
+  const faults = plan.faults.filter(({ id }) => !id.includes(' before '));
+  const buggy = await runScenario(chaos, { ...plan, faults }, { layers });
   expect(buggy.result.checkTitle).toBe('all nodes agree on the outcome of a transaction');
 
   const correct = await runScenario(chaos, buggy.plan);

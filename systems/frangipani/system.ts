@@ -117,6 +117,21 @@ export const frangipani: Pack = defineSystem({
   bugs,
   hints: [
     {
+      checks: [oneUncompletedChange.name, fsckIsClean.name, 'the history is linearizable'],
+      scenarios: ['server-dies', 'crash-between-writes', 'replace-servers', 'outage'].map(
+        (name) => `frangipani/${name}`,
+      ),
+      guarantee: "replaying a dead server's log completes its changes, and undoes no later ones",
+      source: 'Frangipani §4',
+      tests: [],
+      questions: [
+        'Another server may have changed a block since the record was logged. Does recover() ' +
+          "compare the record's version with that of the block in Petal?",
+        'Does every change of an inode increase its version, even one that frees or reuses it?',
+        'Does recover() wait for all of its writes? The log is emptied as soon as it returns.',
+      ],
+    },
+    {
       checks: [
         oneUncompletedChange.name,
         logsKeepUncompletedChanges.name,
@@ -131,7 +146,7 @@ export const frangipani: Pack = defineSystem({
           'before any of the changed blocks?',
         'Does the server write its dirty blocks to Petal before it releases their lock, and ' +
           'before it trims its log?',
-        'Does recover() wait for all of its writes? The log is emptied as soon as it returns.',
+        'Does recover() skip a change if the block in Petal already has a later version?',
       ],
     },
     {

@@ -80,7 +80,7 @@ export const gfs: Pack = defineSystem({
   hints: [
     {
       checks: [writesAreDefined.name, writesAreConsistent.name],
-      when: ({ scenario }) => scenario === rivalWrites.name,
+      scenarios: [rivalWrites.name],
       isEssential: true,
       guarantee: 'all replicas apply concurrent mutations in the order that the primary chooses',
       source: 'GFS §3.1',

@@ -110,7 +110,7 @@ export const grove: Pack = defineSystem({
     localReadsHint,
     {
       checks: [textsAreLinearizable.name],
-      when: ({ scenario }) => scenario === 'grove/cut-off',
+      scenarios: ['grove/cut-off'],
       isEssential: true,
       guarantee:
         'a replica serves a read only of committed writes, and only while it holds a lease',

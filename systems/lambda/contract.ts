@@ -60,7 +60,7 @@ export interface OriginService {
   deleteImage(request: { image: string }): { isDeleted: boolean };
 }
 
-/** A piece of an erasure-coded chunk. */
+/** A piece of an erasure-coded chunk. Each element is a byte: an integer from 0 to 255. */
 export type Stripe = readonly number[];
 
 /** The settings of a publisher or a worker. */

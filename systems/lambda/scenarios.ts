@@ -88,6 +88,18 @@ const runBurst: LambdaScenario['run'] = async (t, cluster) => {
 /** The length of a ciphertext; see `Crypto.seal`. */
 const SEALED_LENGTH = 16;
 
+/** Returns the size of a stripe. An element that is not a byte counts with the bytes it needs. */
+function bytesIn(stripe: Stripe | undefined): number {
+  const sizes = [stripe ?? []]
+    .flat()
+    .map((element) =>
+      Number.isInteger(element) && element >= 0
+        ? Math.ceil(element.toString(16).length / 2)
+        : JSON.stringify(element ?? null).length,
+    );
+  return sizes.reduce((sum, size) => sum + size, 0);
+}
+
 export const scenarios: readonly LambdaScenario[] = [
   {
     name: 'lambda/chaos',
@@ -258,10 +270,10 @@ export const scenarios: readonly LambdaScenario[] = [
         message: `w1 asked the origin for ${misses} chunks, although four cache servers are up`,
       }));
       for (const { value } of traffic.messages({ type: 'putStripe' })) {
-        const { length } = (value as { stripe?: Stripe }).stripe ?? [];
+        const length = bytesIn((value as { stripe?: Stripe }).stripe);
         t.expectWithin(check, length < SEALED_LENGTH, () => ({
           kind: 'a stripe is as large as its chunk',
-          message: `a stripe has ${length} elements, and its whole chunk has ${SEALED_LENGTH}`,
+          message: `a stripe has ${length} bytes, and its whole chunk has ${SEALED_LENGTH}`,
         }));
       }
     },

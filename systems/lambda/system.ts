@@ -52,6 +52,7 @@ export const lambda: Pack = defineSystem({
   sizes: ['caches'],
   layers: lambdaLayers,
   contract: { makeLambdaPublisher: ['publish'], makeLambdaWorker: ['open'] },
+  requiredParts: ['on-demand'],
   parts: { 'on-demand': { loadsOnDemand: [] } },
   workload: imageWorkload,
   observer: (t) => new LambdaObserver(t),

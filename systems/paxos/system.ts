@@ -28,6 +28,7 @@ export const paxos: Pack = defineSystem({
   name: 'paxos',
   file: 'systems/paxos/system.ts',
   title: 'Paxos',
+  isConsensusLab: true,
   topic: 'Replication and consensus',
   summary:
     'Servers agree on one value although any of them may propose or crash, because a proposer ' +
@@ -79,7 +80,7 @@ export const paxos: Pack = defineSystem({
   hints: [
     {
       checks: [textsAreLinearizable.name, 'servers agree on their state'],
-      when: ({ scenario }) => scenario === 'paxos/rivals',
+      scenarios: ['paxos/rivals'],
       isEssential: true,
       guarantee: 'only one value is chosen, however many servers propose at the same time',
       source: 'Paxos Made Simple §2.2',

@@ -323,6 +323,11 @@ export class Replica {
     const { log } = this;
     const [n, copy] = [...log.copies].toSorted(([a], [b]) => b - a)[0] ?? [0];
     if (copy !== undefined) this.restore(n, copy);
+    // The other replicas resend only their own checkpoint messages. With f of them faulty, a
+    // checkpoint cannot become stable here without this replica's message.
+    this.checkpoints = [...log.copies].flatMap((saved) =>
+      saved[0] > log.h ? [this.checkpointOf(...saved)] : [],
+    );
     const phase = log.isChanging ? 'view change' : this.isPrimary ? 'primary' : 'backup';
     this.env.show({ view: log.view, phase });
     if (log.isChanging) return this.onViewChange(this.viewChangeOf());

@@ -16,6 +16,7 @@ export const pbft: Pack = defineSystem({
   name: 'pbft',
   file: 'systems/pbft/system.ts',
   title: 'Practical Byzantine fault tolerance',
+  isConsensusLab: true,
   topic: 'Untrusted nodes',
   summary:
     'A service stays correct although fewer than a third of its replicas lie, because a ' +

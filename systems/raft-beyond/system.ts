@@ -41,6 +41,7 @@ export const raftBeyond: Pack = defineSystem({
   name: 'raft-beyond',
   file: 'systems/raft-beyond/system.ts',
   title: 'Production Raft',
+  isConsensusLab: true,
   topic: 'Replication and consensus',
   summary:
     'Raft gains what a real service needs: changing its servers while it runs, handing over ' +

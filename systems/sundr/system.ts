@@ -104,6 +104,18 @@ export const sundr: Pack = defineSystem({
   bugs,
   hints: [
     {
+      checks: ['fork consistency', 'the lie is detected', 'a fetch returns the signed content'],
+      scenarios: ['sundr/outdate', 'sundr/swallow-seen'],
+      isEssential: true,
+      guarantee: "a user's structure in the list is at least as new as any other user has seen it",
+      source: 'SUNDR §3.3',
+      tests: [],
+      questions: [
+        "Another user's vector counts the operations of u0 that it has seen. Do you compare that " +
+          "count with the version number in u0's own structure?",
+      ],
+    },
+    {
       checks: ['fork consistency', 'the lie is detected'],
       isEssential: true,
       guarantee:

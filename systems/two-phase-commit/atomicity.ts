@@ -55,7 +55,7 @@ export const halfCommitted: CommitScenario = {
 
 export const atomicityHint: Hint = {
   checks: [transactionsAreSerializable.name],
-  when: ({ scenario }) => scenario === halfCommitted.name,
+  scenarios: [halfCommitted.name],
   isEssential: true,
   guarantee: 'no worker commits until every worker has durably promised that it can',
   source: 'Principles of Computer System Design §9.6.3',

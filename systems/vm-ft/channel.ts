@@ -5,6 +5,7 @@ import type { HostParams, HostScenario } from './scenarios.ts';
 
 const OUTPUT_RULE = 'no reply leaves while the backup cannot acknowledge the log';
 const SMALL_LOG = 'the log carries inputs, and not the state of the guest';
+const NO_CHECKPOINTS = "the shared disk holds the guest's blocks, and not its memory";
 
 const PAIR = ['h0', 'h1'];
 /** The size of the text that fills the guest's memory, in bytes. */
@@ -47,11 +48,21 @@ async function expectSmallLog(t: HostTester): Promise<void> {
   await append(t, 'filler', 'large', ['x'.repeat(STATE_BYTES), 'y']);
   await t.sleep(t.params.timeoutMs);
   const traffic = new Traffic(t, { from: PAIR, to: PAIR });
+  let written = 0;
+  const stop = t.world.disk('h0').overlay({
+    flushes: (ops) => ops.forEach(({ content }) => (written += content.length)),
+  });
   await append(t, 'writer', 'small', Array<string>(REQUESTS).fill('z'));
+  stop();
   const bytes = Math.round(traffic.bytes() / REQUESTS);
   t.expectWithin(SMALL_LOG, bytes < STATE_BYTES / 2, () => ({
     kind: 'the log is as large as the guest',
     message: `the hosts exchanged ${bytes} bytes per request, although each appended one byte`,
+  }));
+  const diskBytes = Math.round(written / REQUESTS);
+  t.expectWithin(NO_CHECKPOINTS, diskBytes < STATE_BYTES / 2, () => ({
+    kind: 'the guest is saved to the disk',
+    message: `the hosts wrote ${diskBytes} bytes to the disk for each append of one byte`,
   }));
 }
 
@@ -70,7 +81,7 @@ export const heldLog: HostScenario = {
 };
 
 export const channelHint: Hint = {
-  checks: [OUTPUT_RULE, SMALL_LOG],
+  checks: [OUTPUT_RULE, SMALL_LOG, NO_CHECKPOINTS],
   isEssential: true,
   guarantee:
     'a backup replays a log of inputs, and each output waits until the backup has that log',

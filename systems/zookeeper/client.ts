@@ -91,7 +91,7 @@ export class ZooKeeper {
 
   /**
    * Starts a new session if the current one has expired. The library never does this on its own,
-   * because the application may still rely on an ephemeral znode of the old session, such as a lock.
+   * because the application may still rely on a znode of the old session, such as a lock.
    */
   replaceExpiredSession(): void {
     if (!this.isExpired) return;

@@ -155,7 +155,7 @@ const configuration: ZooKeeperScenario = {
   name: 'zookeeper/configuration',
   description:
     'leaders crash while a client updates a multi-znode configuration with pipelined writes',
-  // A server whose link to the leader is clogged must keep its clients, or it forwards no write late.
+  // A server with a clogged link to the leader must keep its clients, to forward late writes.
   defaults: { dropsIsolated: false },
   atLeast: { operations: 100, crashes: 3 },
   clientSide: { workload: configurationWorkload, client: connect },

@@ -89,6 +89,7 @@ function FailureBox({ player }: { readonly player: Player }): VNode {
       <p role="status">
         {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
       </p>
+      {result.note !== undefined && <p>{player.named(result.note)}</p>}
       <ol>
         {causes.map(({ kind, timeUs, text }, i) => (
           <li key={i}>

@@ -9,6 +9,7 @@ import {
   type GradeRow,
 } from '../../../report/grade/grade-rows.ts';
 import { isUsage } from '../../terminal/errors.ts';
+import { capOf } from './score-cap.ts';
 import { runCourseStage } from './course-stage.ts';
 import { planGrade } from './grade-plan.ts';
 import { gradedTestOf, type GradePlan } from './stages.ts';
@@ -63,6 +64,7 @@ export async function grade(
     notes: plan?.notes,
     rows: [...rows, ...omittedRows(job, plan)],
     kinds: await shrinkFailures(scenarios.kinds.sorted(), job, interrupted, listener),
+    cap: plan && capOf(plan.code, rows, scenarios.undecided),
     remarks: findings.map(({ text }) => text),
     runs: rows.reduce((sum, { ran }) => sum + ran, 0),
     elapsedMs: Math.round(performance.now() - startedMs),

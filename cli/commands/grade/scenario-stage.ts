@@ -21,6 +21,11 @@ import {
   type ScenarioPolicy,
 } from './scenario-policy.ts';
 import { hintFor } from './shrink-failures.ts';
+import {
+  decideEssentialChecks,
+  type EssentialResults,
+  failsEssentialCheck,
+} from './essential-checks.ts';
 import { TestRunner, type SeedResults, type TestResults, type TestSpec } from './test-runner.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
@@ -33,7 +38,11 @@ const MAX_COSTLY_RUNS = 2;
 
 /** The results of a test. If the test did not run, the reason why it did not. */
 type Attempt =
-  | { readonly outcome: TestResults; readonly isTimed: boolean }
+  | {
+      readonly outcome: TestResults;
+      readonly isTimed: boolean;
+      readonly essential?: EssentialResults | undefined;
+    }
   | Pick<
       Partial<GradeRow>,
       'notRun' | 'unsupported' | 'compileErrors' | 'verdict' | 'missingExports'
@@ -41,7 +50,9 @@ type Attempt =
 
 /** Runs the scenario stages of one grade, and collects their failures. */
 export class ScenarioRunner {
-  readonly kinds: FailureKinds = new FailureKinds((run) => hintFor(run)?.isEssential === true);
+  readonly kinds: FailureKinds = new FailureKinds(failsEssentialCheck);
+  /** The tests in which the code never got as far as an essential check. */
+  readonly undecided: string[] = [];
   last: LastRun | undefined;
   private readonly job: GradeJob;
   private readonly interrupted: AbortSignal;
@@ -139,7 +150,9 @@ export class ScenarioRunner {
         this.costlyRuns.delete(test);
         outcome = await runner.run(spec);
       }
-      return { outcome, isTimed: allowance.hasTime !== undefined };
+      const isScoredSystem = test.lab === undefined && this.job.quick === undefined;
+      const essential = isScoredSystem ? await decideEssentialChecks(runner, outcome) : undefined;
+      return { outcome, essential, isTimed: allowance.hasTime !== undefined };
     } catch (error) {
       if (!isGoCode(file) || !isAboutSolution(error)) throw error;
       // Only an official test can blame a compile error on the solution. Faultlab's own scenarios
@@ -158,7 +171,11 @@ export class ScenarioRunner {
     if (!('outcome' in attempt)) {
       return { ...emptyRow(this.job.name, test, seedCount(this.job.range)), ...attempt };
     }
-    const { outcome, isTimed } = attempt;
+    const { outcome, essential, isTimed } = attempt;
+    for (const result of essential?.failures ?? []) {
+      this.kinds.add(withOptions(test, essential!.options), result, file);
+    }
+    if (essential?.isUndecided === true) this.undecided.push(test.name);
     const { stricter } = outcome;
     const strictResults = stricter?.results ?? [];
     for (const result of strictResults) this.kinds.add(test, result, file);

@@ -4,6 +4,7 @@ import { packs } from '../../packs.ts';
 import { hintOn } from '../../../harness/grade/grading.ts';
 import type { Hint } from '../../../harness/define/pack.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
+import { ESSENTIAL_ONLY } from '../../../harness/run/scenario-tester.ts';
 import type { FailureKind } from '../../../report/grade/grade-rows.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { keptFolder } from './class/kept.ts';
@@ -76,7 +77,9 @@ async function shrinkFailure(
     const failed = { verdict, events, signature };
     const shrunk = await shrinkRuns(runs, { plan: first.plan, failed }, maxRuns, interrupted);
     // Several solutions of a class can fail the same scenario, so each has its own folder.
-    const folder = runFolder(runs.info.name, seed, keptFolder(name));
+    // A seed that was repeated with only the essential checks has a second failure.
+    const suffix = set.includes(`${ESSENTIAL_ONLY}=true`) ? '-essential' : '';
+    const folder = runFolder(runs.info.name, seed + suffix, keptFolder(name));
     const from = { plan: shrunk.plan, file: join(folder, 'plan.json') };
     const report = await runs.run({ from, isTraced: true });
     if (report === undefined) return kind;

@@ -198,11 +198,11 @@ describe('the target folder', () => {
     expect(() => writeSkeleton('raft', '')).toThrow(/the folder name is empty/);
   });
 
-  test('is shell-quoted in the printed commands', () => {
+  test('is not in the commands of the README, which run inside it', () => {
     const own = join(folder, 'my own');
     writeSkeleton('raft', own);
 
-    expect(readFileSync(join(own, 'README.md'), 'utf8')).toContain(`--impl '${own}/raft.ts' --lab`);
+    expect(readFileSync(join(own, 'README.md'), 'utf8')).toContain('--impl raft.ts --lab');
   });
 
   test('is rejected if it is a file', () => {

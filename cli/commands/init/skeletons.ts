@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
-import { quoted } from '../../../report/shell-word.ts';
 import { makeFolder } from '../../../report/store/node-make-folder.ts';
 import { VERSION } from '../../../harness/define/version.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
@@ -74,8 +73,6 @@ function valuesFor(kind: string, folder: string): ReadonlyMap<string, string> {
     ['SCENARIO', packs.find(({ name }) => name === kind)?.scenarios[0]?.name ?? ''],
     ['PART', first],
     ['LAB', first.slice(0, 1)],
-    ['DIR', slashed(folder)],
-    ['FILE', quoted(slashed(join(folder, `${kind}.ts`)))],
     ['ROOT', slashed(relative(resolve(folder), root))],
     ['FAULTLAB', ownSpec({ root, name: 'faultlab', version: VERSION }, folder)],
     ['FAST_CHECK', devDependencies['fast-check']!],

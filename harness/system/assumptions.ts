@@ -1,0 +1,49 @@
+/** Compares a plan's crashes with those that a system declares that it tolerates. */
+import type { FaultAction } from '../../sim/index.ts';
+import type { FaultTargets } from './standard-faults.ts';
+
+/** An assumption of a system that a plan breaks. */
+export interface BrokenAssumption {
+  /** Identifies the assumption, whichever nodes and times break it. */
+  readonly id: string;
+  readonly message: string;
+}
+
+/**
+ * Returns the assumptions that these faults break. A crash whose target is still a selector counts
+ * as a crash of a `one-at-a-time` role, if the system has one.
+ * @param clientsRestart see {@link SystemModel.clientsRestart}
+ */
+export function assumptionsBrokenBy(
+  faults: readonly FaultAction[],
+  { roles, clients, recoveryMs }: FaultTargets,
+  clientsRestart: boolean,
+): BrokenAssumption[] {
+  const nodesWith = (tolerance: string): string[] =>
+    roles.flatMap(({ nodes, crashes }) => (crashes === tolerance ? nodes : []));
+  const crashes = faults.flatMap((fault) => {
+    if (fault.kind !== 'crash' && fault.kind !== 'crash-point') return [];
+    const restarts = fault.kind === 'crash-point' || fault.untilMs !== undefined;
+    // Of the nodes that a crash point names, only one crashes.
+    const nodes = [fault.node].flat().slice(0, fault.kind === 'crash' ? undefined : 1);
+    return nodes.map((node) => ({ node, atMs: fault.atMs, restarts }));
+  });
+  const crashOf = (id: string): (typeof crashes)[number] | undefined =>
+    crashes.find(({ node }) => node === id);
+  const fragile = nodesWith('one-at-a-time');
+  const times = crashes
+    .filter(({ node }) => (typeof node === 'string' ? fragile.includes(node) : fragile.length > 0))
+    .map(({ atMs }) => atMs)
+    .toSorted((a, b) => a - b);
+  const areTooClose = times.some((atMs, i) => i > 0 && atMs - times[i - 1]! < recoveryMs);
+  const restarted = clients.filter((id) => !clientsRestart && crashOf(id)?.restarts === true);
+  return [
+    ...nodesWith('never')
+      .filter(crashOf)
+      .map((id) => ({ id, message: `${id} never crashes` })),
+    ...(areTooClose
+      ? [{ id: 'spacing', message: `crashes of ${fragile.join(', ')} are ${recoveryMs} ms apart` }]
+      : []),
+    ...(restarted.length > 0 ? [{ id: 'clients', message: 'a client does not restart' }] : []),
+  ];
+}
