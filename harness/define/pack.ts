@@ -96,8 +96,8 @@ export interface Pack {
    */
   readonly requiredParts?: readonly string[];
   /**
-   * True if the task of a system's lab is to implement consensus. A solution that imports Faultlab's
-   * Raft then scores at most 50. Default: false.
+   * True if the task of a system's lab is to implement consensus. A solution that imports
+   * Faultlab's Raft then scores at most 50. Default: false.
    */
   readonly isConsensusLab?: boolean;
   /** The file that exports the pack, relative to the package root. Used in error messages. */

@@ -147,7 +147,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 
   /**
    * Returns false if a check that is about to be made is turned off in this run. A liveness check
-   * stays on with {@link ESSENTIAL_ONLY}, because later checks rely on the progress that it asserts.
+   * stays on with {@link ESSENTIAL_ONLY}, because later checks rely on that progress.
    */
   isCounted(check: string, kind: ViolationClass = 'safety'): boolean {
     const name = storedCheckName(check);

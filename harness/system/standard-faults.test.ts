@@ -76,13 +76,13 @@ function faultsOf(scenario: Scenario): FaultAction[] {
 test.each([/^slow fsyncs/, / again$/, /^loss before/, /^late types/, /^repeated types/])(
   'a standard scenario gets faults named %s',
   (id) => {
-    const ids = faultsOf(scenarioOf('replace-servers')).map((fault) => fault.id);
+    const ids = faultsOf(scenarioOf('short-windows')).map((fault) => fault.id);
 
     expect(ids).toContainEqual(expect.stringMatching(id));
   },
 );
 
-test('slow fsyncs come with a disk that loses data, and late messages arrive before healing', () => {
+test('slow fsyncs come with a lossy disk, and late messages arrive before healing', () => {
   for (const { faults, disk } of SEEDS.map((seed) => makePlan(scenarioOf('short-windows'), seed))) {
     const late = faults.find((fault) => fault.kind === 'delay');
     const arrivalMs = late === undefined ? 0 : late.untilMs! + late.extraMs[1];

@@ -223,12 +223,10 @@ function gapTexts({ notRun = [], unchecked = [], lacks, cap }: Grade): string[] 
 
 /** Formats the kinds of failure, with details for the first few, and a blank line after each. */
 function failureLines(kinds: readonly FailureKind[], width: number): string[] {
-  const detailed = kinds
-    .slice(0, MAX_KINDS)
-    .flatMap((kind, i) => {
-      const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
-      return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
-    });
+  const detailed = kinds.slice(0, MAX_KINDS).flatMap((kind, i) => {
+    const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
+    return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
+  });
   const others = kinds
     .slice(MAX_KINDS)
     .flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width));
