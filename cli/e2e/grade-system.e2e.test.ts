@@ -28,7 +28,8 @@ writeFileSync(
   join(folder, 'mirror.ts'),
   `import { anyMinority, defineSystem, stringWorkload } from 'faultlab/scenarios';
 ${readerWith(ALL, HONEST)}
-const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut', 'short-windows', 'deposed-server'];
+const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut'];
+unused.push('short-windows', 'deposed-server');
 export default defineSystem({
   name: 'mirror',
   defaults: { operations: 5, clients: 2, convergeMs: 20_000 },

@@ -40,7 +40,7 @@ describe('a table of grades', () => {
     expect(gradesCsv([one, other, ...others])).toMatchInlineSnapshot(`
       "file,code,score,counted,tests,2,3A,3B,failures,remarks,error,about
       one.ts,c0de,80,4,5,,3 of 3,1 of 2,,,,Go 1.26
-      two.ts,,0,0,0,0 of 1,,,,odd; interrupted,,
+      two.ts,,,0,0,0 of 1,,,,odd; interrupted,,
       three.ts,,,,,,,,,,no such file,
       four.ts,,not judged,,,,,,,not begun,,
       "

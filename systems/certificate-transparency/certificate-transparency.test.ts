@@ -11,6 +11,7 @@ import { certificateTransparency } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import * as noGossip from './testing/no-gossip.ts';
 import { makeCaller } from './workload.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
 
 testSystem(certificateTransparency);
 testFake(certificateTransparency, 'ct/split', noGossip);
@@ -108,4 +109,13 @@ test('a slow disk does not make the log sign a head that lacks an overdue entry'
 
 test('a very slow disk makes the log withhold its head instead of backdating it', async () => {
   expect(await headDuringSlowWrite(10)).toMatchObject({ verdict: 'pass', head: { size: 3 } });
+});
+
+test('a small drift does not turn off the check on postdated certificates', async () => {
+  const postdate = certificateTransparency.scenarios.find(({ name }) => name === 'ct/postdate')!;
+  const faults = [{ id: 'drift', kind: 'clock', node: 'b0', driftPpm: 10, atMs: 0 } as const];
+
+  const { result } = await runScenario(postdate, makePlan(postdate, '1', { faults }));
+
+  expect(result.verdict).toBe('pass');
 });

@@ -42,6 +42,11 @@ export class TransactionStore extends JsonMachine<Record<string, Decision>> {
   }
 
   doOp({ tx, decision }: DecideRequest): Decision {
+    // The store holds only decisions. Otherwise a solution could keep its data here.
+    if (decision !== 'COMMITTED' && decision !== 'ABORTED') {
+      const got = JSON.stringify(decision);
+      throw new TypeError(`the transaction store accepts 'COMMITTED' or 'ABORTED', not ${got}`);
+    }
     return (this.state[tx] ??= decision);
   }
 }

@@ -35,10 +35,10 @@ export class Ledger implements StateMachine {
       return this.open.filter(({ ts }) => ts < request.before);
     }
     if (request.op === 'begin') {
-      const { transaction } = request;
-      const { id } = transaction;
+      // Store only the fields of the paper's ledger, so that it cannot serve as a database.
+      const { id, ts, operations } = request.transaction;
       return (
-        entries.get(id) ?? this.put({ ...transaction, state: 'PREPARING', isCompleted: false })
+        entries.get(id) ?? this.put({ id, ts, operations, state: 'PREPARING', isCompleted: false })
       );
     }
     const entry = entries.get(request.id);

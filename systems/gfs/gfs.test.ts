@@ -11,6 +11,7 @@ import { classifyRegions } from './regions.ts';
 import { gfs } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noOrder from './testing/no-order.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
 
 testSystem(gfs, { seeds: 1, slow: [figure3.name] });
 testFake(gfs, 'gfs/outage', lazy);
@@ -89,4 +90,30 @@ test('invalid paths, offsets and sizes return an error and change nothing', asyn
     'not-found',
     [],
   ]);
+});
+
+test('an HDFS append that loses its lease between two packets is not acknowledged', async () => {
+  const chaos = gfs.scenarios.find(({ name }) => name === 'hdfs/chaos')!;
+  const append = (size: number, thinkMs: number) => ({
+    op: 'append',
+    path: '/log0',
+    size,
+    thinkMs,
+  });
+  const intents = [
+    [append(1, 100), append(4, 0)],
+    [{ op: 'stat', path: '/log0', thinkMs: 800 }, append(1, 0)],
+  ];
+  const faults = [
+    { id: 'narrow', kind: 'bandwidth', from: 'c0', to: 's0', bytesPerMs: 10, atMs: 100 },
+    { id: 'cut', kind: 'cut', between: ['c0'], atMs: 128 },
+  ] as const;
+  const params = { chunkservers: 3, leaseMs: 400 };
+  const plan = makePlan(chaos, '1', { params, faults, profile: 'steady', disk: 'perfect' });
+  const clients = intents.map((ops, i) => ({ id: `c${i}`, settings: {}, intents: ops }));
+
+  const { result, history } = await runScenario(chaos, { ...plan, clients, ties: 'fifo' });
+
+  expect(result.verdict).toBe('pass');
+  expect(history.filter(({ status }) => status === 'pending')).toMatchObject([{ client: 'c0' }]);
 });

@@ -80,6 +80,7 @@ export function serveConfiguration(env: Env, options: ServiceOptions, rules: Gro
      * Installs a new configuration, but only once all read leases of the old epoch have expired.
      */
     writeConfig({ epoch, servers: next }: Configuration): WriteResult {
+      checkConfiguration({ epoch, servers: next }, state.reserved);
       if (epoch < state.reserved) return 'stale';
       if (epoch === state.epoch) return 'written';
       if (!state.isEnding) update({ isEnding: true });
@@ -89,4 +90,11 @@ export function serveConfiguration(env: Env, options: ServiceOptions, rules: Gro
       return 'written';
     },
   });
+}
+
+/** Throws unless a configuration has an epoch that was reserved, and holds only servers' names. */
+function checkConfiguration({ epoch, servers }: Configuration, reserved: number): void {
+  if (!(epoch <= reserved)) throw new RangeError(`writeConfig: epoch ${epoch} was never reserved`);
+  if (Array.isArray(servers) && servers.every((name) => /^\w{1,16}$/.test(String(name)))) return;
+  throw new TypeError(`writeConfig: expected names of servers, got ${JSON.stringify(servers)}`);
 }

@@ -80,3 +80,11 @@ test.each([
 ])('the settings %j are rejected', async (params, message) => {
   await expect(runScenario(oneRequest, 1, { params })).rejects.toThrow(message);
 });
+
+test('a restarted replica counts its own checkpoint, which no other replica resends', async () => {
+  const scenario = pbft.scenarios.find(({ name }) => name === 'pbft/short-windows')!;
+
+  expect((await runScenario(scenario, 19, { params: { convergeMs: 3000 } })).result.verdict).toBe(
+    'pass',
+  );
+});

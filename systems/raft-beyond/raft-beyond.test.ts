@@ -9,6 +9,7 @@ import { lazyLayers } from './testing/lazy.ts';
 import * as plainRaft from './testing/plain-raft.ts';
 import { raftBeyond } from './system.ts';
 import { type ChangeRequest, EPISODES, makeAdministrator, type RaftParams } from './workload.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
 
 testSystem(raftBeyond, { seeds: 1, firstSeeds: { RB15: 4 } });
 testFake(raftBeyond, 'raft-beyond/cheap-reads', plainRaft);
@@ -109,4 +110,14 @@ test.each([
   [{ heartbeatMs: 200 }, 'heartbeatMs: 200 is more than a third of electionMs (300)'],
 ])('the settings %j are rejected', async (params, message) => {
   await expect(runScenario(quiet, 1, { params })).rejects.toThrow(message);
+});
+
+test('a leader keeps leading through a joint change without learners', async () => {
+  const plan = makePlan(quiet, '1', { params: { groups: 1, keys: 1, usesLearners: false } });
+  const intents = [{ op: 'reconfigure', voters: ['s0', 's3', 's4'], thinkMs: 1049 }];
+  const clients = [...plan.clients, { id: 'a0', settings: {}, intents }];
+
+  const { result } = await runScenario(quiet, { ...plan, clients });
+
+  expect(result.activity).toMatchObject({ elections: 1, 'joint changes': 1 });
 });

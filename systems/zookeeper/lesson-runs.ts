@@ -3,9 +3,14 @@ import { type Move, type RunSpec, textRequest } from '../../harness/index.ts';
 
 /**
  * The lesson's run has three servers and one client, which reads without `sync` and appends to one
- * znode.
+ * znode. A server that is cut off keeps its clients, which stretches the short time before it would
+ * disconnect them, so that a student can follow what happens then.
  */
-export const run: RunSpec = { scenario: 'zookeeper/quiet', seed: '3' };
+export const run: RunSpec = {
+  scenario: 'zookeeper/quiet',
+  seed: '3',
+  params: { dropsIsolated: false },
+};
 
 export const cutOffS0: Move = { do: 'partition', sides: [['s0'], ['s1', 's2']], atMs: 1000 };
 export const crashS1: Move = { do: 'crash', node: 's1', atMs: 2000 };
@@ -17,6 +22,34 @@ export const lockRun: Partial<RunSpec> = {
   world: { profile: 'steady' },
   edits: { withoutFaults: true, clients: [] },
   moves: [textRequest('append', 1700), { do: 'crash', node: 'loser', atMs: 2200 }],
+};
+
+const onLock = (op: string, thinkMs: number) => ({ op, key: '/lock', thinkMs });
+
+/** Bob (c1) takes a lock and pauses. Ann (c0) takes it, and then Bob tries to release it. */
+export const expiryRun: Partial<RunSpec> = {
+  scenario: 'zookeeper/expired-session',
+  params: { clients: 2 },
+  world: { profile: 'steady' },
+  edits: {
+    withoutFaults: true,
+    clients: [
+      {
+        id: 'c0',
+        settings: {},
+        intents: [onLock('exists', 2300), onLock('create ephemeral', 1500)],
+      },
+      {
+        id: 'c1',
+        settings: {},
+        intents: [onLock('create ephemeral', 500), onLock('delete', 1000)],
+      },
+    ],
+  },
+  moves: [
+    { do: 'pause', node: 'c1', atMs: 1000 },
+    { do: 'resume', node: 'c1', atMs: 3500 },
+  ],
 };
 
 /** A lock's znode is named after its client and the client's incarnation, as in `c0.1`. */

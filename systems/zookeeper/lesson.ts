@@ -1,6 +1,6 @@
 import { CORRECT, type Lesson, longestWaitMs, multipleChoice } from '../../harness/index.ts';
 import { challenge } from './challenge.ts';
-import { crashS1, cutOffS0, hostNames, lockNames, lockRun, run } from './lesson-runs.ts';
+import { crashS1, cutOffS0, expiryRun, hostNames, lockNames, lockRun, run } from './lesson-runs.ts';
 
 export const neverBack: Lesson = {
   name: 'never-back',
@@ -214,6 +214,32 @@ export const neverBack: Lesson = {
       say:
         "A short timeout frees a crashed client's lock sooner. It can also take the lock from a " +
         'client that has only paused, and that still believes that it holds the lock.',
+    },
+    {
+      name: 'expired-session',
+      act: 'Let a paused holder return',
+      setup:
+        'In a new run, the lock is one ephemeral znode, /lock. Bob created it, and then paused ' +
+        'until his session expired. Ann has created /lock again. Bob resumes, and deletes /lock ' +
+        'to release the lock.',
+      change: expiryRun,
+      panels: ['Znodes'],
+      ask: multipleChoice("What happens to Bob's delete?", {
+        "It removes Ann's znode":
+          'That would happen if the client library opened a new session for him. A third client ' +
+          'could then take the lock while Ann holds it.',
+        'It fails, because his session has expired': CORRECT,
+        'It waits until Ann has released the lock':
+          'The servers know nothing about locks, so they never make a request wait for one.',
+      }),
+      windowMs: [3490, 3700],
+      say:
+        'Every request of an expired session fails, so Bob learns that he has lost the lock, and ' +
+        'Ann keeps it. This protects only znodes: any other store needs a fencing token.',
+      highlight: [
+        { message: 'segment', to: 'c1', note: 'session expired' },
+        { panel: 'Znodes', ids: ['/lock'], note: 'still belongs to Ann' },
+      ],
     },
   ],
   challenge,

@@ -7,6 +7,9 @@ import { zookeeper } from './system.ts';
 import { testFake } from '../testing/fakes.ts';
 import { lazy } from './testing/lazy.ts';
 import { type Entry, type Outcome, Tree, treeRules } from './tree.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
+import type { Cluster } from '../../harness/index.ts';
+import type { ZooKeeperObserver } from './invariants.ts';
 
 testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 } });
 testFake(zookeeper, 'zookeeper/watches', lazy);
@@ -73,4 +76,24 @@ test('the root cannot be deleted, even if it has no children', () => {
 
   expect(error).toBe('not empty');
   expect(tree.node('/')).toBeDefined();
+});
+
+test.each([
+  [true, true],
+  [false, false],
+])('with dropsIsolated = %s, all sessions survive a cut: %s', async (dropsIsolated, survive) => {
+  const scenario = zookeeper.scenarios.find(({ name }) => name === 'zookeeper/expired-session')!;
+  const faults = [{ id: 'cut', kind: 'cut', between: ['s0', ['s1', 's2']], atMs: 1500 } as const];
+  const plan = makePlan(scenario, '1', { params: { dropsIsolated }, faults, profile: 'steady' });
+  const intents = [{ op: 'exists', key: '/a', thinkMs: 5000 }];
+  const clients = ['c0', 'c1', 'c2', 'c3', 'c4', 'c5'].map((id) => ({ id, settings: {}, intents }));
+  let expiries = 0;
+  const run: typeof scenario.run = async (t, cluster) => {
+    await t.sleep(5000);
+    expiries = (cluster as Cluster<ZooKeeperObserver>).observer.expiries.size;
+  };
+
+  await runScenario({ ...scenario, run }, { ...plan, clients });
+
+  expect(expiries === 0).toBe(survive);
 });
