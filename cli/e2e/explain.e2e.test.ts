@@ -57,7 +57,7 @@ test('a missing persist is found before the crash that reveals it', async () => 
 
 test('a stuck run shows its stage, and the assignment that changes nothing', async () => {
   const impl = raftWith('stuck.ts', /this\.nextIndexAfterConflict\(reply.*/, 'this.nextIndex[to],');
-  const { out } = await run(['run', 'raft/basic-agree', '--impl', impl], { cwd });
+  const { out } = await run(['run', 'raft/rejoin', '--impl', impl], { cwd });
 
   expect(out).toContain('Raft stopped at replication');
   expect(out).toMatch(/stuck\.ts:\d+ +sendEntries +this\.nextIndex\[to\] = .*\/\/ stays \d+/);

@@ -10,6 +10,9 @@ import { describeThrown, Trace } from '../../sim/index.ts';
 import type { Runs } from '../runs.ts';
 import { print, textWidth } from './output.ts';
 
+/** Only this many events before the failure are recorded, because recording slows a run down. */
+const RECORDED_EVENTS = 60_000;
+
 /** A run that can be repeated, from its plan or else from its seed. */
 interface Repeatable {
   readonly result: RunResult;
@@ -23,7 +26,7 @@ interface Repeatable {
 export async function recordRun(
   runs: Runs,
   { result, plan }: Repeatable,
-  more: Pick<Job, 'isPictured'> = {},
+  more: Pick<Job, 'isPictured' | 'recordsFrom'> = {},
 ): Promise<JobReport | string | undefined> {
   try {
     const from = plan === undefined ? { seed: result.seed } : { plan };
@@ -32,6 +35,7 @@ export async function recordRun(
       isTraced: true,
       isRecorded: true,
       tracesConsole: true,
+      recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
       ...more,
     });
     const isSame = again === undefined || identityOf(again.result) === identityOf(result);

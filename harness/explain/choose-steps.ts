@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.ts';
 import { codeLine, placeOf } from './code-lines.ts';
 import type { Moment, Story, StoryKind } from './explanation.ts';
 import type { SiteKind, Step } from './recording.ts';
-import type { RunEvent, RunIndex } from './run-index.ts';
+import { isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
 
 /** An event that a story wants to show. */
 export interface Candidate extends Pick<Moment, 'times' | 'others' | 'state'> {
@@ -57,7 +57,8 @@ export function chooseSteps(index: RunIndex, drafts: readonly Draft[], room: num
   const lines = candidates.flatMap((one) => linesOf(index, one));
   const count = Math.max(room - drafts.length - candidates.length, candidates.length);
   const chosen = bestOf(lines, count);
-  return drafts.map(({ kind, title, candidates: own }) => {
+  const hasNoCode = chosen.size === 0;
+  const stories = drafts.map(({ kind, title, candidates: own }) => {
     const moments = own.map((candidate): Moment => {
       const { event, times, others, state } = candidate;
       const code = lines
@@ -66,8 +67,15 @@ export function chooseSteps(index: RunIndex, drafts: readonly Draft[], room: num
       const { record, node, notes } = event;
       return { event: { ...record, node }, notes, code, times, others, state };
     });
-    return { kind, title, moments };
+    return { kind, title, moments: moments.filter((one) => hasNoCode || isTelling(one)) };
   });
+  return stories.filter(({ moments }) => moments.length > 0);
+}
+
+/** An event without code is kept only if it says something by itself. */
+function isTelling({ event, notes, code, state }: Moment): boolean {
+  const isNotable = notes.some(({ kind }) => kind === 'crash' || kind === 'completion');
+  return code.length > 0 || state !== undefined || isNotable || isNodeStart(event);
 }
 
 function bestOf(lines: readonly Line[], count: number): Set<Line> {
@@ -90,7 +98,10 @@ function linesOf(index: RunIndex, owner: Candidate): Line[] {
   const scoreOf = (step: Step): number => interestOf(index, step) + (owner.bonus?.(step) ?? 0);
   const byPlace = groupBy(owner.event.steps, (step) => placeOf(index.siteOf(step)));
   const lines = [...byPlace].map(([place, steps]): Line => {
-    return { owner, place, steps, score: Math.max(...steps.map(scoreOf)) };
+    // `codeLine` shows the last step of each site, so the most interesting one goes last.
+    const sites = [...groupBy(steps, ([site]) => site).values()];
+    const ranked = sites.flatMap((own) => own.toSorted((a, b) => scoreOf(a) - scoreOf(b) || 0));
+    return { owner, place, steps: ranked, score: Math.max(...steps.map(scoreOf)) };
   });
   for (const own of groupBy(lines, ({ steps }) => index.siteOf(steps[0]!).within).values()) {
     const best = Math.max(...own.map(({ score }) => score));

@@ -28,9 +28,14 @@ export function dataStory(
   const isAbout = (step: Step): boolean =>
     followed.some(({ datum }) => datum.isIn(step, index.siteOf(step)));
   const events = inOrder([...new Set(followed.flatMap((one) => one.events))]);
+  const calls = index.events.filter((event) => hasNote(event, 'invocation'));
+  const clients = new Set(calls.map(({ node }) => node));
   const chosen = distinct(index, events)
     .filter(({ event }) => !shown.has(event))
-    .map((one) => ({ one, worth: worthOf(index, one.event, isAbout) }))
+    .map((one) => ({
+      one,
+      worth: worthOf(index, one.event, isAbout) - Number(clients.has(one.event.node)),
+    }))
     .toSorted((a, b) => b.worth - a.worth)
     .slice(0, count)
     .map(({ one }): Candidate => Object.assign(one, { bonus: (s: Step) => Number(isAbout(s)) }));

@@ -17,13 +17,19 @@ import { StepLog } from './step-log.ts';
 const FOREIGN = /(^|\/)node_modules\/(?!faultlab\/examples\/)|^[\w-]+:|^<|\.json$/;
 
 export class CodeRecorder {
-  readonly log: StepLog = new StepLog();
+  readonly log: StepLog;
   /** Why some code could not be recorded. */
   readonly problems: string[] = [];
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
   private readonly indexes = new Map<string, number | undefined>();
-  private readonly recorder = new StepRecorder(this.log);
+  private readonly recorder: StepRecorder;
+
+  /** @param firstEvent the code of earlier events is not recorded */
+  constructor(firstEvent: number = 0) {
+    this.log = new StepLog(undefined, firstEvent);
+    this.recorder = new StepRecorder(this.log);
+  }
 
   /** Instruments every bundle that is evaluated until `work` has finished. */
   async during<T>(work: () => Promise<T>): Promise<T> {

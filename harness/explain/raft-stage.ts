@@ -58,7 +58,7 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
   if (lastIndex > commitIndex) {
     const isCopied = 2 * group.filter((one) => one.lastIndex > commitIndex).length > group.length;
     return (
-      `Raft stopped at ${isCopied ? 'the commit' : 'replication'}: leader ${name} has had ` +
+      `Raft stopped at replication${isCopied ? ' or at the commit' : ''}: leader ${name} has had ` +
       `commitIndex ${commitIndex} ${since(leader, 'commitIndex')}. ` +
       `Last indexes: ${listed('lastIndex')}.`
     );

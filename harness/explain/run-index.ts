@@ -1,5 +1,5 @@
 /** Joins a trace with a recording, so that the stories can look up what each event did. */
-import { isEvent, type TraceRecord } from '../../sim/index.ts';
+import { isEvent, topicOf, type TraceRecord } from '../../sim/index.ts';
 import type { Recording, Site, Step } from './recording.ts';
 
 /** An event with its notes and its steps. */
@@ -28,6 +28,7 @@ export class RunIndex {
     this.recording = recording;
     for (const record of trace) {
       if (record.event > last) break;
+      if (isEvent(record)) this.dropIfQuiet(record.event - 1);
       const known = this.byNumber.get(record.event);
       if (known !== undefined) {
         known.notes.push(record);
@@ -46,6 +47,13 @@ export class RunIndex {
       }
     }
     this.events = [...this.byNumber.values()];
+  }
+
+  /** Forgets an event whose code was not recorded, unless it changed the state of the run. */
+  private dropIfQuiet(event: number): void {
+    if (event > (this.recording.droppedUntil ?? 0)) return;
+    const notes = this.byNumber.get(event)?.notes ?? [];
+    if (notes.every(({ kind }) => topicOf(kind) === 'network')) this.byNumber.delete(event);
   }
 
   at(event: number): RunEvent | undefined {

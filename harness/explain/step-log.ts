@@ -20,8 +20,12 @@ export class StepLog {
   private omitted = 0;
   private readonly stepsMax: number;
 
-  constructor(stepsMax: number = STEPS_MAX) {
+  private readonly firstEvent: number;
+
+  /** @param firstEvent the steps of earlier events are not collected */
+  constructor(stepsMax: number = STEPS_MAX, firstEvent: number = 0) {
     this.stepsMax = stepsMax;
+    this.firstEvent = firstEvent;
   }
 
   /** Returns a sink that forwards to a trace, and attributes each step to the running event. */
@@ -33,7 +37,7 @@ export class StepLog {
       },
       entered: (incarnation) => trace.entered(incarnation),
       observing: (isObserving) => {
-        this.isOpen = !isObserving;
+        this.isOpen = !isObserving && this.event >= this.firstEvent;
       },
       restart: () => {
         this.restart();
@@ -47,7 +51,8 @@ export class StepLog {
     this.flush();
     this.event = event;
     this.node = node;
-    this.isOpen = true;
+    this.isOpen = event >= this.firstEvent;
+    if (!this.isOpen) this.droppedUntil = event;
   }
 
   add(step: Step): void {

@@ -92,6 +92,8 @@ export interface Job extends Pick<RunOptions, 'recordFates' | 'isPictured' | 'st
   readonly traceLevel?: TraceLevel;
   /** Whether to record the user's code. Requires a full trace. Default: false. */
   readonly isRecorded?: boolean | undefined;
+  /** The first event whose code is recorded. Default: the run's first. */
+  readonly recordsFrom?: number | undefined;
   /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
   readonly tracesConsole?: boolean | undefined;
   /** Whether to collect metrics. Default: false. */

@@ -193,7 +193,7 @@ export class Target {
   private async record(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
     // Import the parser lazily, because only a failure needs it.
     const { CodeRecorder } = await import('../explain/node-code-recorder.ts');
-    const recorder = new CodeRecorder();
+    const recorder = new CodeRecorder(job.recordsFrom);
     const { log: steps } = recorder;
     const judging = (): void => {
       steps.isOpen = false;

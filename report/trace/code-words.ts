@@ -9,15 +9,19 @@ export function valuesText(
   const words = results.map((result) => resultText(result, room)).filter((text) => text !== '');
   // `const isFree = a === b` has the same value twice.
   const distinct = words.filter((text, i) => words[i - 1]?.split(' ')[0] !== text);
-  return [distinct.join('; '), times > 1 ? `[last of ${times}]` : ''].join(' ').trim();
+  return [distinct.join('; '), times > 1 ? `[ran ${times} times]` : ''].join(' ').trim();
 }
 
 function resultText({ site, values }: Result, room: number): string {
   const short = (text: string): string => (text.length > room ? `${text.slice(0, room)}…` : text);
   const [first = '', ...others] = values;
   switch (site.kind) {
-    case 'condition':
-      return others.length === 0 ? first : `${first} (${others.map(short).join(', ')})`;
+    case 'condition': {
+      // An operand that the code spells out, such as `undefined` or `'leader'`, is not repeated.
+      const unknown = others.filter((value) => !site.text.endsWith(` ${value}`));
+      const shown = /^-?\d/.test(others[1] ?? '') ? others : unknown;
+      return shown.length === 0 ? first : `${first} (${shown.map(short).join(', ')})`;
+    }
     case 'assignment':
       return first === others[0] ? `stays ${short(first)}` : changeText(first, others[0]!, short);
     case 'function':

@@ -80,7 +80,9 @@ async function printRun(
   }
   const isText = options.json !== true && hasPage(options);
   const hasCode = isText && view.events !== undefined && runs.info.codeHash !== undefined;
-  const recorded = hasCode ? await recordRun(runs, report) : undefined;
+  const recorded = hasCode
+    ? await recordRun(runs, report, { recordsFrom: view.events[0] })
+    : undefined;
   printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
     view,
