@@ -24,6 +24,7 @@ export function causesStory(
     const path = index.pathOf(event);
     // A timer that renews itself would otherwise fill the story.
     if (paths.has(path) || (hasCode && event.steps.length === 0)) continue;
+    if (event.node === TESTER && candidates.length > 0) continue;
     paths.add(path);
     const isLast = candidates.length === 0;
     // The tester's own code only detects the failure.

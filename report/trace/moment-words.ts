@@ -22,7 +22,13 @@ function eventWords(event: TraceRecord): string {
   if (kind === 'start') return `runs ${label}`;
   if (from === undefined || (kind !== 'message' && kind !== 'answer')) return wordsOf(event);
   // The label of an HTTP message already has its method and path, or its status.
-  const content = httpOf(payload)?.body ?? payload ?? '';
+  const content = httpOf(payload)?.body ?? segmentData(payload) ?? payload ?? '';
   const text = content === '' ? '' : ` ${compact(content, PAYLOAD_ROOM)}`;
   return `receives ${label} from ${from}${text}`;
+}
+
+/** Returns the bytes of a TCP segment, whose other fields say nothing about the program. */
+function segmentData(payload: unknown): unknown {
+  const { socket, data } = (payload ?? {}) as { socket?: unknown; data?: unknown };
+  return socket === undefined ? undefined : data;
 }
