@@ -1,9 +1,9 @@
 /** Ends a run whose code loops forever in the test's own thread. */
 import { writeSync } from 'node:fs';
-import { url as inspectorUrl } from 'node:inspector';
 import { extname } from 'node:path';
 import { threadId, Worker } from 'node:worker_threads';
 import { formatUs, leaveAllGuards, type Host } from '../sim/index.ts';
+import { isDebugged } from '../harness/debug/node-is-debugged.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
@@ -39,7 +39,7 @@ export function runUnlessHung(
   run: (watched: Watched) => Promise<Run>,
 ): Promise<Run> {
   // At a breakpoint, code does not return for as long as the user looks at it.
-  if (inspectorUrl() !== undefined) return run({ host: nodeHost() });
+  if (isDebugged()) return run({ host: nodeHost() });
   const next = lastRun.then(() => watch(scenario, plan, run));
   lastRun = next.catch(() => {});
   return next;

@@ -58,7 +58,7 @@ async function search(
 }
 
 /** Returns the places that may define a scenario. An empty place means that it is built in. */
-function placesOf(scenario: Scenario): PlanCode[] {
+export function placesOf(scenario: Scenario): PlanCode[] {
   const loaded = loadedFileOf(scenario);
   if (loaded !== undefined) return [{ scenarioFile: fromHere(loaded) }];
   const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);

@@ -25,7 +25,8 @@ import { runInTest } from './node-run-plan.ts';
 import { runScenario, withCommand } from './run-scenario.ts';
 
 /** Options of {@link testProperty}. */
-export interface PropertyOptions extends Omit<RegressionOptions, 'scenarios'>, PlanOverrides {
+export interface PropertyOptions
+  extends Omit<RegressionOptions, 'scenarios' | 'autoFaults'>, PlanOverrides {
   /** The maximum number of runs of the search. */
   readonly runs?: number | undefined;
   /** The time limit of the search, in ms of real time. Default: 3,000 unless `runs` is set. */
@@ -73,7 +74,10 @@ export async function testProperty(
   const replayed =
     folder === undefined
       ? { regressions: 0, nearbyPlans: 0 }
-      : await replayOwn(scenario, folder, options);
+      : await replayOwn(scenario, folder, {
+          ...options,
+          autoFaults: settingsOf(scenario, options),
+        });
   const coverage = new Coverage(scenario);
   const failures = new DistinctFailures(scenario, options);
   const untilMs = performance.now() + (durationMs ?? (runs === undefined ? DURATION_MS : Infinity));
@@ -118,11 +122,15 @@ async function* search(
       : fc.sample(plans, { seed: numbers.uint32(), numRuns: 1, unbiased: true })[0]!;
   const run: RunObserved = (plan, recorders) => runInTest(scenario, plan, options, recorders);
   const { autoFaults = needsAutoFaults(scenario, options) } = options;
-  const settings = { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
+  const settings = settingsOf(scenario, options);
   for (let n = 1; ; n++) {
     if (autoFaults === false) yield { run: await run(planOf(n), {}) };
     else yield* aimedRuns(scenario, planOf(n), settings, run);
   }
+}
+
+function settingsOf(scenario: Scenario, { autoFaults }: PropertyOptions): AutoFaults {
+  return { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
 }
 
 /**
@@ -153,6 +161,12 @@ async function describe(
   if (plan.faults.some(({ id }) => id.startsWith(AIMED))) {
     lines.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
+    );
+  }
+  if (!run.isKnownToCommand) {
+    lines.push(
+      '   For an explanation and a command, export the scenario and the code from files that',
+      '   contain no tests.',
     );
   }
   const { verdict, signature } = result;

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import type { AutoFaults } from '../harness/define/auto-faults.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { FileError } from '../harness/files/file-error.ts';
@@ -11,7 +12,8 @@ import { isRefusal } from '../harness/shrink/trials.ts';
 import { quoted } from '../report/shell-word.ts';
 import { regressionFiles, writeRegression } from '../report/store/node-regression-file.ts';
 import { failureText } from './node-failure-text.ts';
-import { loadCode, pathOf } from './node-loader.ts';
+import { loadCode, loadScenario, pathOf } from './node-loader.ts';
+import { placesOf } from './node-locate-code.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { runScenario } from './run-scenario.ts';
 
@@ -24,6 +26,8 @@ export interface RegressionOptions extends CodeUnderTest {
    * are long.
    */
   readonly nearby?: number | undefined;
+  /** Limits the faults of nearby plans, in addition to the scenario's `autoFaults`. */
+  readonly autoFaults?: AutoFaults | undefined;
   /** If true, a nearby plan that fails replaces the saved plan. Default: false. */
   readonly update?: boolean | undefined;
 }
@@ -65,10 +69,31 @@ export async function replayOwn(
   folder: string,
   options: RegressionOptions,
 ): Promise<RegressionReport> {
-  const files = (existsSync(folder) ? regressionFiles(folder) : []).filter(
-    (file) => parsePlanOrRegression(readText(file), file).plan.scenario === scenario.name,
-  );
+  const files: string[] = [];
+  for (const file of existsSync(folder) ? regressionFiles(folder) : []) {
+    const { plan } = parsePlanOrRegression(readText(file), file);
+    if (plan.scenario === scenario.name) files.push(file);
+    else await rejectOrphan(file, plan, scenario);
+  }
   return await replayAll(files, { ...options, scenarios: [scenario] }, true);
+}
+
+/**
+ * Throws if the scenario of another regression has been renamed or removed, because no test would
+ * replay it any more. Of the scenario files that exist, only that of `tested` is loaded.
+ */
+async function rejectOrphan(file: string, plan: Plan, tested: Scenario): Promise<void> {
+  const { scenarioFile } = plan.code ?? {};
+  if (scenarioFile === undefined) return;
+  if (existsSync(scenarioFile)) {
+    if (!placesOf(tested).some((place) => place.scenarioFile === scenarioFile)) return;
+    const found = await loadScenario(scenarioFile, plan.scenario).catch(() => undefined);
+    if (found?.name === plan.scenario) return;
+  }
+  throw new PropertyFailed(
+    `The regression ${file} cannot run: the scenario "${plan.scenario}" no longer exists in ` +
+      `${scenarioFile}. Correct the regression, or delete it.`,
+  );
 }
 
 async function replayAll(
@@ -105,7 +130,8 @@ async function replay(
   const code = isCodeGiven ? options : { ...options, implementation, code: plan.code };
   const run = await runScenario(scenario, plan, code);
   if (!isAsExpected(run.result)) {
-    return { failure: `The regression ${file} fails.\n${failureText(run)}` };
+    const advice = 'If the protocol need not tolerate its faults, delete the file.';
+    return { failure: `The regression ${file} fails. ${advice}\n${failureText(run)}` };
   }
   const problem = missingName(plan, scenario.name, run.nodeIds);
   if (problem !== undefined) return { failure: `The regression ${file} cannot run: ${problem}` };
@@ -114,7 +140,8 @@ async function replay(
     plan,
     expected,
     count: options.nearby,
-    maxMs: scenario.autoFaults?.maxMs,
+    autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
+    nodes: run.nodes,
     run: (nearby) => runInTest(scenario, nearby, code),
   });
   if (found === undefined) return { tried };

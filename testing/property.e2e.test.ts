@@ -48,6 +48,10 @@ test('a failure in a test can be replayed, and its regression passes after the f
   copyExample('deposits.ts');
   const fixed = faultlab('run regressions');
   expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 nearby plans') });
+  copyExample('deposits.scenario.ts', "name: 'deposits'", "name: 'payments'");
+  const orphaned = expect.stringContaining('the scenario "deposits" no longer exists');
+  expect(faultlab('run regressions')).toEqual({ code: 64, text: orphaned });
+  expect(vitest('deposits')).toEqual({ code: 1, text: orphaned });
 });
 
 test.each(['forks', 'threads'])('an endless loop fails only its own test in %s', (pool) => {

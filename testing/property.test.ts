@@ -148,6 +148,16 @@ describe('a regression', () => {
     expect(await replayed(folder, {})).toContain('cannot run: unknown scenario "diary"');
   });
 
+  test('fails a property test if its scenario file is gone', async () => {
+    const { folder, file } = await saved();
+    const plan = { ...readPlan(file), scenario: 'diary', code: { scenarioFile: 'diary.ts' } };
+    writeFileSync(file, JSON.stringify(plan));
+
+    await expect(testProperty(journal(), { ...quickly, regressions: folder })).rejects.toThrow(
+      'the scenario "diary" no longer exists in diary.ts',
+    );
+  });
+
   test('cannot be missing', async () => {
     await expect(testRegressions(join(root, 'none'))).rejects.toThrow('no such file or folder');
     await expect(testRegressions(mkdtempSync(join(root, 'empty-')))).rejects.toThrow(

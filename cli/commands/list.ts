@@ -105,8 +105,9 @@ function printParams(scenario: Scenario): void {
   for (const { name, text } of describeParams(scenario)) {
     print(wrap(`--set ${name}=${text}`, ' '.repeat(INDENT), pageWidth()).join('\n'));
   }
-  for (const intent of exampleOperations(scenario)) {
-    print(pc.dim(`${' '.repeat(INDENT)}operation ${compact(intent)}`));
+  for (const { intent, clients } of exampleOperations(scenario)) {
+    const by = `by ${[...clients].slice(0, 3).join(', ')}${clients.size > 3 ? ', ...' : ''}`;
+    print(pc.dim(`${' '.repeat(INDENT)}operation ${compact(intent)} (${by})`));
   }
 }
 

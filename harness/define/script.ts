@@ -24,11 +24,22 @@ function sampleClients(scenario: Scenario, params: unknown): ClientPlan[] {
   }).flat();
 }
 
+/** An operation of a scenario, with the clients that perform it. */
+export interface ExampleOperation {
+  readonly intent: Intent;
+  readonly clients: ReadonlySet<string>;
+}
+
 /** Returns one example of each operation that the scenario's clients perform. */
-export function exampleOperations(scenario: Scenario): Intent[] {
-  const clients = sampleClients(scenario, scenario.params.parse({}));
-  const intents = clients.flatMap((client) => client.intents).toReversed();
-  return [...new Map(intents.map((intent) => [intent.op, intent])).values()].toReversed();
+export function exampleOperations(scenario: Scenario): ExampleOperation[] {
+  const examples = new Map<string, { intent: Intent; clients: Set<string> }>();
+  for (const { id, intents } of sampleClients(scenario, scenario.params.parse({}))) {
+    for (const intent of intents) {
+      if (!examples.has(intent.op)) examples.set(intent.op, { intent, clients: new Set() });
+      examples.get(intent.op)!.clients.add(id);
+    }
+  }
+  return [...examples.values()];
 }
 
 /**
@@ -41,9 +52,9 @@ export function exampleOperations(scenario: Scenario): Intent[] {
 export function withScript(base: Scenario, { name, clients, faults = [] }: Script): Scenario {
   const examples = exampleOperations(base);
   const complete = (intent: Intent): Intent => {
-    const example = examples.find(({ op }) => op === intent.op);
+    const example = examples.find((one) => one.intent.op === intent.op)?.intent;
     if (example !== undefined) return 'thinkMs' in example ? { thinkMs: 0, ...intent } : intent;
-    const known = examples.map((one) => JSON.stringify(one)).join(', ') || 'none';
+    const known = examples.map((one) => JSON.stringify(one.intent)).join(', ') || 'none';
     throw new PlanError(`${base.name} has no operation "${intent.op}". Its operations: ${known}`);
   };
   const scripts = Object.entries(clients).map(
@@ -51,14 +62,17 @@ export function withScript(base: Scenario, { name, clients, faults = [] }: Scrip
   );
   const plan: Scenario['plan'] = (stream, params, turn) => {
     const { network: _, ...drawn } = base.plan(stream, params, turn);
-    const settingsOf = (id: string): JsonObject =>
-      (drawn.clients.find((client) => client.id === id) ?? drawn.clients[0])?.settings ?? {};
+    // Settings can give a client its role, so a new client copies one that has its operation.
+    const settingsOf = (id: string, [first]: readonly Intent[]): JsonObject => {
+      const alike = drawn.clients.find(({ intents }) => intents.some(({ op }) => op === first?.op));
+      return (drawn.clients.find((client) => client.id === id) ?? alike)?.settings ?? {};
+    };
     return {
       ...drawn,
       profile: profileByName(drawn.profile).steady,
       faults,
       overrides: [],
-      clients: scripts.map(([id, intents]) => ({ id, settings: settingsOf(id), intents })),
+      clients: scripts.map(([id, intents]) => ({ id, settings: settingsOf(id, intents), intents })),
     };
   };
   recordOrigin(plan);

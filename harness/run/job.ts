@@ -7,6 +7,7 @@ import {
   type TraceColumns,
   type TraceLevel,
 } from '../../sim/index.ts';
+import type { AutoFaults, PlannedNode } from '../define/auto-faults.ts';
 import type { HistoryLine } from '../define/history.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
@@ -54,8 +55,8 @@ export interface TargetInfo {
   readonly expect: Verdict;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
-  /** The longest fault that the scenario tolerates, in ms. Undefined if it sets no limit. */
-  readonly maxFaultMs?: number | undefined;
+  /** The scenario's limits on the faults that Faultlab chooses. */
+  readonly autoFaults?: AutoFaults | undefined;
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
   /** The Go toolchain version and environment variables. Set only for code in Go. */
@@ -128,6 +129,8 @@ export interface JobReport {
   readonly idleFaults: readonly string[];
   /** The names of all nodes at the end of the run. */
   readonly nodeIds?: readonly string[];
+  /** The nodes that the plan's faults can name. */
+  readonly nodes?: readonly PlannedNode[];
   /** The client operations of the run. Empty unless the job set `isTraced`. */
   readonly history: readonly HistoryLine[];
   /** Name of the model that the history was checked against, if any. */
@@ -219,6 +222,7 @@ export async function runJob(
     unmatchedOverrides,
     idleFaults,
     nodeIds: run.nodeIds,
+    nodes: run.nodes,
     history: isTraced ? run.history : [],
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
     trace: trace.toColumns(),

@@ -108,7 +108,7 @@ export class Target {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
-      maxFaultMs: scenario.autoFaults?.maxMs,
+      autoFaults: scenario.autoFaults,
       ...(runtime && { runtime }),
     };
     this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };

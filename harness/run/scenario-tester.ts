@@ -189,7 +189,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     if (history.completed > 0) return false;
     if (history.lines.length > 0 || scenario.checks.some(({ model }) => model)) return true;
     const { messages } = world.network.counters;
-    if (messages > this.ownCalls) return false;
+    const hasCounted = [...this.activity.values()].some((count) => count > 0);
+    if (messages > this.ownCalls || hasCounted || world.probes.size > 0) return false;
     const lacksClients = this.readsClients && plan.clients.every((c) => c.intents.length === 0);
     return lacksClients || world.events <= world.nodeIds().length + 1;
   }

@@ -3,9 +3,11 @@
  * or message in the code can make it pass although the bug is still there.
  */
 import { profiles, Streams, type FaultAction, type Random } from '../../sim/index.ts';
+import { areTolerated, type AutoFaults, type PlannedNode } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
 import { isSameFailure, type RunResult } from '../judge/result.ts';
+import { wholeUs } from '../shrink/numbers.ts';
 import { isRefusal } from '../shrink/trials.ts';
 
 /** The default number of nearby plans. */
@@ -20,8 +22,10 @@ export interface NearbySearch<R> {
   readonly expected: ExpectedFailure;
   /** The number of plans to try. Default: {@link NEARBY_PLANS}, or fewer if the runs are long. */
   readonly count?: number | undefined;
-  /** The longest duration to which a fault may be stretched, in ms. Default: no limit. */
-  readonly maxMs?: number | undefined;
+  /** What the protocol tolerates. Moved and stretched faults must stay within these limits. */
+  readonly autoFaults?: AutoFaults | undefined;
+  /** The nodes of the regression's run. */
+  readonly nodes: readonly PlannedNode[];
   /** Runs a plan. Resolves with undefined if interrupted. */
   run(plan: Plan): Promise<R | undefined>;
 }
@@ -38,14 +42,17 @@ export async function searchNearby<R extends { readonly result: RunResult }>({
   plan,
   expected,
   count,
-  maxMs = Infinity,
+  autoFaults = {},
+  nodes,
   run,
 }: NearbySearch<R>): Promise<{ readonly tried: number; readonly found?: R }> {
   let tried = 0;
   let eventsLeft = count === undefined ? MAX_EVENTS : Infinity;
   for (let i = 1; i <= (count ?? NEARBY_PLANS) && eventsLeft > 0; i++) {
+    const nearby = nearbyPlan(plan, i, autoFaults.maxMs ?? Infinity);
+    if (!areTolerated(nearby.faults, autoFaults, nodes)) continue;
     try {
-      const found = await run(nearbyPlan(plan, i, maxMs));
+      const found = await run(nearby);
       if (found === undefined) break;
       tried++;
       eventsLeft -= found.result.events;
@@ -76,12 +83,16 @@ function nearbyPlan(plan: Plan, index: number, maxMs: number): Plan {
 function nearbyFault(fault: FaultAction, maxMs: number, random: Random): FaultAction {
   // Shrinking has made each duration as short as possible, so most changes make it longer.
   const stretched = (ms: number): number => {
+    // A message would be lost during a restart that is no longer instant.
+    if (ms < 1) return ms;
     const longer = Math.ceil((ms * random.between(80, 150)) / 100) + random.below(3);
     return Math.min(Math.max(ms, maxMs), longer);
   };
-  const atMs = nudged(fault.atMs, 0, random.pick([1, 3, 3 + Math.ceil(fault.atMs / 5)]), random);
+  const byMs = random.pick([1, 3, 3 + Math.ceil(fault.atMs / 5)]);
+  const atMs = wholeUs(nudged(fault.atMs, 0, byMs, random));
   const { untilMs } = fault;
-  const end = untilMs === undefined ? {} : { untilMs: atMs + stretched(untilMs - fault.atMs) };
+  const end =
+    untilMs === undefined ? {} : { untilMs: wholeUs(atMs + stretched(untilMs - fault.atMs)) };
   const moved = { ...fault, atMs, ...end };
   const range = ([low, high]: readonly [number, number]): [number, number] => {
     const next = stretched(high);

@@ -4,7 +4,9 @@ import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './edit-plan.ts';
 
 /** Removes the rounding error from a sum of times in ms. */
-const wholeUs = (ms: number): number => Math.round(ms * 1000) / 1000;
+export function wholeUs(ms: number): number {
+  return Math.round(ms * 1000) / 1000;
+}
 
 /**
  * Moves each fault to the earliest whole ms at which the plan still fails. Later passes can then

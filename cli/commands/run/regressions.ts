@@ -58,7 +58,8 @@ export async function runEach(
   const passed = `${files.length - failed.length} of ${counted(files.length, 'regression')} passed`;
   if (json !== true)
     print([`\n${passed}`, ...failed.map((file) => `  failed: ${file}`)].join('\n'));
-  return worstExitCode(codes);
+  // `worstExitCode` ranks only the outcomes of runs, and would hide a file that could not run.
+  return codes.includes(ExitCode.usage) ? ExitCode.usage : worstExitCode(codes);
 }
 
 /** A regression whose own plan has passed. */
@@ -78,7 +79,7 @@ export async function checkFixed(
   { file, expected, report }: Passed,
   { nearby, update, json }: NearbyOptions,
 ): Promise<{ readonly tried: number; readonly exitCode?: number }> {
-  const { plan, nodeIds = [] } = report;
+  const { plan, nodeIds = [], nodes = [] } = report;
   const problem = missingName(plan!, runs.info.name, nodeIds);
   if (problem !== undefined) throw new FileError(file, problem);
   if (nearby === '0') return { tried: 0 };
@@ -86,7 +87,8 @@ export async function checkFixed(
     plan: plan!,
     expected,
     count: nearby === undefined ? undefined : parseCount('--nearby', nearby),
-    maxMs: runs.info.maxFaultMs,
+    autoFaults: runs.info.autoFaults,
+    nodes,
     run: (other) => runs.run({ from: { plan: other }, isTraced: false }),
   });
   if (found === undefined) return { tried };
