@@ -48,7 +48,10 @@ const PURE: ReadonlySet<string> = new Set([
 
 /** Libraries read these exports to find out where they run, even if they never use the module. */
 const PARTIAL: Readonly<Record<string, { simulated?: object; pure?: readonly string[] }>> = {
-  worker_threads: { simulated: { isMainThread: true, threadId: 0, parentPort: null } },
+  worker_threads: {
+    simulated: { isMainThread: true, isInternalThread: false, threadId: 0, parentPort: null },
+    pure: ['markAsUncloneable', 'markAsUntransferable', 'isMarkedAsUntransferable'],
+  },
   cluster: { simulated: { isPrimary: true, isMaster: true, isWorker: false, workers: {} } },
   tty: { simulated: { isatty: () => false } },
   v8: {

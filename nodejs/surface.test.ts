@@ -27,7 +27,7 @@ const PURE_GLOBALS: readonly string[] = (
 /** The modules that are about text or values only. */
 const PURE_MODULES = /^(assert|path|querystring|string_decoder|util\/types)(\/|$)/;
 /** The modules that refuse every function which their source does not list as pure. */
-const ALLOW_LISTED = /^(async_hooks|crypto|fs|http|net|perf_hooks|util|v8|zlib)$/;
+const ALLOW_LISTED = /^(async_hooks|crypto|fs|http|net|perf_hooks|util|v8|worker_threads|zlib)$/;
 
 /** The pure functions of the other modules. */
 const PURE_EXPORTS: Readonly<Record<string, string>> = {

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, isAbsolute, posix, relative, resolve, sep } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { builtinModule } from '../builtin-modules.ts';
-import { APP_FOLDER, realPathOf } from '../disk/file-system.ts';
+import { realPathOf } from '../disk/file-system.ts';
 import { isHostGlobal, processGlobals, type Globals } from '../globals.ts';
 import { beforeModuleRuns, undoableDefiners } from '../isolation/patches.ts';
+import { setBuiltinLoader } from '../modules/process.ts';
 import { addBundleSources, runningFile, type SourcePlace } from '../runtime/call-sites.ts';
 import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
@@ -15,6 +16,7 @@ import { bundleBody } from './bundle-script.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
 import { ModuleTable, type Module } from './module-table.ts';
+import { simulatedPathOf } from './simulated-path.ts';
 import { sectionsOf, splitByMode, type Section } from './sections.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
@@ -84,12 +86,7 @@ export class CompiledBundle {
     addBundleSources(this.filename, { locate: this.locate, fileAt: this.fileAt });
     beforeModuleRuns();
     const { entry } = this.bundle;
-    const table: ModuleTable =
-      shared ??
-      new ModuleTable({
-        pathOf: simulatedPathOf,
-        requireOf: (file) => requireFor(provided, table, file),
-      });
+    const table = shared ?? newModuleTable(provided);
     const module = table.create(entry);
     const isMain = currentProcess().launch !== undefined && !hasMain().value;
     hasMain().value = true;
@@ -174,14 +171,6 @@ function sharedGlobals(): Globals {
   return Object.assign(own, { globalThis: globals, global: globals }).global;
 }
 
-/** Returns the path under which the current process sees a real file. */
-export function simulatedPathOf(file: string): string {
-  const root = isSimulating() ? currentProcess().launch?.root : undefined;
-  const inside = root === undefined ? '..' : relative(root, file);
-  const isOutside = inside.startsWith('..') || isAbsolute(inside);
-  return isOutside ? file : posix.join(APP_FOLDER, ...inside.split(sep));
-}
-
 /** Provides `__filename`, `__dirname` and `import.meta` for whichever file reads them. */
 function fileScope(main: string | undefined): object {
   const own = (): string => runningFile() ?? '';
@@ -259,6 +248,18 @@ function requireFor(
     main: table.main,
     extensions: {},
   });
+}
+
+setBuiltinLoader((name) =>
+  isBuiltin(name) ? requireFor(new Map(), newModuleTable(new Map()))(name) : undefined,
+);
+
+function newModuleTable(provided: ProvidedModules): ModuleTable {
+  const table: ModuleTable = new ModuleTable({
+    pathOf: simulatedPathOf,
+    requireOf: (file) => requireFor(provided, table, file),
+  });
+  return table;
 }
 
 /** Returns the modules that depend on the loader or on the global object. */

@@ -1,5 +1,5 @@
-import { sourceOfFrame } from '../runtime/call-sites.ts';
-import { simulatedPathOf } from './compiled-bundle.ts';
+import { callSites, sourceOfFrame } from '../runtime/call-sites.ts';
+import { simulatedPathOf } from './simulated-path.ts';
 
 const errorText = Error.prototype.toString;
 
@@ -17,4 +17,16 @@ export function formatStack(error: Error, sites: readonly NodeJS.CallSite[]): st
     return [name === null ? `    at ${at}` : `    at ${name} (${at})`];
   });
   return [errorText.call(error), ...frames].join('\n');
+}
+
+/** Implements `util.getCallSites`, with the frames that {@link formatStack} would show. */
+export function getCallSites(count?: unknown): object[] {
+  const frames = callSites().flatMap((site) => {
+    const place = sourceOfFrame(site);
+    if (place === undefined) return [];
+    const { file, line: lineNumber, column } = place;
+    const names = { functionName: site.getFunctionName() ?? '', scriptName: simulatedPathOf(file) };
+    return [{ ...names, scriptId: '0', lineNumber, columnNumber: column, column }];
+  });
+  return frames.slice(0, typeof count === 'number' ? count : 10);
 }

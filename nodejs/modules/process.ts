@@ -5,7 +5,6 @@ import { fileError, requireFunction } from '../runtime/errors.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
 import { rejectUse, unsupported } from '../runtime/unsupported.ts';
-import { builtinModule } from '../builtin-modules.ts';
 import { modeOf } from '../disk/arguments.ts';
 import { fileSystem } from '../disk/file-system.ts';
 import { uptimeMs } from './perf-hooks.ts';
@@ -19,6 +18,13 @@ const UNSUPPORTED = [
 const PID = 100;
 const SIGNAL_NUMBERS: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, SIGKILL: 9 };
 const SIGTERM = 15;
+
+let loadBuiltin: (name: string) => unknown;
+
+/** Lets the loader, which depends on this module, implement `process.getBuiltinModule`. */
+export function setBuiltinLoader(load: (name: string) => unknown): void {
+  loadBuiltin = load;
+}
 
 export function nextTick(callback: (...args: unknown[]) => void, ...args: unknown[]): void {
   requireFunction(callback);
@@ -60,7 +66,7 @@ const shared = {
     return umask;
   },
   ...Object.fromEntries(['uid', 'euid', 'gid', 'egid'].map((id) => [`get${id}`, () => 1000])),
-  getBuiltinModule: builtinModule,
+  getBuiltinModule: (name: string) => loadBuiltin(name),
   setSourceMapsEnabled() {},
   cwd: () => fileSystem().cwd,
   chdir(directory: string) {

@@ -1,5 +1,6 @@
 /** The pure functions of the host's `node:util`, and those that read or print through a process. */
 import host from 'node:util';
+import { getCallSites } from '../load/stack-traces.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { simulateModule } from '../runtime/unsupported.ts';
 import { now } from './date.ts';
@@ -8,6 +9,7 @@ import { stdout } from './stdio.ts';
 const PURE = (
   'callbackify promisify inherits format formatWithOptions inspect types diff parseEnv aborted ' +
   'getSystemErrorMap getSystemErrorName getSystemErrorMessage convertProcessSignalToExitCode ' +
+  'transferableAbortSignal transferableAbortController ' +
   'stripVTControlCharacters toUSVString TextDecoder TextEncoder MIMEType MIMEParams ' +
   'markPromiseAsHandled isDeepStrictEqual isArray isBoolean isBuffer isNull isNullOrUndefined ' +
   'isNumber isString isSymbol isUndefined isRegExp isObject isDate isError isFunction isPrimitive'
@@ -34,6 +36,8 @@ export const util: object = simulateModule(
       ]);
       return options?.validateStream === false ? styled : text;
     },
+    ...('getCallSites' in host && { getCallSites }),
+    ...('getCallSite' in host && { getCallSite: getCallSites }),
     ...('log' in host && {
       log(...args: unknown[]) {
         const [, day, month, , time] = new Date(now()).toUTCString().split(' ');

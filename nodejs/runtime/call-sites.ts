@@ -38,7 +38,7 @@ export function runningFile(): string | undefined {
   return undefined;
 }
 
-function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
+export function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.prepareStackTrace = (_error, sites) => sites;
   Error.stackTraceLimit = below === undefined ? 60 : 1;

@@ -110,6 +110,27 @@ void run({
     timers.unenroll(removed);
     await sleep(20);
   },
+  async 'tracing channels'(log) {
+    const tracing = require('node:diagnostics_channel').tracingChannel('traced');
+    const store = new (require('node:async_hooks').AsyncLocalStorage)();
+    log(tracing.hasSubscribers, tracing.traceSync(() => 'untraced'));
+    const stages = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'];
+    const logger = (stage) => (context) => log(`${stage} ${context.result ?? context.error}`);
+    const subscribers = Object.fromEntries(stages.map((stage) => [stage, logger(stage)]));
+    tracing.subscribe(subscribers);
+    tracing.start.bindStore(store, ({ id }) => id);
+    log(tracing.traceSync(() => store.getStore(), { id: 7 }));
+    log(await tracing.tracePromise(async () => 'promised'));
+    await tracing.tracePromise(() => Promise.reject('rejected')).catch(log);
+    tracing.traceCallback((done) => done(null, 'called'), 0, {}, null, log);
+    log(tracing.unsubscribe(subscribers), tracing.unsubscribe(subscribers));
+  },
+  'what packages ask of newer versions'(log) {
+    const [site] = util.getCallSites?.() ?? [];
+    log(site?.scriptName === __filename, require('node:worker_threads').markAsUncloneable?.({}));
+    log(process.getBuiltinModule('process') === process, process.getBuiltinModule('none'));
+    log(process.getBuiltinModule('module').createRequire(__filename)('node:net') === net);
+  },
   'colors without a terminal'(log) {
     log(util.styleText('red', 'a'), util.styleText('red', 'a', { validateStream: false }));
   },
