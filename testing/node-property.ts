@@ -157,7 +157,8 @@ async function describe(
     ? withCommand(scenario, found, options)
     : runScenario(scenario, found.plan, options));
   const { plan, result } = run;
-  const lines = [failureText(run), ...planLines(plan).map((line) => `   ${plain(line)}`)];
+  const shrunk = ['The shrunk plan:', ...planLines(plan)].map((line) => `   ${plain(line)}`);
+  const lines = [failureText(run), '', ...shrunk];
   if (plan.faults.some(({ id }) => id.startsWith(AIMED))) {
     lines.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',

@@ -58,7 +58,7 @@ describe('diff', () => {
   test.each([
     ['diff kv/chaos --seed 1 --seed 2', '\u001b[1mA\u001b[22m  kv/chaos seed 1\n'],
     [
-      'sweep mapreduce/power-cuts --faults none --count 6',
+      'sweep mapreduce/power-cuts --faults none --count 14',
       '\u001b[33m  coverage probes: 1 of 2 reached',
     ],
   ])('%s: colour codes are not escaped', async (line, coloured) => {
