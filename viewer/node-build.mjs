@@ -106,7 +106,7 @@ const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('ba
 async function writePages() {
   const { TOKENS } = await importBuilt('report/page/tokens.ts');
   const { SITE_BAR_STYLE } = await importBuilt('report/page/site-links.ts');
-  const shared = ['page', 'parts/playback-bar', 'history/history', 'live/live'];
+  const shared = ['page', 'parts/playback-bar', 'run/source', 'history/history', 'live/live'];
   const sheets = [...shared, 'cluster/cluster', 'play/play'];
   const rules = sheets.map((name) => fs.readFileSync(path.join(folder, `${name}.css`), 'utf8'));
   const { code: style } = await transform(TOKENS + SITE_BAR_STYLE + rules.join(''), {

@@ -85,6 +85,7 @@ export function addView(root: Command): void {
     .option('--seed <seed>', SEED)
     .option('--out <file>', "write the page to this file (default: page.html in the run's folder)")
     .option('--serve', 'serve the page on localhost instead of writing a file')
+    .option('--no-source', 'leave your source code and its recorded values out of the page')
     .option('--no-open', 'do not open a browser')
     .option('--json', "print the page's location as one line of JSON");
   withTargetOptions(command).action(async (what, options) => {

@@ -2,10 +2,13 @@ import type { TraceColumns } from '../../sim/index.ts';
 import type { NumberColumns } from '../../sim/trace/columns.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import type { MessageLabel, View } from '../../harness/define/view.ts';
+import { NO_RECORDING } from '../../harness/explain/recording.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { clusterData } from '../cluster/cluster-data.ts';
 import { toJson } from '../export/json.ts';
 import { packNumbers, packTexts } from './packed.ts';
+import { pageExplanation } from './page-explanation.ts';
+import { pageRecording } from './page-recording.ts';
 import { writePage } from './page-file.ts';
 import type { RunAbout, RunParts } from './run-parts.ts';
 import { labelMessages } from './message-labels.ts';
@@ -44,6 +47,9 @@ export function runPage(
   const { labels, remarks: misfits } = labelMessages(trace, told, views);
   const cluster = clusterData(report, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
+  const explanation = pageExplanation(report);
+  const story = explanation.stories.flatMap(({ moments }) => moments.map(({ event }) => event));
+  const recording = pageRecording(report.recording ?? NO_RECORDING, new Set(story));
   const about: RunAbout = {
     result,
     bug: plan?.code?.specimen,
@@ -55,10 +61,11 @@ export function runPage(
     records: trace.numbers.event.length,
     strings: trace.strings,
     remarks: [...remarks, ...misfits, ...cluster.problems],
+    explanation,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view));
-  const parts: RunParts = { history, checked, revealed, cluster };
+  const parts: RunParts = { history, checked, revealed, cluster, recording };
   const json = Object.fromEntries(
     Object.entries(parts).map(([name, part]) => [name, new TextEncoder().encode(toJson(part))]),
   );

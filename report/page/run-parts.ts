@@ -3,7 +3,9 @@ import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Span } from '../../harness/define/span.ts';
 import type { DrawnView, Revealed } from '../../harness/define/view.ts';
+import type { Recording } from '../../harness/explain/recording.ts';
 import type { ClusterData } from '../cluster/cluster-data.ts';
+import type { PageExplanation } from './page-explanation.ts';
 
 /** The metadata of a run's page. */
 export interface RunAbout {
@@ -22,6 +24,7 @@ export interface RunAbout {
   readonly strings: readonly string[];
   /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
+  readonly explanation: PageExplanation;
 }
 
 /** The JSON sections of a run's page. Large ones are parsed only when they are displayed. */
@@ -30,4 +33,6 @@ export interface RunParts {
   readonly checked: readonly CheckedHistory[];
   readonly revealed: readonly Revealed[];
   readonly cluster: ClusterData;
+  /** The user's code and its steps. Without events if the code was not recorded. */
+  readonly recording: Recording;
 }

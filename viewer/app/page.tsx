@@ -30,6 +30,8 @@ export interface PageParts<A, R, F extends Frame, H> extends StageParts<A, R, F,
   readonly Reading: () => VNode;
   /** The popover that hides and shows parts of the diagram. */
   readonly Filter?: Part<A>;
+  /** A pane below the diagram and its buttons. */
+  readonly Pane?: Part<A>;
 }
 
 interface PageProps<A, R, F extends Frame, H> {
@@ -55,7 +57,7 @@ export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>(
   app,
   parts,
 }: PageProps<A, R, F, H>): VNode {
-  const { keys, search, views, tools, tabs, Where, Filter, Reading } = parts;
+  const { keys, search, views, tools, tabs, Where, Filter, Pane, Reading } = parts;
   const names = Object.keys(tabs);
   const bindings = useMemo(() => [...keys, ...COMMON_KEYS, tabKeys(names)], [keys]);
   useEffect(() => listenToKeys(app, bindings), [app, bindings]);
@@ -77,6 +79,7 @@ export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>(
           {Panel !== undefined && <Panel app={app} />}
         </Tabs>
         <DiagramTools app={app} bindings={bindings} tools={tools} Where={Where} />
+        {Pane !== undefined && <Pane app={app} />}
         {open === 'filter' && Filter !== undefined && <Filter app={app} />}
         {open === 'help' && (
           <Help bindings={bindings} close={() => app.store.set({ open: 'none' })}>

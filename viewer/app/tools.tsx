@@ -11,6 +11,8 @@ export interface Tool<A> {
   /** Set only for toggle buttons. Returns true if the button's option is currently on. */
   readonly isOn?: (app: A) => boolean;
   readonly isDisabled?: (app: A) => boolean;
+  /** Returns true if the button does not apply to the page's run. */
+  readonly isHidden?: (app: A) => boolean;
 }
 
 interface ToolsProps<A> {
@@ -25,7 +27,7 @@ export function Tools<A extends App>({ app, bindings, tools }: ToolsProps<A>): V
   );
   return (
     <>
-      {tools.map(({ text, title, key, isOn, isDisabled }) => (
+      {tools.filter(({ isHidden }) => isHidden?.(app) !== true).map(({ text, title, key, isOn, isDisabled }) => (
         <button
           key={key}
           type="button"

@@ -22,8 +22,6 @@ export interface Failure {
   readonly causes: readonly Cause[];
   /** The number of earlier faults that `causes` leaves out. */
   readonly omittedFaults: number;
-  /** The arrivals of the requests that wrote a quoted value and arrived more than once. */
-  readonly repeats: readonly Cause[];
   /** The indexes of the requests and replies of the conflicting operations. */
   readonly messages: ReadonlySet<number>;
   /** The IDs of the conflicting operations. */
@@ -42,7 +40,6 @@ interface Run {
 /** The maximum number of faults to list for a failure. A minimized run rarely has more. */
 const MAX_FAULTS = 8;
 const MAX_OPERATIONS = 4;
-const MAX_REPEATS = 3;
 
 const FATE_VERBS: Readonly<Record<string, string>> = {
   lost: 'was lost',
@@ -94,7 +91,6 @@ export function failureOf(violation: number, run: Run): Failure {
   return {
     causes: [...faults.slice(-MAX_FAULTS), ...listed].toSorted((a, b) => a.record - b.record),
     omittedFaults: Math.max(0, faults.length - MAX_FAULTS),
-    repeats: writers.flatMap((writer) => repeatedRequests(writer, run)),
     messages: new Set(conflicting.slice(-MAX_OPERATIONS).flatMap((each) => messagesOf(each, run))),
     operations: new Set(conflicting.map(({ id }) => id)),
     nodes: new Set([...mentioned, ...conflicting.map(({ client }) => client)]),
@@ -122,29 +118,6 @@ function messagesOf({ client, fromUs, untilUs }: Operation, { data, flights }: R
     const ends = [data.string(data.from[sent]!), data.string(data.to[sent]!)];
     return ends.includes(client) && sentUs >= fromUs && sentUs < untilUs;
   });
-}
-
-/** Returns the arrivals of an operation's request, if it reached a node more than once. */
-function repeatedRequests(operation: Operation, run: Run): Cause[] {
-  const { client } = operation;
-  const { data, flights } = run;
-  const arrivals = messagesOf(operation, run)
-    .map((i) => flights.ended[i]!)
-    .filter((i) => i >= 0 && data.kindAt(i) === 'message' && data.string(data.node[i]!) !== client);
-  const copies = groupBy(
-    arrivals,
-    (i) => `${data.node[i]} ${data.label[i]} ${data.payloadText(i)}`,
-  );
-  const repeated = [...copies.values()].find((same) => same.length > 1) ?? [];
-  return repeated
-    .toSorted((a, b) => a - b)
-    .slice(0, MAX_REPEATS)
-    .map((record, i) => {
-      const [node, type] = [data.string(data.node[record]!), data.string(data.label[record]!)];
-      const text = `${node} receives ${i === 0 ? '' : 'the same '}“${type}” from ${client}`;
-      const timeUs = data.timeUs[record]!;
-      return { kind: 'operation', timeUs, record, text: i === 0 ? text : `${text} again` };
-    });
 }
 
 /** Returns the faults that started before a trace record, including faults of single messages. */

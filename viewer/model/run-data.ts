@@ -20,6 +20,7 @@ export class RunData {
   readonly checked: RunParts['checked'];
   readonly revealed: RunParts['revealed'];
   readonly cluster: RunParts['cluster'];
+  readonly recording: RunParts['recording'];
   /** The number of records in the trace. */
   readonly length: number;
   readonly event: Uint32Array;
@@ -81,6 +82,7 @@ export class RunData {
     this.checked = partOf(file, 'checked');
     this.revealed = partOf(file, 'revealed');
     this.cluster = partOf(file, 'cluster');
+    this.recording = partOf(file, 'recording');
   }
 
   /** The time at which the run ended, in µs. */

@@ -3,12 +3,13 @@ import { faultSpans, type FaultSpan } from '../../report/trace/fault-spans.ts';
 import { REPLY } from '../../report/trace/messages.ts';
 import { Causality } from './causality.ts';
 import { hueOfMessage } from './colors.ts';
-import { explanationOf, violationIn, type Step } from './explanation.ts';
 import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
+import { placedStories, type PlacedMoment, type PlacedStory } from './moments.ts';
+import { RecordedCode } from './recorded-code.ts';
 import { NodeFacts } from './state-facts.ts';
 import { nodeHistories, type NodeHistory, type FieldInterval } from './states.ts';
 import { nodeLanes, type NodeLane } from './nodes.ts';
@@ -16,7 +17,7 @@ import { Operations } from './operations.ts';
 import { RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
-import { storyOf, withMessageFaults, type StoryItem } from './story.ts';
+import { storyOf, violationIn, withMessageFaults, type StoryItem } from './story.ts';
 
 /** The indexes that are computed once from a run's data, before it is shown. */
 export interface RunModel {
@@ -60,8 +61,11 @@ export interface RunModel {
   readonly messageHues: readonly number[];
   /** The index of the trace record of the violation, or undefined if the run has none. */
   readonly violation: number | undefined;
-  /** The events that led to the violation. */
-  readonly explanation: readonly Step[];
+  /** The stories that explain the failure. */
+  readonly stories: readonly PlacedStory[];
+  /** The events of all {@link stories}. */
+  readonly moments: readonly PlacedMoment[];
+  readonly code: RecordedCode;
   /** The operations and faults that take part in the violation. */
   readonly failure: Failure | undefined;
 }
@@ -100,6 +104,7 @@ export function runModel(data: RunData): RunModel {
   const failure =
     failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });
   const story = withMessageFaults(notable, failure);
+  const stories = placedStories(data);
   return {
     data,
     lanes,
@@ -125,10 +130,9 @@ export function runModel(data: RunData): RunModel {
     ...typesOf(data),
     violation,
     failure,
-    explanation:
-      violation === undefined
-        ? []
-        : explanationOf(violation, { data, story, causality, flights, operations }),
+    stories,
+    moments: stories.flatMap(({ moments }) => moments),
+    code: new RecordedCode(data),
   };
 }
 

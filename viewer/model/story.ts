@@ -49,6 +49,13 @@ export function storyOf(
   return items.toSorted((a, b) => a.timeUs - b.timeUs || a.record - b.record);
 }
 
+/** Returns the index of the trace record of the run's violation, or undefined if it has none. */
+export function violationIn(data: RunData, story: readonly StoryItem[]): number | undefined {
+  const { event } = data.about.result;
+  const found = story.filter(({ kind }) => kind === 'violation');
+  return (found.find(({ record }) => data.event[record] === event) ?? found[0])?.record;
+}
+
 /**
  * Adds a line to a run's summary for each lost, duplicated or delayed message that is listed as a
  * cause of the run's failure.

@@ -2,6 +2,7 @@ import { lowerBound } from '../../report/lists.ts';
 import { topOf, usAt, xOf, type Frame } from '../canvas/frame.ts';
 import type { Cone } from '../model/causality.ts';
 import { fates } from '../model/flights.ts';
+import type { Spotlight } from '../model/moments.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
@@ -13,6 +14,7 @@ export interface DiagramFrame extends Frame {
   readonly state: RunState;
   readonly rows: readonly Row[];
   readonly cone: Cone | undefined;
+  readonly spotlight: Spotlight | undefined;
   /** For each node, the y coordinate of its horizontal line, or NaN if the node is hidden. */
   readonly laneY: Float64Array;
   /** For each node, the y coordinate of the top of its row in the diagram. */
@@ -20,7 +22,8 @@ export interface DiagramFrame extends Frame {
   readonly laneHeight: Float64Array;
 }
 
-export function diagramFrameOf({ cone, model, rows, state }: RunApp, frame: Frame): DiagramFrame {
+export function diagramFrameOf(app: RunApp, frame: Frame): DiagramFrame {
+  const { cone, spotlight, model, rows, state } = app;
   const lanes = model.lanes.length;
   const laneY = new Float64Array(lanes).fill(NaN);
   const laneTop = new Float64Array(lanes).fill(NaN);
@@ -32,7 +35,7 @@ export function diagramFrameOf({ cone, model, rows, state }: RunApp, frame: Fram
     laneHeight[row.lane] = row.height;
     laneY[row.lane] = top + row.stripHeight + (row.height - row.stripHeight) / 2;
   }
-  return { ...frame, model, state, rows, cone, laneY, laneTop, laneHeight };
+  return { ...frame, model, state, rows, cone, spotlight, laneY, laneTop, laneHeight };
 }
 
 /** Intervals whose start times and end times are both sorted. */

@@ -4,6 +4,7 @@ import { drawFact } from './draw-facts.ts';
 import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
 import { drawFaultShades, drawLane, drawLine, drawMarks, drawVeil } from './draw-lanes.ts';
+import { drawMoments } from './draw-moments.ts';
 import { drawFaultRow, drawOperationRow, drawSpanRow } from './draw-spans.ts';
 import { hitAt, type Hit } from './hit.ts';
 import { diagramFrameOf, type DiagramFrame } from './diagram-frame.ts';
@@ -27,6 +28,7 @@ function draw(now: DiagramFrame): void {
   drawVeil(now);
   drawCausalChain(now);
   drawLabels(now);
+  drawMoments(now);
   for (const row of visible) if (row.kind === 'section') drawSection(now, row);
 }
 

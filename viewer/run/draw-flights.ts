@@ -71,8 +71,9 @@ export function isShown({ model, state }: DiagramFrame, i: number): boolean {
 
 /** Draws the arrows of the messages in the visible time range. */
 export function drawFlights(diagram: DiagramFrame): void {
-  const { model, window } = diagram;
+  const { model, window, spotlight } = diagram;
   const { flights } = model;
+  const isFew = spotlight !== undefined && spotlight.flights.size <= MAX_WIDE;
   const [first, end] = flights.during(window.fromUs, window.untilUs);
   let unusual = 0;
   for (let i = first; i < end; i++) if (flights.fate[i] !== DELIVERED) unusual++;
@@ -84,14 +85,19 @@ export function drawFlights(diagram: DiagramFrame): void {
     const fate = flights.fate[i] as number;
     const isPlain = fate === DELIVERED;
     if ((flights.untilUs[i] as number) < window.fromUs) continue;
-    if (i % (isPlain ? every : everyUnusual) !== 0) continue;
+    const isSampled = i % (isPlain ? every : everyUnusual) === 0;
+    if (!isSampled && !(isFew && spotlight.flights.has(i))) continue;
     if (!isShown(diagram, i)) continue;
     const key = styleKey(diagram, i);
     const same = groups.get(key);
     if (same === undefined) groups.set(key, [i]);
     else same.push(i);
   }
-  for (const [key, members] of groups) drawGroup(diagram, key, members, end - first, hasHeads);
+  for (const [key, members] of groups) {
+    // Dimmed messages do not crowd the few in the spotlight.
+    const isLit = isFew && !isDimmed(diagram, members[0]!);
+    drawGroup(diagram, key, members, isLit ? 0 : end - first, isLit || hasHeads);
+  }
 }
 
 /**
@@ -109,13 +115,17 @@ function styleKey(diagram: DiagramFrame, i: number): string {
   const { data, failure, flights, typeOf } = diagram.model;
   const label = data.label[flights.sent[i] as number] as number;
   const reply = isReply(data.string(label)) ? 1 : 0;
-  const apart = isConcurrent(diagram, i) ? 1 : 0;
+  const apart = isDimmed(diagram, i) ? 1 : 0;
   const conflicting = failure?.messages.has(i) === true ? 1 : 0;
   return `${typeOf[label]} ${flights.fate[i]} ${reply} ${apart} ${conflicting}`;
 }
 
-/** Returns true if a message is dimmed because it is concurrent with the selected event. */
-export function isConcurrent({ model, cone }: DiagramFrame, i: number): boolean {
+/** Returns true if a message is outside the spotlight, or concurrent with the selected event. */
+export function isDimmed({ model, cone, spotlight, state }: DiagramFrame, i: number): boolean {
+  if (spotlight !== undefined) {
+    const isSelected = state.selected >= 0 && model.flights.ended[i] === state.selected;
+    return !isSelected && !spotlight.flights.has(i) && model.failure?.messages.has(i) !== true;
+  }
   if (cone === undefined) return false;
   const { data, flights } = model;
   const isIn = (record: number): boolean => cone.of[data.event[record] as number] !== 0;
@@ -139,7 +149,7 @@ function drawGroup(
   const width = conflicting === 1 ? 2.2 : fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
   const plain = crowd > 700 ? 0.3 : crowd > MAX_WIDE ? 0.5 : reply === 1 ? 0.6 : 0.9;
   const isUsual = fate === DELIVERED || fate === DELAYED || fate === DUPLICATED;
-  const alpha = apart === 1 ? 0.1 : isUsual ? plain : 0.95;
+  const alpha = apart === 1 ? Math.min(0.2, plain / 4) : isUsual ? plain : 0.95;
   const isThin = crowd > MAX_WIDE && conflicting === 0;
   const devicePixelsPerPx = context.getTransform().a;
   context.lineWidth = isThin ? Math.min(width, HAIRLINE / devicePixelsPerPx) : width;
@@ -206,9 +216,11 @@ export function drawCausalChain(diagram: DiagramFrame): void {
   draw(causality.effectsOf(event), palette.hues[2] as string, 2);
   // Draw the older causes faintly, so that a long chain of causes does not hide the diagram.
   context.globalAlpha = 0.55;
-  draw(chain.slice(NEAREST), palette.select, 1);
+  // The chain must not outshine the events in the spotlight either.
+  const nearest = diagram.spotlight === undefined ? NEAREST : 2;
+  if (diagram.spotlight === undefined) draw(chain.slice(nearest), palette.select, 1);
   context.globalAlpha = 1;
-  draw(chain.slice(0, NEAREST), palette.select, 2.5);
+  draw(chain.slice(0, nearest), palette.select, 2.5);
   ring(diagram, state.selected);
 }
 

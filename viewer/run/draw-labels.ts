@@ -1,5 +1,5 @@
 import { topOf } from '../canvas/frame.ts';
-import { arrowOf, isConcurrent, isShown, type Arrow } from './draw-flights.ts';
+import { arrowOf, isDimmed, isShown, type Arrow } from './draw-flights.ts';
 import { LOST, type DiagramFrame } from './diagram-frame.ts';
 
 /** If more messages than this are visible, none is labelled, because labels would be ambiguous. */
@@ -36,7 +36,7 @@ export function drawLabels(diagram: DiagramFrame): void {
   for (const i of seen) {
     const text = diagram.named(data.labelOf(flights.sent[i] as number));
     const arrow = text === '' || !isShown(diagram, i) ? undefined : arrowOf(diagram, i);
-    if (arrow === undefined || isConcurrent(diagram, i)) continue;
+    if (arrow === undefined || isDimmed(diagram, i)) continue;
     const half = context.measureText(text).width / 2 + GAP_PX;
     const box = placesOf(arrow, zones)
       // A lost message's arrow may be too short for a label, so also try just after its end.

@@ -164,7 +164,7 @@ function drawDensity(diagram: DiagramFrame, row: LaneRow, times: Float64Array): 
   const y = laneY[row.lane] as number;
   const columnPx = 2;
   context.fillStyle = palette.dim;
-  context.globalAlpha = 0.75;
+  context.globalAlpha = diagram.spotlight === undefined ? 0.75 : 0.25;
   let before = lowerBound(times, window.fromUs);
   for (let x = 0; x < width; x += columnPx) {
     const next = lowerBound(times, usAt(diagram, x + columnPx));
@@ -179,7 +179,7 @@ function drawDensity(diagram: DiagramFrame, row: LaneRow, times: Float64Array): 
 }
 
 function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): void {
-  const { model, state, cone, window } = diagram;
+  const { model, state, cone, spotlight, window } = diagram;
   const { data } = model;
   for (const record of records) {
     const kind = data.kindAt(record);
@@ -187,8 +187,9 @@ function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): vo
     // Hide timer events in compressed idle periods, where they would be drawn on top of each other.
     const isHidden = !state.hasTimers || window.short?.isIdle(data.timeUs[record] as number);
     if (isQuiet && isHidden === true) continue;
-    const isConcurrent = cone !== undefined && cone.of[data.event[record] as number] === 0;
-    drawMark(diagram, row.lane, record, kind, isQuiet, isConcurrent);
+    const event = data.event[record] as number;
+    const isDimmed = cone?.of[event] === 0 || spotlight?.events.has(event) === false;
+    drawMark(diagram, row.lane, record, kind, isQuiet, isDimmed);
   }
 }
 
@@ -198,12 +199,12 @@ function drawMark(
   record: number,
   kind: string,
   isQuiet: boolean,
-  isConcurrent: boolean,
+  isDimmed: boolean,
 ): void {
   const { context, palette, model, laneY } = diagram;
   const x = xOf(diagram, model.data.timeUs[record] as number);
   const y = laneY[lane] as number;
-  context.globalAlpha = isConcurrent ? 0.25 : 1;
+  context.globalAlpha = isDimmed ? 0.25 : 1;
   if (isQuiet) {
     context.fillStyle = palette.grey;
     context.fillRect(Math.round(x), y - 3.5, 1, 7);

@@ -1,10 +1,10 @@
 import { QUIET } from '../model/run-data.ts';
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
-import { FieldTable } from '../parts/field-table.tsx';
 import { recordText } from '../model/fault-text.ts';
 import { clockText } from '../time/clock-text.ts';
 import { lengthText } from '../time/ticks.ts';
+import { Payload } from './payload.tsx';
 import type { RunApp } from './run-app.ts';
 import { FATE_WORDS } from './tooltips.ts';
 
@@ -46,11 +46,7 @@ export function EventPanel({ app }: { readonly app: RunApp }): VNode {
           `, incarnation ${record.incarnation}`}
       </p>
       <Message app={app} record={first} />
-      {record.payload !== undefined && (
-        <div class="card payload-card">
-          <FieldTable value={record.payload} named={(text) => app.named(text)} />
-        </div>
-      )}
+      <Payload app={app} record={first} />
       <Operation app={app} />
       <EventList app={app} title="In this event" records={notes} empty="Nothing was recorded." />
       <EventList

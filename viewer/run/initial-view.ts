@@ -20,6 +20,9 @@ export function initialView(
   const { data, violation, operations } = model;
   const { bounds } = axes.short;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
+  // If the code was recorded, open on the code at the end of the first story.
+  const opening = model.stories[0]?.moments.findLast(({ code }) => code.length > 0)?.record;
+  const shown = opening ?? violation;
   return {
     model,
     window:
@@ -27,11 +30,11 @@ export function initialView(
         ? beginning(model, bounds)
         : aroundViolation(model, violation, bounds),
     isShort: true,
-    at: violation === undefined ? 0 : lastOfEvent(model, violation),
-    cursorUs: data.timeUs[violation ?? 0] ?? 0,
+    at: shown === undefined ? 0 : lastOfEvent(model, shown),
+    cursorUs: data.timeUs[shown ?? 0] ?? 0,
     // Select nothing if several operations conflict, so that none of them appears to be at fault.
-    selected: isConflict ? -1 : (violation ?? -1),
-    operation: isConflict ? -1 : (operations.blames[0]?.culprit ?? -1),
+    selected: opening ?? (isConflict ? -1 : (violation ?? -1)),
+    operation: isConflict || opening !== undefined ? -1 : (operations.blames[0]?.culprit ?? -1),
   };
 }
 
@@ -49,10 +52,11 @@ function beginning({ flights, data }: RunModel, bounds: TimeWindow): TimeWindow 
 }
 
 /**
- * Returns a time range that shows a violation, and as many of its causes as fit without crowding.
+ * Returns a time range that shows a violation, its story, and as many of the faults before it as
+ * fit without crowding.
  */
 function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow): TimeWindow {
-  const { data, operations, flights, explanation } = model;
+  const { data, operations, flights, moments } = model;
   const atUs = data.timeUs[violation] ?? 0;
   const sent = lowerBound(flights.fromUs, atUs);
   const before = (count: number): number | undefined => flights.fromUs[Math.max(0, sent - count)];
@@ -61,9 +65,9 @@ function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow)
   const culprit = operations.get(operations.blames[0]?.culprit ?? -1);
   const causes = [
     culprit?.fromUs ?? atUs,
-    ...[...explanation, ...(model.failure?.causes ?? [])].map(({ timeUs }) => timeUs),
+    ...(model.failure?.causes ?? []).map(({ timeUs }) => timeUs),
   ];
-  const fromUs = Math.min(near, ...causes.filter((us) => us >= farthest));
+  const fromUs = Math.min(near, ...causes.filter((us) => us >= farthest), ...moments.map(({ timeUs }) => timeUs));
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
   const untilUs = Math.min(toUs(1.2, led, 1), toUs(1.04, { ...led, untilUs: data.endUs }, 1));
   return within({ fromUs: toUs(-0.06, led, 1), untilUs }, bounds);

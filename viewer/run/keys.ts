@@ -13,6 +13,21 @@ export const RUN_KEYS: readonly Binding<RunApp>[] = [
     does: 'go to the next or previous event in the Story tab',
     run: (app, key) => app.stepStory(key === 'n' ? 1 : -1),
   },
+  {
+    keys: [']', '['],
+    does: 'go to the next or previous event that explains the failure',
+    run: (app, key) => app.stepMoment(key === ']' ? 1 : -1),
+  },
+  {
+    keys: ['m'],
+    does: 'dim the events that do not explain the failure',
+    run: (app) => app.store.set({ isDimmed: !app.state.isDimmed }),
+  },
+  {
+    keys: ['o'],
+    does: 'show or hide your source code',
+    run: (app) => app.store.set({ hasSource: !app.state.hasSource }),
+  },
   { keys: ['u'], does: 'go to the cause of the selected event', run: toCause },
   { keys: ['e'], does: 'go to the first effect of the selected event', run: toEffect },
   {

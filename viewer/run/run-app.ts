@@ -3,6 +3,9 @@ import { QUIET } from '../model/run-data.ts';
 import { App, FIRST_STATE, type Head } from '../app/app.ts';
 import { Store } from '../app/store.ts';
 import { FUTURE, PAST, type Cone } from '../model/causality.ts';
+import type { CodeTarget } from '../model/field-changes.ts';
+import { spotlightOn, type Spotlight } from '../model/moments.ts';
+import type { Place } from '../model/recorded-code.ts';
 import type { Operation } from '../model/operations.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { searchRecords } from '../model/search.ts';
@@ -59,6 +62,8 @@ export class RunApp extends App<Row> {
   private rowsNow: readonly Row[] = [];
   private coneFor = -1;
   private coneNow: Cone | undefined = undefined;
+  private spotlightFor: readonly { readonly event: number }[] | undefined = undefined;
+  private spotlightNow: Spotlight | undefined = undefined;
 
   constructor(model: RunModel) {
     super();
@@ -68,6 +73,10 @@ export class RunApp extends App<Row> {
       ...initialView(model, this.summary),
       hasCone: false,
       hasGraphs: false,
+      hasSource: true,
+      isDimmed: true,
+      place: undefined,
+      inspected: 'state',
       tab: 'Story',
       hiddenTypes: new Set(),
       hiddenFates: new Set(),
@@ -90,6 +99,7 @@ export class RunApp extends App<Row> {
   replace(model: RunModel, sameUntilUs?: number): void {
     this.summary = summarizeRun(model);
     this.coneFor = -1;
+    this.store.set({ place: undefined });
     if (sameUntilUs === undefined) {
       this.store.set({
         ...initialView(model, this.summary),
@@ -176,6 +186,44 @@ export class RunApp extends App<Row> {
     return this.coneNow;
   }
 
+  /** The number of the selected event, or -1 if none is selected. */
+  get selectedEvent(): number {
+    return this.model.data.event[this.state.selected] ?? -1;
+  }
+
+  /** The events that ran the inspected line, or else those of the story, if the rest is dimmed. */
+  get spotlight(): Spotlight | undefined {
+    const { model, place, inspected, hasSource, isDimmed, hasCone } = this.state;
+    const isLine = hasSource && inspected === 'line' && place !== undefined;
+    const shown = isLine ? model.code.eventsOf(place) : model.moments;
+    if (hasCone || shown.length === 0 || !(isLine || isDimmed)) return undefined;
+    if (this.spotlightFor !== shown) {
+      this.spotlightFor = shown;
+      const events = shown.map(({ event }) => event);
+      this.spotlightNow = spotlightOn(events, model.data, model.flights);
+    }
+    return this.spotlightNow;
+  }
+
+  /** Selects an event, and a line of its code if one is given. */
+  showCode({ event, place }: CodeTarget): void {
+    this.visit(this.model.data.firstOf(event));
+    this.store.set({ place, hasSource: true });
+  }
+
+  /** Selects a line of the user's code, and lists the events that ran it. */
+  selectLine(place: Place): void {
+    this.store.set({ place, inspected: 'line' });
+  }
+
+  /** Selects the next or previous event of the failure's explanation. */
+  stepMoment(by: 1 | -1): void {
+    const records = [...new Set(this.model.moments.map(({ record }) => record))];
+    const here = records.findIndex((record) => this.model.data.event[record] === this.selectedEvent);
+    const next = here < 0 ? records.at(by > 0 ? 0 : -1) : records[here + by];
+    if (next !== undefined) this.visit(next);
+  }
+
   /** Returns the numbers of events in the causal past and future of the selected event. */
   coneCounts(): { past: number; future: number } | undefined {
     const { cone } = this;
@@ -206,7 +254,11 @@ export class RunApp extends App<Row> {
     const node = data.string(data.node[record] as number);
     const operation = operations.ofEvent(event, node)?.id ?? -1;
     this.moveTo(record);
-    this.store.set({ selected: record, operation, ...(tab === undefined ? {} : { tab }) });
+    // A line stays selected only while the user goes through the events that ran it.
+    const { place: old } = this.state;
+    const hasRun = old && this.model.code.eventsOf(old).some((one) => one.event === event);
+    const place = hasRun === true ? old : undefined;
+    this.store.set({ selected: record, operation, place, ...(tab === undefined ? {} : { tab }) });
   }
 
   /** Selects an operation, and the event in which it finished, if it did. */
@@ -224,7 +276,7 @@ export class RunApp extends App<Row> {
   }
 
   clearSelection(): void {
-    this.store.set({ selected: -1, operation: -1, hasCone: false });
+    this.store.set({ selected: -1, operation: -1, hasCone: false, place: undefined });
   }
 
   /** Moves the cursor to a time. The side panel then shows the nodes' state at that time. */

@@ -14,6 +14,8 @@ import type { Row } from './rows.ts';
 import type { RunApp } from './run-app.ts';
 import type { Tab } from './run-state.ts';
 import { RunPanel } from './run-panel.tsx';
+import { SourcePane } from './source-pane.tsx';
+import { TestPanel } from './test-panel.tsx';
 import { StatePanel } from './state-panel.tsx';
 import { StoryPanel } from './story-panel.tsx';
 import { tooltipOf } from './tooltips.ts';
@@ -24,6 +26,7 @@ const TABS: Readonly<Record<Tab, (props: { readonly app: RunApp }) => VNode | nu
   State: StatePanel,
   Operations: OperationsPanel,
   Run: RunPanel,
+  Test: TestPanel,
 };
 
 /** The components, texts and keyboard shortcuts that make up the timeline page of a run. */
@@ -41,6 +44,13 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   keys: RUN_KEYS,
   views: [
     {
+      text: 'Source',
+      title: 'Your code, with the values of the selected event',
+      key: 'o',
+      isOn: ({ state }) => state.hasSource,
+      isHidden: ({ model }) => model.code.isEmpty,
+    },
+    {
       text: 'Graphs',
       title: 'Graphs of messages and operations',
       key: 'g',
@@ -54,6 +64,13 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
     },
   ],
   tools: [
+    {
+      text: 'Dim the rest',
+      title: 'Dim the events that do not explain the failure',
+      key: 'm',
+      isOn: ({ state }) => state.isDimmed,
+      isHidden: ({ model }) => model.moments.length === 0,
+    },
     {
       text: 'Shorten idle time',
       title: 'Shorten idle time, or draw it to scale',
@@ -76,6 +93,7 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   Below: Graphs,
   Where,
   Filter,
+  Pane: SourcePane,
   Reading,
 };
 

@@ -1,9 +1,13 @@
 import type { AppState } from '../app/app.ts';
+import type { Place } from '../model/recorded-code.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { RowChoices } from './rows.ts';
 
 /** The tabs of the side panel. */
-export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run';
+export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run' | 'Test';
+
+/** The contents of the column next to the source code. */
+export type Inspected = 'state' | 'steps' | 'line';
 
 /** The state of a run's timeline. */
 export interface RunState extends AppState, RowChoices {
@@ -18,6 +22,13 @@ export interface RunState extends AppState, RowChoices {
   /** True if the causal past and future of the selected event are highlighted. */
   readonly hasCone: boolean;
   readonly hasGraphs: boolean;
+  /** True if the source pane is open. A run without recorded code never shows it. */
+  readonly hasSource: boolean;
+  /** True if everything but the events that explain the failure is dimmed. */
+  readonly isDimmed: boolean;
+  /** The selected line of the user's code. */
+  readonly place: Place | undefined;
+  readonly inspected: Inspected;
   readonly hiddenTypes: ReadonlySet<string>;
   readonly hiddenFates: ReadonlySet<string>;
   /** The kinds of event, such as commits, that the user has hidden in the run's summary. */

@@ -3,6 +3,7 @@ import type { LogView, TableView } from '../../harness/define/view.ts';
 import { compact } from '../../harness/define/compact.ts';
 import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';
+import { lastPublished } from '../model/field-changes.ts';
 import type { NodeHistory } from '../model/states.ts';
 import type { LogState, TableRow } from '../model/revealed.ts';
 import { clockText } from '../time/clock-text.ts';
@@ -127,6 +128,10 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
   const there = all.filter((name) => fields[name] !== undefined && name !== view?.strip?.field);
   const titleOf = (name: string): string =>
     view?.fields.find((field) => field.name === name)?.title ?? name;
+  const goToChange = (name: string, isChanged: boolean): void => {
+    const last = lastPublished(app.model, id, name, isChanged ? event - 1 : event);
+    if (last !== undefined) app.showCode(last);
+  };
   return (
     <section class={isNow ? 'card changed-card' : 'card'}>
       <h2>
@@ -144,7 +149,8 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
           const isChanged = isNow && shown.changed.includes(name);
           return (
             <div key={name} class={isChanged ? 'changed' : ''}>
-              <dt>{titleOf(name)}</dt>
+              <dt>
+<button type="button" class="link" title="Go to the last change of this field" onClick={() => goToChange(name, isChanged)}>{titleOf(name)}</button></dt>
               <dd>
                 {app.named(compact(fields[name], 60))}
                 {isChanged && <span class="changed-mark"> ●</span>}

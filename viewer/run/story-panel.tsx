@@ -1,14 +1,12 @@
 import type { VNode } from 'preact';
-import { failureTitle } from '../../report/failed-check.ts';
 import { useMemo } from 'preact/hooks';
 import { useStore } from '../app/hooks.ts';
-import type { Step } from '../model/explanation.ts';
 import { WrappingList } from '../parts/wrapping-list.tsx';
 import { storyKinds, type StoryKind } from '../model/story.ts';
 import type { StoryLine } from '../model/folded-story.ts';
 import { clockText } from '../time/clock-text.ts';
 import type { RunApp } from './run-app.ts';
-import { faultText } from '../model/fault-text.ts';
+import { ViolationCard } from './violation-card.tsx';
 
 /** A symbol for each kind of event in a run's summary, so that kinds differ by more than colour. */
 const MARKS: Readonly<Record<StoryKind, string>> = {
@@ -125,59 +123,5 @@ function StoryRow({ app, item, isCurrent }: RowProps): VNode {
         {app.named(text)}
       </span>
     </button>
-  );
-}
-
-/** The violation, with the operations, faults and events that led to it. */
-function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
-  const { data, operations, violation, explanation, failure } = app.model;
-  const { reason, event, verdict } = data.about.result;
-  if (reason === undefined) return null;
-  const [blame] = operations.blames;
-  const culprit = blame === undefined ? undefined : operations.get(blame.culprit);
-  const causes = (failure?.causes ?? []).map((cause) => ({
-    ...cause,
-    who: cause.kind === 'fault' ? '⚡' : '✗',
-    text: cause.kind === 'fault' ? faultText(cause.text) : cause.text,
-  }));
-  const isListed = ({ timeUs, who }: Step): boolean =>
-    causes.some((cause) => cause.timeUs === timeUs && cause.text.startsWith(`${who}:`));
-  const repeats = (failure?.repeats ?? []).map((cause) => ({ ...cause, who: '→' }));
-  const steps = [...causes, ...repeats, ...explanation.filter((step) => !isListed(step))].toSorted(
-    (a, b) => a.record - b.record,
-  );
-  return (
-    <div class="card violation" id="violation">
-      <h2>{verdict}</h2>
-      <p>
-        {app.named(reason)} <span class="dim">({failureTitle(data.about.result)})</span>
-      </p>
-      {steps.length > 0 && (
-        <ol class="led-to" aria-label="Causes of the violation">
-          {steps.map(({ record, timeUs, who, text }, i) => (
-            <li key={i}>
-              <button type="button" class="event-row" onClick={() => app.visit(record)}>
-                <span class="story-time">{clockText(timeUs)}</span>
-                <span>
-                  <b>{app.named(who)}</b> {app.named(text)}
-                </span>
-              </button>
-            </li>
-          ))}
-        </ol>
-      )}
-      <p class="actions">
-        {violation !== undefined && (
-          <button type="button" onClick={() => app.select(violation)}>
-            {event === undefined ? 'Go to the violation' : `Event ${event}`}
-          </button>
-        )}
-        {culprit !== undefined && (
-          <button type="button" onClick={() => app.selectOperation(culprit, 'Operations')}>
-            Show the operation
-          </button>
-        )}
-      </p>
-    </div>
   );
 }

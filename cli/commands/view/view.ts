@@ -12,6 +12,8 @@ import { htmlPage } from '../../../report/page/node-html-page.ts';
 import { runPage } from '../../../report/page/run-page.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { recordRun } from '../../terminal/explanation.ts';
+import { NO_RECORDING } from '../../../harness/explain/recording.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -30,6 +32,8 @@ export interface ViewCommandOptions extends SubjectOptions {
   readonly serve?: boolean;
   /** False for `--no-open`. By default the page is opened if there is a terminal and a display. */
   readonly open?: boolean;
+  /** False for `--no-source`. By default the page contains the user's code, if it ran. */
+  readonly source?: boolean;
   readonly json?: boolean;
 }
 
@@ -43,13 +47,16 @@ const MAX_RECORDS = 3_000_000;
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
 const MAX_LIVE_RECORDS = 500_000;
 
+const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
+
 /** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
 export async function viewCommand(what: string, options: ViewCommandOptions): Promise<number> {
   const test = savedTestRun(what, options);
   if (test !== undefined) {
     const out = options.out ?? join(what, 'page.html');
     prepareExport(out);
-    return await showPage(pageOf(test.report, test.remarks, test.views), () => out, options);
+    const report = options.source === false ? { ...test.report, recording: undefined } : test.report;
+    return await showPage(pageOf(report, test.remarks, test.views), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
   if (options.out !== undefined) prepareOut(options.out, file);
@@ -63,12 +70,28 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const report = await runs.run({ ...job, isPictured: true }).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
-    page = drift === undefined ? pageOf(report) : driftedPage(report, file, drift.text);
+    const shown = options.source === false ? report : await withRecording(runs, report);
+    if (shown === undefined) return ExitCode.interrupted;
+    page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
   }
   const outOf = (): string => options.out ?? defaultOut(page.report, file);
   return await showPage(page, outOf, options, interrupted);
+}
+
+/**
+ * Repeats a run with the user's code recorded. If that fails, it returns the first run, and prints
+ * the reason. Returns undefined if interrupted.
+ */
+async function withRecording(runs: Runs, report: JobReport): Promise<JobReport | undefined> {
+  // A run without a digest has hung or killed its worker, and would do so again.
+  if (runs.info.codeHash === undefined || report.result.digest === '') return report;
+  const recorded = await recordRun(runs, report, { isPictured: true });
+  if (typeof recorded !== 'string') return recorded;
+  process.stderr.write(`${pc.yellow(`The page has no source code: ${recorded}.`)}\n`);
+  const problems = [`this page has no source code, because ${recorded}`];
+  return { ...report, recording: { ...NO_RECORDING, problems } };
 }
 
 /** Serves a page, or writes it to the file that `outOf` returns. */
@@ -83,9 +106,13 @@ async function showPage(
   writeExport(out, [html]);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
-  if (options.json === true)
-    printJson({ format: 1, file: out, scenario: name, seed, verdict, bytes });
-  else print(out);
+  const hasSource = (report.recording?.events.length ?? 0) > 0;
+  if (options.json === true) {
+    printJson({ format: 1, file: out, scenario: name, seed, verdict, bytes, hasSource });
+  } else {
+    print(out);
+    if (hasSource) process.stderr.write(`${SOURCE_NOTE}\n`);
+  }
   if (options.open !== false && options.json !== true) openInBrowser(out);
   return ExitCode.asExpected;
 }
@@ -123,12 +150,10 @@ function driftedPage(report: JobReport, file: string | undefined, drift: string)
   const { result, plan, trace, history } = recordedRun(folder);
   process.stderr.write(`${pc.yellow(`${drift}. Showing the saved run.`)}\n`);
   const remark =
-    `This is the saved run, because a new run differs: ${drift}. Logs, tables and the ` +
-    'linearization were not saved, so they are missing.';
-  return pageOf(
-    { ...report, result, plan, history, trace: trace.toColumns(), spans: [], picture: undefined },
-    [remark],
-  );
+    `This is the saved run, because a new run differs: ${drift}. Logs, tables, source code ` +
+    'and the linearization were not saved, so they are missing.';
+  const saved = { result, plan, history, trace: trace.toColumns(), spans: [] };
+  return pageOf({ ...report, ...saved, picture: undefined, recording: undefined }, [remark]);
 }
 
 /**

@@ -1,0 +1,38 @@
+import { groupBy } from '../../harness/group-by.ts';
+import { xOf } from '../canvas/frame.ts';
+import type { DiagramFrame } from './diagram-frame.ts';
+
+const RADIUS_PX = 8;
+/** The distance from a node's line down to the centre of a number, in px. */
+const BELOW_PX = 12;
+
+/** Draws the numbers of the story's events below their nodes' lines. */
+export function drawMoments(diagram: DiagramFrame): void {
+  const { context, model, palette, laneY } = diagram;
+  context.font = `600 11px ${palette.sans}`;
+  context.textAlign = 'center';
+  context.textBaseline = 'middle';
+  for (const [node, own] of groupBy(model.moments, (moment) => moment.node)) {
+    const lineY = laneY[model.lanes.findIndex(({ id }) => id === node)] ?? NaN;
+    if (Number.isNaN(lineY)) continue;
+    let free = -Infinity;
+    for (const { number, timeUs } of own.toSorted((a, b) => a.record - b.record)) {
+      const eventX = xOf(diagram, timeUs);
+      // Events that are close in time would cover each other, so later ones move to the right.
+      const [x, y] = [Math.max(eventX, free), lineY + BELOW_PX];
+      free = x + 2 * RADIUS_PX + 1;
+      context.strokeStyle = context.fillStyle = palette.bad;
+      context.lineWidth = 1;
+      context.beginPath();
+      context.moveTo(eventX, lineY);
+      context.lineTo(x, y);
+      context.stroke();
+      context.beginPath();
+      context.arc(x, y, RADIUS_PX, 0, 2 * Math.PI);
+      context.fill();
+      context.fillStyle = palette.card;
+      context.fillText(String(number), x, y + 0.5);
+    }
+  }
+  context.textAlign = 'left';
+}
