@@ -29,7 +29,9 @@ export function pageRecording(
   if (droppedUntil > 0) {
     const reason = lastDropped > 0 ? 'the size of this page' : 'memory';
     const except = lastDropped > 0 && story.size > 0 ? ', except for the story' : '';
-    problems.push(`to limit ${reason}, the code of events 1 to ${droppedUntil} was dropped${except}`);
+    problems.push(
+      `to limit ${reason}, the code of events 1 to ${droppedUntil} was dropped${except}`,
+    );
   }
   const filesOf = (some: readonly RecordedEvent[]): number[] =>
     some.flatMap(({ steps }) => [...new Set(steps.map(([site]) => recording.sites[site]!.file))]);
@@ -39,7 +41,9 @@ export function pageRecording(
   for (const i of new Set([...filesOf(inStory), ...filesOf(events)])) {
     const file = recording.files[i]!;
     if (file.text.length > room) {
-      problems.push(`to limit the size of this page, it has only the lines of ${file.path} that ran`);
+      problems.push(
+        `to limit the size of this page, it has only the lines of ${file.path} that ran`,
+      );
     } else {
       room -= file.text.length;
       files[i] = file;

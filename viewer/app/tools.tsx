@@ -27,20 +27,22 @@ export function Tools<A extends App>({ app, bindings, tools }: ToolsProps<A>): V
   );
   return (
     <>
-      {tools.filter(({ isHidden }) => isHidden?.(app) !== true).map(({ text, title, key, isOn, isDisabled }) => (
-        <button
-          key={key}
-          type="button"
-          title={`${title} (${key})`}
-          // A button that shows only a symbol needs a label for screen readers.
-          aria-label={/\p{L}/u.test(text) ? undefined : title}
-          aria-pressed={isOn?.(app)}
-          disabled={isDisabled?.(app)}
-          onClick={() => press(app, bindings, key)}
-        >
-          {text}
-        </button>
-      ))}
+      {tools
+        .filter(({ isHidden }) => isHidden?.(app) !== true)
+        .map(({ text, title, key, isOn, isDisabled }) => (
+          <button
+            key={key}
+            type="button"
+            title={`${title} (${key})`}
+            // A button that shows only a symbol needs a label for screen readers.
+            aria-label={/\p{L}/u.test(text) ? undefined : title}
+            aria-pressed={isOn?.(app)}
+            disabled={isDisabled?.(app)}
+            onClick={() => press(app, bindings, key)}
+          >
+            {text}
+          </button>
+        ))}
     </>
   );
 }

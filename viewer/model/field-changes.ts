@@ -27,7 +27,8 @@ export function publishedFields(model: RunModel, node: string, event: number): F
   const history = histories.get(node);
   const before = history?.after(data.firstOf(event) - 1)?.fields ?? {};
   const after = history?.after(data.firstOf(event + 1) - 1)?.fields ?? {};
-  const textOf = (value: unknown): string => (value === undefined ? '–' : compact(value, VALUE_ROOM));
+  const textOf = (value: unknown): string =>
+    value === undefined ? '–' : compact(value, VALUE_ROOM);
   return Object.keys({ ...before, ...after }).map((name) => ({
     name,
     before: textOf(before[name]),
@@ -45,7 +46,9 @@ export function lastPublished(
 ): CodeTarget | undefined {
   const snapshot = histories
     .get(node)
-    ?.shown.findLast(({ record, changed }) => data.event[record]! <= until && changed.includes(name));
+    ?.shown.findLast(
+      ({ record, changed }) => data.event[record]! <= until && changed.includes(name),
+    );
   if (snapshot === undefined) return undefined;
   const event = data.event[snapshot.record]!;
   return { event, place: code.placeOfChange(event, name) };

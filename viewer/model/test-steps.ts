@@ -12,7 +12,13 @@ export interface TestStep extends CodeTarget {
 }
 
 /** The kinds of trace record that are steps of the test on any node. */
-const TEST_KINDS: ReadonlySet<string> = new Set(['fault', 'heal', 'crash', 'restart', 'invocation']);
+const TEST_KINDS: ReadonlySet<string> = new Set([
+  'fault',
+  'heal',
+  'crash',
+  'restart',
+  'invocation',
+]);
 /** The kinds of trace record that are steps of the test on the tester's own node. */
 const TESTER_KINDS: ReadonlySet<string> = new Set(['log', 'probe', 'send']);
 

@@ -67,7 +67,11 @@ function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow)
     culprit?.fromUs ?? atUs,
     ...(model.failure?.causes ?? []).map(({ timeUs }) => timeUs),
   ];
-  const fromUs = Math.min(near, ...causes.filter((us) => us >= farthest), ...moments.map(({ timeUs }) => timeUs));
+  const fromUs = Math.min(
+    near,
+    ...causes.filter((us) => us >= farthest),
+    ...moments.map(({ timeUs }) => timeUs),
+  );
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
   const untilUs = Math.min(toUs(1.2, led, 1), toUs(1.04, { ...led, untilUs: data.endUs }, 1));
   return within({ fromUs: toUs(-0.06, led, 1), untilUs }, bounds);

@@ -219,7 +219,9 @@ export class RunApp extends App<Row> {
   /** Selects the next or previous event of the failure's explanation. */
   stepMoment(by: 1 | -1): void {
     const records = [...new Set(this.model.moments.map(({ record }) => record))];
-    const here = records.findIndex((record) => this.model.data.event[record] === this.selectedEvent);
+    const here = records.findIndex(
+      (record) => this.model.data.event[record] === this.selectedEvent,
+    );
     const next = here < 0 ? records.at(by > 0 ? 0 : -1) : records[here + by];
     if (next !== undefined) this.visit(next);
   }

@@ -15,7 +15,13 @@ const VALUE_ROOM = 200;
 
 /** The pane below the diagram, which shows the user's code as it ran in the selected event. */
 export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
-  const { hasSource, model, place } = useStore(app.store, 'hasSource', 'model', 'place', 'selected');
+  const { hasSource, model, place } = useStore(
+    app.store,
+    'hasSource',
+    'model',
+    'place',
+    'selected',
+  );
   const { code } = model;
   const event = app.selectedEvent;
   const ran = useMemo(() => linesThatRan(code, code.stepsAt(event)), [code, event]);
@@ -58,10 +64,9 @@ function scrollToCode(box: HTMLElement | null): void {
     .map((selector) => box?.querySelector(selector))
     .find((found) => found !== null);
   if (box === null || line === undefined) return;
-  const [shown, { top, bottom, height }] = [line, box].map((one) => one.getBoundingClientRect()) as [
-    DOMRect,
-    DOMRect,
-  ];
+  const [shown, { top, bottom, height }] = [line, box].map((one) =>
+    one.getBoundingClientRect(),
+  ) as [DOMRect, DOMRect];
   const isSelected = line.classList.contains('is-selected');
   if (isSelected && shown.top >= top + shown.height && shown.bottom <= bottom) return;
   box.scrollTop += shown.top - top - height / (isSelected ? 2.5 : 4);
@@ -79,7 +84,8 @@ function SourceFile({ app, file, ran }: FileProps): VNode {
   const { place } = app.state;
   const [opened, setOpened] = useState<readonly LineRange[]>([]);
   const lines = code.linesOf(file);
-  const isOpen = (line: number): boolean => opened.some(({ from, to }) => from <= line && line <= to);
+  const isOpen = (line: number): boolean =>
+    opened.some(({ from, to }) => from <= line && line <= to);
   const wanted = [...(ran?.keys() ?? []), ...(place?.file === file ? [place.line] : [])];
   const quoted = moments
     .filter(({ event }) => event === app.selectedEvent)

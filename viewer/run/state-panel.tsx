@@ -150,7 +150,15 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
           return (
             <div key={name} class={isChanged ? 'changed' : ''}>
               <dt>
-<button type="button" class="link" title="Go to the last change of this field" onClick={() => goToChange(name, isChanged)}>{titleOf(name)}</button></dt>
+                <button
+                  type="button"
+                  class="link"
+                  title="Go to the last change of this field"
+                  onClick={() => goToChange(name, isChanged)}
+                >
+                  {titleOf(name)}
+                </button>
+              </dt>
               <dd>
                 {app.named(compact(fields[name], 60))}
                 {isChanged && <span class="changed-mark"> ●</span>}

@@ -30,5 +30,7 @@ export function TestPanel({ app }: { readonly app: RunApp }): VNode {
       </button>
     );
   };
-  return <WrappingList label="Steps of the test" count={steps.length} current={current} row={row} />;
+  return (
+    <WrappingList label="Steps of the test" count={steps.length} current={current} row={row} />
+  );
 }

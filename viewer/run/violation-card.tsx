@@ -91,7 +91,9 @@ function Moment({ app, moment }: { readonly app: RunApp; readonly moment: Placed
 /** Says when and how often an event happened, and what the network did to its message. */
 function detailsOf({ model: { flights } }: RunApp, moment: PlacedMoment): string {
   const { timeUs, record, times, others = [] } = moment;
-  const details = [times === undefined ? clockText(timeUs) : `${times} times, last at ${clockText(timeUs)}`];
+  const details = [
+    times === undefined ? clockText(timeUs) : `${times} times, last at ${clockText(timeUs)}`,
+  ];
   if (others.length > 0) details.push(`also on ${others.join(', ')}`);
   const flight = flights.endedBy(record);
   if (flight !== undefined) {

@@ -55,7 +55,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   if (test !== undefined) {
     const out = options.out ?? join(what, 'page.html');
     prepareExport(out);
-    const report = options.source === false ? { ...test.report, recording: undefined } : test.report;
+    const report =
+      options.source === false ? { ...test.report, recording: undefined } : test.report;
     return await showPage(pageOf(report, test.remarks, test.views), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
