@@ -50,7 +50,7 @@ describePages('the source pane', (pages) => {
     const text = (selector: string) => expect.poll(() => page.locator(selector).innerText());
 
     await text('.source-line.has-run').toMatch(/this\.count \+= 1;\s*1 -> <img src=x>/);
-    await text('.changes').toMatch(/this\.count\s+1 → <img src=x>/);
+    await text('.changes').toMatch(/this\.count\s+1 -> <img src=x>/);
     await text('.source').toContain(`// ${MARKUP}`);
     expect(await page.locator('img').count()).toBe(0);
     expect(await problemsIn(page, { rules: RULES.light })).toEqual([]);

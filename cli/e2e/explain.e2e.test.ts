@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { EXAMPLES, run } from '../testing/built-command.ts';
 
@@ -81,6 +82,22 @@ test("replay shows an event's code, and console.log with its node and time", asy
 
   expect(whole.out.match(/got 2/g)).toHaveLength(1);
   expect(one.out).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
+});
+
+test('view says that its page has source code, and can leave it out', async () => {
+  const view = ['view', scenarioWith('secret.ts', 'state.sum = n; // A secret.'), '--seed', '1'];
+  const dataOf = (file: string): string => {
+    const html = readFileSync(path.join(cwd, file), 'utf8');
+    const [, base64 = ''] = /<script id="faultlab-data"[^>]*>([^<]*)/.exec(html) ?? [];
+    return gunzipSync(Buffer.from(base64, 'base64')).toString();
+  };
+  const full = await run([...view, '--out', 'full.html'], { cwd });
+  const bare = await run([...view, '--out', 'bare.html', '--no-source'], { cwd });
+
+  expect(full.err).toContain('The page contains your source code');
+  expect(dataOf('full.html')).toContain('state.sum = n; // A secret.');
+  expect(bare.err).toBe('');
+  expect(dataOf('bare.html')).not.toContain('state.sum');
 });
 
 test('a run that changes under recording keeps its verdict, and says so', async () => {

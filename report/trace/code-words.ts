@@ -40,7 +40,7 @@ function resultText({ site, values }: Result, room: number): string {
 }
 
 /** Two long values often differ only at their ends, so their common start is left out. */
-function changeText(old: string, now: string, short: (text: string) => string): string {
+export function changeText(old: string, now: string, short: (text: string) => string): string {
   let same = 0;
   while (same < old.length && old[same] === now[same]) same++;
   const from = same < 30 ? 0 : old.lastIndexOf(' ', same - 6) + 1;

@@ -55,9 +55,9 @@ export function lastPublished(
 }
 
 /**
- * Returns the fields that a node's code has assigned since the node last started: those of the event
- * itself (`now`), and the others with the value that they were last given (`earlier`). A field is
- * identified by its text, so `a[i]` stands for every element that is assigned under that name.
+ * Returns the fields that a node's code has assigned since the node last started: those of the
+ * event itself (`now`), and the others with the value that they were last given (`earlier`). A
+ * field is identified by its text, so `a[i]` stands for every element assigned under that name.
  */
 export function assignedFields(
   { data, histories, code }: RunModel,

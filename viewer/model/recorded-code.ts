@@ -1,4 +1,4 @@
-/** Answers questions about the recording of the user's code: what ran, where and with what values. */
+/** Indexes the recording of the user's code by event, by line and by assigned field. */
 import { sourceLines } from '../../harness/explain/code-lines.ts';
 import type { Recording, Site, Step } from '../../harness/explain/recording.ts';
 import { fieldOf } from '../../harness/explain/run-index.ts';

@@ -112,11 +112,11 @@ function LineEvents({ app, place }: { readonly app: RunApp; readonly place: Plac
     <>
       <p class="line-head">
         <span>
-          Line {place.line} ran in {all.length} {all.length === 1 ? 'event' : 'events'}
+          Line {place.line}: {all.length} {all.length === 1 ? 'event' : 'events'}
         </span>
         <input
           type="search"
-          placeholder="Node or value"
+          placeholder="Filter"
           aria-label="Filter the events by node or value"
           value={query}
           onInput={({ currentTarget }) => setQuery(currentTarget.value)}

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { changeText } from '../../report/trace/code-words.ts';
 import { assignedFields, publishedFields, type FieldChange } from '../model/field-changes.ts';
 import type { RunApp } from './run-app.ts';
 
@@ -22,6 +23,13 @@ export function FieldChanges({ app }: { readonly app: RunApp }): VNode {
   );
 }
 
+/** A longer value is cut, and its tooltip has the rest. */
+const VALUE_ROOM = 80;
+
+function short(text: string): string {
+  return text.length > VALUE_ROOM ? `${text.slice(0, VALUE_ROOM)}…` : text;
+}
+
 interface FieldsProps {
   readonly app: RunApp;
   readonly title: string;
@@ -31,12 +39,12 @@ interface FieldsProps {
 function Fields({ app, title, fields }: FieldsProps): VNode | null {
   if (fields.length === 0) return null;
   return (
-    <table class="changes">
-      <caption>{title}</caption>
-      <tbody>
+    <section class="changes">
+      <h3>{title}</h3>
+      <dl>
         {fields.map(({ name, before, after, last }, i) => (
-          <tr key={i} class={before === after ? '' : 'changed'}>
-            <th scope="row">
+          <div key={i} class={before === after ? '' : 'changed'}>
+            <dt>
               {last === undefined ? (
                 name
               ) : (
@@ -49,11 +57,13 @@ function Fields({ app, title, fields }: FieldsProps): VNode | null {
                   {name}
                 </button>
               )}
-            </th>
-            <td>{before === after ? after : `${before} → ${after}`}</td>
-          </tr>
+            </dt>
+            <dd title={before === after ? after : `${before} -> ${after}`}>
+              {before === after ? short(after) : changeText(before, after, short)}
+            </dd>
+          </div>
         ))}
-      </tbody>
-    </table>
+      </dl>
+    </section>
   );
 }

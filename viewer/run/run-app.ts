@@ -87,7 +87,8 @@ export class RunApp extends App<Row> {
       expanded: initiallyExpanded(model),
       pinned: initialPins(model),
       isByOwner: false,
-      folded: new Set(),
+      // The source pane takes the room of the faults, whose effects are still shown on the lanes.
+      folded: new Set(model.code.isEmpty ? [] : ['faults']),
     });
   }
 
@@ -203,6 +204,16 @@ export class RunApp extends App<Row> {
       this.spotlightNow = spotlightOn(events, model.data, model.flights);
     }
     return this.spotlightNow;
+  }
+
+  /** Scrolls the diagram so that the lane of the selected event is visible. */
+  scrollToLane(): void {
+    const { data, laneOfNode } = this.model;
+    const { selected, scroll, viewHeight } = this.state;
+    const lane = laneOfNode[data.node[selected] ?? 0];
+    const row = this.rows.find((one) => one.kind === 'lane' && one.lane === lane);
+    if (row === undefined || (row.y >= scroll && row.y + row.height <= scroll + viewHeight)) return;
+    this.scrollBy(row.y + row.height / 2 - viewHeight / 2 - scroll);
   }
 
   /** Selects an event, and a line of its code if one is given. */

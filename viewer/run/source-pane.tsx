@@ -27,6 +27,10 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   const ran = useMemo(() => linesThatRan(code, code.stepsAt(event)), [code, event]);
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => scrollToCode(box.current), [event, place, hasSource]);
+  const { viewHeight } = useStore(app.store, 'viewHeight');
+  useEffect(() => {
+    if (hasSource && !code.isEmpty) app.scrollToLane();
+  }, [event, viewHeight]);
   if (!hasSource || code.isEmpty) return null;
   const omitted = code.at(event).reduce((sum, one) => sum + one.omitted, 0);
   return (
@@ -60,7 +64,7 @@ function whyNoCode({ selectedEvent: event, model }: RunApp): string {
 
 /** Scrolls to the selected line, or else to the first line that the story quotes or that ran. */
 function scrollToCode(box: HTMLElement | null): void {
-  const line = ['.is-selected', '.is-quoted', '.has-run']
+  const line = ['.is-selected', '.is-first', '.has-run']
     .map((selector) => box?.querySelector(selector))
     .find((found) => found !== null);
   if (box === null || line === undefined) return;
@@ -106,8 +110,8 @@ function SourceFile({ app, file, ran }: FileProps): VNode {
         ) : (
           lines.slice(range.from - 1, range.to).map((text, i) => {
             const here = { file, line: range.from + i };
-            const isQuoted = quoted.some((one) => isSamePlace(one, here));
-            const props = { app, place: here, text, isQuoted, ran: ran?.get(here.line) };
+            const quote = quoted.findIndex((one) => isSamePlace(one, here));
+            const props = { app, place: here, text, quote, ran: ran?.get(here.line) };
             return <SourceLine key={here.line} {...props} />;
           })
         ),
@@ -121,15 +125,20 @@ interface LineProps {
   readonly place: Place;
   readonly text: string;
   readonly ran: CodeLine | undefined;
-  /** True if the story of the failure quotes the line for the selected event. */
-  readonly isQuoted: boolean;
+  /** The line's index among those that the story quotes for the selected event, or else -1. */
+  readonly quote: number;
 }
 
-function SourceLine({ app, place, text, ran, isQuoted }: LineProps): VNode {
+function SourceLine({ app, place, text, ran, quote }: LineProps): VNode {
   const { length: count } = app.model.code.eventsOf(place);
   const isSelected = isSamePlace(app.state.place, place);
   const values = ran === undefined ? '' : valuesText(ran, VALUE_ROOM);
-  const classes = [ran && 'has-run', isQuoted && 'is-quoted', isSelected && 'is-selected'];
+  const classes = [
+    ran && 'has-run',
+    quote >= 0 && 'is-quoted',
+    quote === 0 && 'is-first',
+    isSelected && 'is-selected',
+  ];
   const select = (): void => {
     // Dragging over the code selects its text for copying, and also ends in a click.
     if (count > 0 && getSelection()?.isCollapsed !== false) app.selectLine(place);
