@@ -50,7 +50,7 @@ const folders: Readonly<Record<string, Folder>> = {
     imports: ['sim', 'raft', 'mapreduce', 'porcupine-ts', 'harness'],
     tests: ['scenarios', 'testing', 'report'],
   },
-  go: { imports: [...labs, 'harness'], tests: ['scenarios'] },
+  go: { imports: [...labs, 'harness'], tests: ['scenarios', 'report'] },
   scenarios: {
     imports: [...labs, 'nodejs', 'harness', 'systems', 'go'],
     tests: ['testing', 'report'],

@@ -133,6 +133,11 @@ export interface RaftView {
      * snapshots that the service takes.
      */
     readonly isServiceObserved: boolean;
+    /**
+     * The server's latest replies about votes and entries, decoded, because its messages are opaque
+     * bytes. The checker removes them.
+     */
+    readonly promises?: { method: string; args: unknown; reply: unknown }[];
   };
 }
 

@@ -7,6 +7,9 @@ import { JOBS, withSeedRange } from './shared.ts';
 const TESTS =
   'use the test files of this clean copy of the course instead of those in the solution';
 
+const BAIL = 'stop after the first failure, or after n failures';
+const TIMEOUT = "fail one of the course's tests after this much virtual time (default: 150s)";
+
 export function addGrade(root: Command): void {
   const command = root
     .command('grade')
@@ -24,6 +27,9 @@ export function addGrade(root: Command): void {
     .option('--tests <folder>', `Go only: ${TESTS}`)
     .option('--quick', 'Go only: one seed per official test and no score, also with --json')
     .option('--only-failed', 'Go only: rerun what failed last time, then continue with new seeds')
+    .option('--bail [n]', `Go only: ${BAIL}`)
+    .option('--watch', 'grade again whenever one of your files changes, until Ctrl-C')
+    .option('--timeout <time>', `Go only: ${TIMEOUT}`)
     .option('--jobs <n>', JOBS)
     .option('--csv <file>', 'write a table with one row per solution')
     .option('--resume', 'continue an interrupted grading of several solutions')
@@ -38,7 +44,8 @@ export function addGrade(root: Command): void {
 const TEST_HELP = `
 Each test runs in a process of its own, with a seeded scheduler and a virtual clock. The same seed
 gives the same run, also after you add print statements. Nothing is written to the tested folder.
-The first failure of each test is saved with a trace, which "view" and "replay" open.
+The tests that failed last time run first. Each kind of failure is explained once, and is saved with
+a trace, which "view" and "replay" open.
 
 Exit codes: 0 all tests pass, 1 a test fails, 2 a test is inconclusive, 64 the code does not
 compile or the arguments are invalid, 130 interrupted.`;
@@ -68,7 +75,10 @@ export function addTest(root: Command): void {
     )
     .option('--server <name>', 'with --debug: stop in this server process, such as s1 or g2.s0')
     .option('--listen <port>', 'with --debug: wait for an editor instead of using the terminal')
-    .option('--timeout <time>', 'fail a test after this much virtual time (default: 150s)')
+    .option('--only-failed', 'rerun only the tests and seeds that failed when they last ran')
+    .option('--bail [n]', BAIL)
+    .option('--watch', 'test again whenever one of your files changes, until Ctrl-C')
+    .option('--timeout <time>', TIMEOUT)
     .option('--jobs <n>', 'number of tests to run at a time (default: one per core)')
     .option('--verbose', 'print the output of every run')
     .option('--json', 'print one line of JSON per test')

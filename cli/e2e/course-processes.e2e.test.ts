@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findModule } from '../../go/build/node-module.ts';
 import { readTestSuite } from '../../go/course/node-test-suite.ts';
-import { hasGo, processTests, solutions } from '../../go/testing/node-solutions.ts';
+import { hasGo, processTests } from '../../go/testing/node-solutions.ts';
 import { tracedModule, withFiles } from '../../go/testing/node-solutions.ts';
 import { MAIN, run } from '../testing/built-command.ts';
 
@@ -82,18 +82,26 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(readdirSync(temporary)).toEqual([]);
   });
 
-  test.skipIf(solutions === undefined)('a failed test names its first wrong step', async () => {
+  test('a failed test names its first wrong step', async () => {
     const { code, out } = await faultlab('test', tracedModule(), '--lab', '3');
-    expect(out).toMatch(/First wrong step: event \d+ at 2\.\d+ s: s\d, the leader of term 1, comm/);
-    expect(out).toMatch(/s\d sets commitIndex to 1 at raft1\/raft\.go:\d+ \(Raft\.commit\)\n/);
-    expect(out).toMatch(/called from raft1\/raft\.go:\d+ \(Raft\.Start\)/);
+    expect(out).toMatch(
+      /First wrong step: event \d+ at 2\.\d+ s: s0 applied index 3 after index 1/,
+    );
+    expect(out).toMatch(/s0 sends index 3 on applyCh at raft1\/raft\.go:\d+ \(Raft\.Start\)\n/);
+    expect(out).toMatch(/raft\.go:\d+ +Raft\.Start +rf\.last \+= step .* -> /);
     expect(code).toBe(1);
     const folder = /View: npx faultlab view (.*)/.exec(out)![1]!;
     const replayed = await faultlab('replay', folder, '--all', '--json');
-    for (const part of ['RequestVote', 'partition s', 'applies index 1: 42', 'a line of my own']) {
+    for (const part of [
+      'Ping',
+      'partition s',
+      'applies index 1: 42',
+      'sets heard to [1,0,0]',
+      'a line of my own',
+    ]) {
       expect(replayed.out).toContain(part);
     }
-    const page = (await faultlab('view', folder, '--no-open')).out.trim();
+    const page = (await faultlab('view', '--no-open')).out.trim();
     expect(readFileSync(path.join(cwd, page), 'utf8')).toContain('TestIsolatedLeader3B');
   });
 });

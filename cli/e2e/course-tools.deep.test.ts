@@ -9,7 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { whyNoRaceDetector } from '../../go/build/node-toolchain.ts';
 import { findDelve } from '../../go/course/node-debug.ts';
-import { hasGo, processTests, solutions, tracedModule } from '../../go/testing/node-solutions.ts';
+import { hasGo, processTests, tracedModule } from '../../go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-tools-'));
@@ -51,13 +51,13 @@ describe.skipIf(!hasGo)('the watchdog', () => {
   });
 });
 
-describe.skipIf(!hasDelve || solutions === undefined)('--debug', () => {
+describe.skipIf(!hasDelve)('--debug', () => {
   test('stops before the statement that first breaks a rule', async () => {
     const args = ['test', tracedModule(), '--lab', '3', '--debug', '--stop-at', 'wrong-step'];
-    const input = 'print rf.commitIndex + 1000 * index\nquit\ny\n';
+    const input = 'print rf.last + 1000 * step\nquit\ny\n';
     // Delve colors its listings even if they go to a pipe.
     const out = stripVTControlCharacters((await start(args, { cwd, input }).done).out);
-    expect(out).toMatch(/=> *\d+:\s+rf\.commitIndex = index/);
-    expect(out).toMatch(/\b1000\n/);
+    expect(out).toMatch(/=> *\d+:\s+rf\.applyCh <- /);
+    expect(out).toMatch(/\b2003\n/);
   });
 });

@@ -113,3 +113,8 @@ export function parseDuration(text: string, option: string = '--duration'): numb
 export function randomSeed(): string {
   return randomBytes(4).toString('hex');
 }
+
+/** Returns the number of failures after which `--bail` stops, or undefined if it is not given. */
+export function parseBail(bail: string | true | undefined): number | undefined {
+  return bail === undefined ? undefined : bail === true ? 1 : parseCount('--bail', bail);
+}

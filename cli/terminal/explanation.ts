@@ -1,6 +1,7 @@
 /** Replays a failure with its code recorded, and prints the explanation. */
+import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { explain } from '../../harness/explain/explain.ts';
+import { explain, type ExplainedRun } from '../../harness/explain/explain.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
@@ -62,12 +63,21 @@ export async function explanationOf(runs: Runs, run: Repeatable): Promise<string
   const recorded = await recordRun(runs, run);
   if (recorded === undefined) return [];
   if (typeof recorded === 'string') return unexplained(recorded);
+  return explainedLines({ ...recorded, trace: Trace.from(recorded.trace) });
+}
+
+/** Formats the explanation of a recorded run. Never throws. */
+export function explainedLines(run: ExplainedRun): string[] {
   try {
-    const explanation = explain({ ...recorded, trace: Trace.from(recorded.trace) });
-    return explanationLines(explanation, textWidth());
+    return explanationLines(explain(run), textWidth());
   } catch (error) {
     return unexplained(`internal error: ${describeThrown(error).message}`);
   }
+}
+
+/** Removes the colors and the common indentation, for lines that become part of another report. */
+export function plainLines(lines: readonly string[]): string[] {
+  return lines.map((line) => stripVTControlCharacters(line).replace(/^ {3}/, ''));
 }
 
 function unexplained(why: string): string[] {

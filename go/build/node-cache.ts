@@ -1,3 +1,4 @@
+import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -73,4 +74,41 @@ export function deleteUnused(cache: string = cacheFolder(), now: Date = new Date
       fs.rmSync(folder, { recursive: true, force: true });
     }
   }
+}
+
+/** Returns a name for the cache entry that is made from these inputs. */
+export function hashOf(inputs: Iterable<string>): string {
+  const hash = createHash('sha256');
+  for (const input of inputs) hash.update(input).update('\0');
+  return hash.digest('hex').slice(0, 24);
+}
+
+/**
+ * Returns a folder of the cache, and creates it first if it does not exist.
+ * @param name the folder's path within the cache
+ * @param fill writes the files into an empty folder. If it returns false, nothing is cached and the
+ * result is undefined
+ */
+export async function cachedFolder(
+  name: string,
+  fill: (folder: string) => Promise<boolean>,
+): Promise<string | undefined> {
+  const folder = path.join(cacheFolder(), name);
+  if (!fs.existsSync(folder)) {
+    deleteUnused();
+    // Another process may fill the same folder, so each uses a private one and renames it.
+    const unfinished = path.join(cacheFolder(), `unfinished-${randomUUID()}`);
+    fs.mkdirSync(unfinished);
+    try {
+      if (!(await fill(unfinished))) return undefined;
+      fs.mkdirSync(path.dirname(folder), { recursive: true });
+      fs.renameSync(unfinished, folder);
+    } catch (error) {
+      if (!fs.existsSync(folder)) throw error;
+    } finally {
+      fs.rmSync(unfinished, { recursive: true, force: true });
+    }
+  }
+  keep(folder);
+  return folder;
 }

@@ -16,6 +16,8 @@ export interface Toolchain {
   readonly version: string;
   /** GOROOT, the folder that contains the sources of the runtime and the standard library. */
   readonly root: string;
+  /** The user's settings that change what the compiler produces, such as GOAMD64. */
+  readonly settings?: string;
 }
 
 /** Environment variables for one `go` command. An undefined value removes the variable. */
@@ -45,6 +47,10 @@ const BUILD_SETTINGS: GoVariables = {
   GOWORK: 'off',
 };
 
+const COMPILER_SETTINGS = 'GOEXPERIMENT GOAMD64 GOARM64 GOFIPS140 CC CGO_CFLAGS CGO_LDFLAGS'.split(
+  ' ',
+);
+
 /** GOCACHE, if the user's own build cache cannot be written. Set by {@link findToolchain}. */
 let buildCache: GoVariables = {};
 
@@ -72,7 +78,11 @@ export async function runGo(
  */
 export async function findToolchain(folder: string): Promise<Toolchain> {
   const names = ['GOVERSION', 'GOROOT', 'GOMOD', 'GOMODCACHE', 'GOCACHE'];
-  const { stdout } = await runGo(['env', ...names], folder).catch((error: unknown) => {
+  const { stdout } = await runGo(
+    ['env', ...names, ...COMPILER_SETTINGS],
+    folder,
+    NATIVE_TARGET,
+  ).catch((error: unknown) => {
     const { code, stderr = '', message } = error as NodeJS.ErrnoException & { stderr?: string };
     const cause = code === 'ENOENT' ? 'there is no "go" on the PATH' : stderr.trim() || message;
     throw new UserCodeError(`cannot run Go: ${cause}. ${installAdvice(SUPPORTED_GO.oldest)}`);
@@ -98,7 +108,7 @@ export async function findToolchain(folder: string): Promise<Toolchain> {
   if (!path.isAbsolute(cache) || !isWritableFolder(cache)) {
     buildCache = { GOCACHE: path.join(fallbackCacheFolder(), 'go-build') };
   }
-  return { version, root };
+  return { version, root, settings: stdout.split(/\r?\n/).slice(names.length).join() };
 }
 
 /** Returns why Go's race detector cannot be used on this machine, or undefined if it can. */
@@ -126,7 +136,8 @@ function versionNumbers(version: string): readonly number[] {
   return [major, minor, patch].map(Number);
 }
 
-function requiredVersion(modFile: string): string | undefined {
+/** Returns the version in the `go` line of a go.mod, if it has one. */
+export function requiredVersion(modFile: string): string | undefined {
   if (!modFile.endsWith('go.mod') || !existsSync(modFile)) return undefined;
   return /^go\s+(\d\S*)/m.exec(readFileSync(modFile, 'utf8'))?.[1];
 }

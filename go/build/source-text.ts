@@ -2,6 +2,14 @@
 const COMMENT_OR_LITERAL = /\/\/.*|\/\*[^]*?\*\/|`[^`]*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
 
 /**
+ * Matches the names of debug logging helpers, such as `DPrintf` and `debugLog`. No hooks
+ * are inserted into these functions, so that adding a log call does not change a run. Names such as
+ * `appendLog` refer to Raft's log, and do not match.
+ */
+export const LOGGING_FUNCTION: RegExp =
+  /print|debug|trace|dump|logg(er|ing)|^(d?log|info|warn|error)(f|ln)?$/i;
+
+/**
  * Replaces comments and the contents of literals with spaces, so that a regular expression matches
  * only code. Every offset and line number in the result is the same as in the source.
  */

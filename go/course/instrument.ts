@@ -1,5 +1,6 @@
 /** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
 import { beforeEachJump, loopsIn, withInsertions, type Insertion } from '../build/loops.ts';
+import { LOGGING_FUNCTION } from '../build/source-text.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../build/source-text.ts';
 
 /** A file belongs to the student's solution, the course's tester, or its linearizability model. */
@@ -13,14 +14,6 @@ const LOCK_STATEMENT = /(?<=(?:^|[{;])[ \t]*)[\w.[\]]+\.R?Lock\(\)(?=[ \t\r]*(?:
 
 /** A statement that only asks Go's scheduler to run other goroutines. */
 const GOSCHED_STATEMENT = /(?<=(?:^|[{;:])[ \t]*)runtime\.Gosched\(\)(?=[ \t\r]*(?:$|[;}]))/gm;
-
-/**
- * Matches the names of debug logging helpers, such as `DPrintf` and `debugLog`. No scheduler hooks
- * are inserted into these functions, so that adding a log call does not change a run. Names such as
- * `appendLog` refer to Raft's log, and do not match.
- */
-export const LOGGING_FUNCTION: RegExp =
-  /print|debug|trace|dump|logg(er|ing)|^(d?log|info|warn|error)(f|ln)?$/i;
 
 /** The forms of loop in which the tester's clients send requests as fast as they can. */
 const CLIENT_LOOPS: readonly RegExp[] = [

@@ -1,5 +1,5 @@
 /** Compiles the tests of a package to a native program with the deterministic runtime. */
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { UnsupportedGoError } from '../build/node-library-patch.ts';
@@ -12,9 +12,12 @@ import {
 } from '../build/node-overlay-build.ts';
 import { NATIVE_TARGET, type Toolchain } from '../build/node-toolchain.ts';
 import { replaceImportPaths } from '../build/imports.ts';
+import { instrumentForRecording, recordingFlags } from '../record/node-instrument.ts';
+import type { RecordedCode } from '../record/node-instrument.ts';
 import { programFile, roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
 import { deterministicRuntime } from './node-runtime-patches.ts';
+import { withBuildCache } from './node-build-cache.ts';
 import { linkedPlugins } from './node-programs.ts';
 import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import { vetFindings, vetFlags } from './node-vet.ts';
@@ -25,18 +28,19 @@ export interface TestBinaries {
   readonly binary: string;
   /** The folder with the programs that the tests start. Undefined if they start none. */
   readonly programs?: string | undefined;
-  /** True if the tracer was built without the hooks in the service, which did not compile. */
-  readonly lacksServiceHooks?: boolean;
+  /** The files and sites of the recording. Set only for the variant `record`. */
+  readonly code?: RecordedCode | undefined;
 }
 
 /** The binaries of a package, or the messages of the compiler or of vet. */
 export type BuildResult = TestBinaries | { readonly compileErrors: string };
 
 /**
- * What is compiled into the tests in addition: nothing, the race detector, the tracer, or the
- * tracer and the symbols for a debugger. A seed gives the same run in all of them.
+ * What is compiled into the tests in addition: nothing, the race detector, the tracer, the tracer
+ * and the recorder, or the tracer and the symbols for a debugger. A seed gives the same run in
+ * all of them.
  */
-export type Variant = 'plain' | 'race' | 'trace' | 'debug';
+export type Variant = 'plain' | 'race' | 'trace' | 'record' | 'debug';
 
 /** The inputs of a build. */
 export interface TestBuild {
@@ -58,45 +62,59 @@ const PATCHED_PACKAGE =
   /^# (runtime|reflect|testing|os\S*|net|sync|syscall|encoding\/gob|crypto\/rand|math\/rand\S*)$/m;
 
 /**
- * Builds the tests of one package, and the programs that they start. Go's build cache makes a
- * rebuild take about a second per program.
+ * Builds the tests of one package, and the programs that they start. A result is reused while its
+ * inputs are unchanged.
  * @throws UnsupportedGoError if the runtime patches do not fit the installed Go
  * @throws UserCodeError if a required module cannot be downloaded
  */
 export async function buildTests(build: TestBuild, signal: AbortSignal): Promise<BuildResult> {
   const { suite, test, toolchain, variant } = build;
   const workFolder = mkdtempSync(path.join(build.workFolder, 'build-'));
-  const binary = path.join(workFolder, `${path.posix.basename(test.folder)}.test`);
-  const programs = test.programs && path.join(workFolder, 'programs');
   const runtime = deterministicRuntime(toolchain);
   const sources = sourcesOf(suite);
-  const go = (files: Sources, target: string, ...command: string[]): Promise<string | undefined> =>
+  const hooked = instrumentedSources(build, sources);
+  const solution = new Map(
+    [...hooked].filter(([file]) => sources.has(file) && roleOf(file) === 'solution'),
+  );
+  const recorded =
+    variant === 'record'
+      ? await instrumentForRecording(suite.module, solution, toolchain)
+      : undefined;
+  const files = new Map([...hooked, ...(recorded?.sources ?? [])]);
+  const go = (texts: Sources, target: string, ...command: string[]): Promise<string | undefined> =>
     runBuild(build, {
       module: suite.module,
-      overlay: new Map([...runtime, ...overlayOf(suite, files)]),
+      overlay: new Map([...runtime, ...overlayOf(suite, texts)]),
       workFolder,
       command: [...command, ...flagsOf(build)],
       target,
       isDebugged: variant === 'debug',
       signal,
     });
-  const compile = async (hasServiceHooks: boolean): Promise<string | undefined> => {
-    const files = instrumentedSources(build, sources, hasServiceHooks);
-    let messages = await go(files, `./${test.folder}`, 'test', '-c', '-vet=off', '-o', binary);
-    for (const program of test.programs ?? []) {
-      messages ??= await go(files, programFile(program), 'build', '-o', `${programs}/${program}`);
-    }
-    return messages;
-  };
-  let errors = await compile(variant === 'trace');
-  // The hooks in a service guess its types. If they are wrong, the rest of the tracer still works.
-  const lacksServiceHooks = errors !== undefined && variant === 'trace';
-  if (lacksServiceHooks) errors = await compile(false);
-  if (errors === undefined && build.isVetted) {
-    const messages = await go(sources, `./${test.folder}`, 'vet', ...vetFlags(toolchain));
-    errors = vetFindings(messages ?? '');
+  const inputs = { build, runtime, flags: flagsOf(build), signal };
+  const cached = (
+    output: string,
+    target: string,
+    make: () => Promise<string | undefined>,
+  ): Promise<string | undefined> => withBuildCache({ ...inputs, files, target, output }, make);
+  const binary = path.join(workFolder, `${path.posix.basename(test.folder)}.test`);
+  const programs = test.programs && path.join(workFolder, 'programs');
+  let errors = await cached(binary, test.folder, () =>
+    go(files, `./${test.folder}`, 'test', '-c', '-vet=off', '-o', binary),
+  );
+  for (const name of test.programs ?? []) {
+    const [output, target] = [path.join(programs!, name), programFile(name)];
+    errors ??= await cached(output, target, () => go(files, target, 'build', '-o', output));
   }
-  if (errors === undefined) return { binary, programs, lacksServiceHooks };
+  if (build.isVetted) {
+    const output = path.join(workFolder, 'vetted');
+    errors ??= await cached(output, test.folder, async () => {
+      const messages = await go(sources, `./${test.folder}`, 'vet', ...vetFlags(toolchain));
+      writeFileSync(output, '');
+      return vetFindings(messages ?? '');
+    });
+  }
+  if (errors === undefined) return { binary, programs, code: recorded?.code };
   if (PATCHED_PACKAGE.test(errors)) {
     throw new UnsupportedGoError(toolchain.version, "Faultlab's runtime patches do not compile");
   }
@@ -106,6 +124,7 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
 function flagsOf({ variant, suite }: TestBuild): string[] {
   // With cgo, the two tags keep the name resolver and the user database in Go.
   if (variant === 'race') return ['-race', '-tags=faketime,netgo,osusergo'];
+  if (variant === 'record') return ['-tags=faketime', ...recordingFlags(suite.module)];
   const unoptimized = variant === 'debug' ? [`-gcflags=${suite.module.name}/...=-N -l`] : [];
   return ['-tags=faketime', ...unoptimized];
 }
@@ -153,22 +172,18 @@ function sourcesOf({ module, files, testerName }: TestSuite): Sources {
   );
 }
 
-function instrumentedSources(
-  { suite, test, variant }: TestBuild,
-  sources: Sources,
-  hasServiceHooks: boolean,
-): Sources {
+function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sources): Sources {
   const scheduled = new Map(
     [...sources].map(([file, text]) => {
       const role = roleOf(file);
       return [file, role === undefined ? text : instrument(text, role)];
     }),
   );
-  const hasTracer = variant === 'trace' || variant === 'debug';
+  const hasTracer = variant !== 'plain' && variant !== 'race';
   return new Map([
     ...scheduled,
     ...(test.lab === 1 ? linkedPlugins(suite, scheduled) : []),
-    ...(hasTracer ? tracedSources(suite.module, scheduled, hasServiceHooks) : []),
+    ...(hasTracer ? tracedSources(suite.module, scheduled) : []),
   ]);
 }
 

@@ -1,9 +1,10 @@
 /** Runs a test under the debugger Delve. See tracer/debugger.go for the other side. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { runGo } from '../build/node-toolchain.ts';
@@ -65,6 +66,8 @@ export function waitingProcess(folder: string): WaitingProcess | undefined {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as WaitingProcess) : undefined;
 }
 
+const ATTACH_POLL_MS = 20;
+
 /** A Delve server that is attached to a process of the test. */
 export interface DelveServer {
   readonly process: ChildProcess;
@@ -95,13 +98,32 @@ export async function attachDelve(
     address = /listening at: (\S+)/.exec(line)?.[1];
     if (address !== undefined) break;
   }
-  // Delve prints its address once it has attached and stopped the process.
-  if (address !== undefined) {
-    writeFileSync(path.join(folder, 'attached'), '');
-    return { process: server, address };
+  // Delve prints its address before it attaches. A breakpoint before that would kill the process.
+  while (server.exitCode === null && server.signalCode === null) {
+    if (address !== undefined && (await isTraced(pid))) {
+      writeFileSync(path.join(folder, 'attached'), '');
+      return { process: server, address };
+    }
+    await setTimeout(ATTACH_POLL_MS);
   }
   await closed;
   throw new UserCodeError(`Delve could not attach to the test: ${errors.trim()}`);
+}
+
+/** Returns true once a debugger controls every thread of a process. */
+async function isTraced(pid: string): Promise<boolean> {
+  try {
+    if (process.platform !== 'linux') {
+      const { stdout } = await promisify(execFile)('ps', ['-o', 'stat=', '-p', pid]);
+      return stdout.includes('X');
+    }
+    return readdirSync(`/proc/${pid}/task`).every((thread) =>
+      /^TracerPid:\s*[1-9]/m.test(readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8')),
+    );
+  } catch {
+    // The process has ended, which Delve reports.
+    return false;
+  }
 }
 
 /** Runs Delve's own client on the terminal until the user quits or `ended` is aborted. */

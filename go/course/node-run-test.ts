@@ -64,6 +64,8 @@ export interface TestRun extends RunSettings, TestBinaries {
   readonly variables?: NodeJS.ProcessEnv;
   /** True if the output is read while it grows. Its stacks then keep their addresses. */
   readonly isOutputFollowed?: boolean;
+  /** Called about twice per second with the virtual time that the run has reached, in ms. */
+  onProgress?(virtualMs: number): void;
   /** An empty folder for the output and for any files that the test writes. */
   readonly folder: string;
 }
@@ -77,16 +79,21 @@ export async function runTest(
   if (interrupted.aborted) return undefined;
   const cwd = prepareWorkingFolder(run);
   const output = fs.openSync(path.join(folder, OUTPUT_FILE), 'a+');
+  const progress = fs.openSync(path.join(folder, 'progress'), 'a+');
   const child = spawn(binary, [`-test.run=^${test.name}$`, '-test.v'], {
     cwd,
     env: environmentOf(run),
-    stdio: ['ignore', output, output],
+    stdio: ['ignore', output, output, progress],
     // Start a process group, so that the servers can be killed together with the test.
     detached: true,
   });
   const kill = (): void => killGroup(child.pid);
   const isTooLong = (): boolean => fs.fstatSync(output).size > MAX_OUTPUT_BYTES;
-  const watcher = setInterval(() => isTooLong() && kill(), 500);
+  const watcher = setInterval(() => {
+    if (isTooLong()) kill();
+    const times = readEnd(progress);
+    if (times.length >= 4) run.onProgress?.(times.readInt32LE(times.length - 4));
+  }, 500);
   interrupted.addEventListener('abort', kill);
   process.on('exit', kill);
   try {
@@ -108,6 +115,7 @@ export async function runTest(
     kill();
     clearInterval(watcher);
     fs.closeSync(output);
+    fs.closeSync(progress);
   }
 }
 

@@ -96,8 +96,13 @@ export async function* runCourseTests(
     if ('compileErrors' in built) return { test, seed, compileErrors: built.compileErrors };
     session.onProgress(`${test.name} seed ${seed}`);
     const folder = mkdtempSync(path.join(workFolder, 'run-'));
+    const onProgress = (ms: number): void =>
+      session.onProgress(
+        `${test.name} seed ${seed}: ${Math.floor(ms / 1000)} of at most ` +
+          `${timeoutMs / 1000} s simulated`,
+      );
     const outcome = await runConfirmed(
-      { suite, test, ...built, seed, timeoutMs, isStress, folder },
+      { suite, test, ...built, seed, timeoutMs, isStress, folder, onProgress },
       interrupted,
     );
     return outcome === undefined ? { test, seed } : { test, seed, finished: { outcome, folder } };

@@ -25,6 +25,8 @@ export interface TestOutcome {
   readonly status: TestStatus;
   /** Why the test did not pass: the tester's message, a panic or a hang. */
   readonly reason?: string;
+  /** Why Faultlab has ended a failed run. Undefined if the test has failed by itself. */
+  readonly stop?: 'deadlock' | 'timeout' | 'goroutines' | 'loop';
   /** Where the test failed, panicked or hung, innermost call first. */
   readonly stack: readonly Frame[];
   /** The student's goroutines that were stuck at that time, most suspicious first. */
@@ -48,7 +50,7 @@ export interface OutputContext {
   readonly exit: number | string;
 }
 
-type Failure = Pick<TestOutcome, 'status' | 'reason' | 'stack' | 'blocked' | 'virtualMs'>;
+type Failure = Pick<TestOutcome, 'status' | 'reason' | 'stop' | 'stack' | 'blocked' | 'virtualMs'>;
 
 /** Decides the outcome of a test from its output. */
 export function parseTestOutput(output: string, context: OutputContext): TestOutcome {
@@ -70,11 +72,9 @@ export function parseTestOutput(output: string, context: OutputContext): TestOut
 /** The message with which package testing fails a test in which the detector has found a race. */
 const RACE_MESSAGE = 'race detected during execution of test';
 
-const TIMED_OUT = 'the test did not finish in time';
-
-function mayDependOnPacing({ reason = '', blocked }: TestOutcome, output: string): boolean {
+function mayDependOnPacing({ reason = '', stop, blocked }: TestOutcome, output: string): boolean {
   return (
-    (reason === TIMED_OUT || reason.startsWith('test took longer than')) &&
+    (stop === 'timeout' || reason.startsWith('test took longer than')) &&
     output.includes('\nfaultlab: the clients were paced\n') &&
     !blocked.some((group) => group.waitedMs >= STUCK_MS && isWaitingForLock(group))
   );
@@ -180,19 +180,32 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
   const running = stackOf(/^goroutine \d+ .*\[running/m);
   switch (cause) {
     case 'deadlock':
-      return { status: 'failed', reason: 'deadlock: all goroutines are blocked', stack, blocked };
+      return {
+        status: 'failed',
+        reason: 'deadlock: all goroutines are blocked',
+        stop: cause,
+        stack,
+        blocked,
+      };
     case 'timeout':
-      return { status: 'failed', reason: TIMED_OUT, stack, blocked };
+      return {
+        status: 'failed',
+        reason: 'the test did not finish in time',
+        stop: cause,
+        stack,
+        blocked,
+      };
     case 'goroutines':
       return {
         status: 'failed',
         reason: `more than 200,000 goroutines exist at once${where}`,
+        stop: cause,
         stack,
         blocked,
       };
     case 'loop': {
       const reason = `endless loop${where}: a goroutine used 20 s of CPU time without blocking`;
-      return { status: 'failed', reason, stack: running, blocked: [] };
+      return { status: 'failed', reason, stop: cause, stack: running, blocked: [] };
     }
     case 'stalled': {
       const reason = `stopped after 5 minutes in a system call${where}, or on a busy machine`;

@@ -1,5 +1,9 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { explain, type ExplainedRun } from '../../harness/explain/explain.ts';
+import { explanationLines } from '../../report/text/explanation.ts';
+import { Trace } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { PlanOverrides } from '../../harness/run/make-plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
@@ -85,22 +89,23 @@ export const courseTests: string = path.join(import.meta.dirname, 'course-tests'
 /** A module of 2026 whose tests start server processes. The servers misbehave on request. */
 export const processTests: string = path.join(import.meta.dirname, 'processes');
 
-/**
- * Returns a module with a test that can be traced, and a Raft whose leader commits a command as
- * soon as it gets it. It needs {@link solutions}.
- */
+/** Returns a module with a test that can be traced, and a stub of Raft that skips an index. */
 export function tracedModule(): string {
-  const append = 'rf.log = append(rf.log, Entry{rf.term, command})';
-  const bug = `${append}; rf.commit(rf.last()); os.Stdout.WriteString("a line of my own\\n")`;
-  const wrong = edited(path.join(solutions!, 'right'), 'raft1/raft.go', append, bug);
-  const module = edited(wrong, 'raft1/raft.go', '"sync"', '"sync"; "os"');
-  rmSync(path.join(module, 'labrpc'), { recursive: true });
-  cpSync(path.join(import.meta.dirname, 'traced'), module, { recursive: true });
-  // Without the type that marks the edition of 2026, the tests run in one process.
-  for (const folder of ['kvsrv1', 'kvraft1', 'shardkv1', 'tester1']) {
-    rmSync(path.join(module, folder), { recursive: true });
-  }
-  const tester = path.join(import.meta.dirname, 'native/tester1');
-  cpSync(tester, path.join(module, 'tester1'), { recursive: true });
-  return module;
+  const read = (file: string): string => readFileSync(path.join(import.meta.dirname, file), 'utf8');
+  return withFiles(path.join(import.meta.dirname, 'traced'), {
+    'tester1/tester.go': read('native/tester1/tester.go'),
+    'raftapi/raftapi.go': read('fixed-leader/raftapi/raftapi.go'),
+  });
+}
+
+/** Returns the explanation of a failing seed. Throws if the recording changes the run. */
+export async function explained(target: Target, seed: string = '1'): Promise<string> {
+  const plain = await target.run({ from: { seed }, isTraced: false });
+  const report = await target.run({ from: { seed }, isTraced: true, isRecorded: true });
+  if (report.result.digest !== plain.result.digest) throw new Error('recording changed the run');
+  return explanationText({ ...report, trace: Trace.from(report.trace) });
+}
+
+export function explanationText(failed: ExplainedRun): string {
+  return stripVTControlCharacters(explanationLines(explain(failed), 400).join('\n'));
 }

@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { inspectCode } from '../../harness/run/node-target.ts';
 import { loaders, userModules } from '../../scenarios/node-catalogue.ts';
 import { inferOutcome } from './clients.ts';
-import { diagnose } from './diagnosis.ts';
 import { idCountersIn } from './node-counters.ts';
 import { watchRetries } from './retry-watch.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot } from './saver.ts';
 import {
   edited,
+  explained,
   fixedLeader,
   hasGo,
   labsOf2024,
@@ -129,9 +129,8 @@ func (ps *Persister) Save(state, snapshot []byte) {
         'package shardkv\nimport "6.5840/shardctrler"\nvar first shardctrler.Config',
     });
     const target = await open(stale, 'shardkv/join-basic');
-    const report = await target.run({ from: { seed: '1' }, isTraced: true });
-    expect(diagnose(report).join('\n')).toMatch(
-      /get of "k\d+": at shardkv\/server\.go:\d+ it has called ShardKV\.Get on g1\.s0 \d+ times/,
+    expect(await explained(target)).toMatch(
+      /What repeats[^]*\d+ times[^]*shardkv\/server\.go:\d+ +Clerk\./,
     );
   });
 

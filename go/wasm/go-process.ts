@@ -1,6 +1,5 @@
 import { perRun, runEndOf } from '../../harness/define/per-run.ts';
 import type { Env, Peer, Timer } from '../../sim/index.ts';
-import { PROCESS_STARTED } from './diagnosis.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
@@ -30,6 +29,9 @@ const STUCK_MS = 10_000;
  * {@link STUCK_MS} is reached.
  */
 const SLOW_MS = 1000;
+
+/** The character before a printed line that is a warning. See `warn` in shims/host/tell.go. */
+const WARNING = '\u001C';
 
 /** Go code cannot set the timeout of a `Call`, so it waits for a running handler on any network. */
 const AS_LABRPC = { waitsForHandler: true };
@@ -86,6 +88,8 @@ export class GoProcess implements LockWatcher {
   afterEntry: (() => void) | undefined = undefined;
   /** Called when the program takes a lock, if Raft's commit index has changed in its memory. */
   changed: LockWatcher['changed'] = undefined;
+  /** Called with each RPC that may have promised something. See shims/host/outline.go. */
+  onPromise: ((method: string, outline: string) => void) | undefined = undefined;
   private readonly env: Env;
   private readonly program: Instance;
   private readonly receiver: Receiver | undefined;
@@ -134,7 +138,8 @@ export class GoProcess implements LockWatcher {
       elapsedNs: 0,
       clockNs: 0,
       uint32: () => env.random.uint32(),
-      print: (line) => void this.printed.push(line),
+      print: (line) =>
+        void this.printed.push(line.startsWith(WARNING) ? this.warn(line.slice(1)) : line),
       pid: (this.switchSeed % MAX_PID) + 2,
       changed: (lock) => {
         try {
@@ -162,7 +167,7 @@ export class GoProcess implements LockWatcher {
     this.program.enter(TO.seed, env.random.uint32() | 0, env.random.uint32() | 0, []);
     env.log(() => {
       this.program.enter(TO.trace, 0, 0, []);
-      return PROCESS_STARTED;
+      return 'Go process started';
     });
     this.applyEffects();
   }
@@ -232,7 +237,7 @@ export class GoProcess implements LockWatcher {
       this.hasReportedBlock = true;
       this.env.log(() => {
         const blockedCall = this.blockedCall(name, SLOW_MS);
-        return blockedCall.isAllowed ? [] : blockedCall.line;
+        return blockedCall.isAllowed ? [] : this.warn(blockedCall.line);
       });
     });
     this.env.setTimer(STUCK_MS, () => {
@@ -246,7 +251,10 @@ export class GoProcess implements LockWatcher {
   request(method: string, args: unknown, done: (reply: unknown) => void): void {
     const id = ++this.lastCallId;
     const isPlain = typeof args !== 'string';
-    this.pendingCalls.set(id, ({ parts }) => done(isPlain ? parseFields(parts[0]!) : parts[0]));
+    this.pendingCalls.set(id, ({ parts: [reply, outline = ''] }) => {
+      if (outline !== '') this.onPromise?.(wireName(method), outline);
+      done(isPlain ? parseFields(reply!) : reply);
+    });
     const content = isPlain ? utf8(JSON.stringify(args)) : args;
     this.enter(TO.request, id, isPlain ? 1 : 0, [method, content]);
     if (this.pendingCalls.has(id)) this.slowHandlers.add(id, method, this.env.monotonic());
@@ -258,6 +266,12 @@ export class GoProcess implements LockWatcher {
     this.hasExited = true;
     this.timer?.cancel();
     this.afterExit?.();
+  }
+
+  /** Adds a line of the trace to the explanation, if the run is recorded. Returns the line. */
+  private warn(line: string): string {
+    this.program.recorder?.warn(this.env.id, line);
+    return line;
   }
 
   private blockedCall(name: string, ms: number): BlockedCallError {

@@ -3,6 +3,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { roleOf } from '../course/course-packages.ts';
+import { instrumentForRecording, ownPackage, recordingFlags } from '../record/node-instrument.ts';
+import type { RecordedCode } from '../record/node-instrument.ts';
 import { Borrower } from './borrower.ts';
 import { cacheFolder, deleteUnused, keep } from '../build/node-cache.ts';
 import { passedVariables } from './node-environment.ts';
@@ -38,6 +41,8 @@ export interface Program {
    * This requires that the initial size of the memory does not affect the program's behavior.
    */
   readonly canReuseMemory: boolean;
+  /** The files and sites of the recording. Undefined unless the program records its code. */
+  readonly recorded?: RecordedCode | undefined;
 }
 
 /** The inputs of a build. */
@@ -48,16 +53,22 @@ interface Recipe {
   readonly testerFiles: ReadonlyMap<string, string>;
   /** The cache folder for the result. Its name is a hash of all inputs. */
   readonly folder: string;
+  readonly recorded?: RecordedCode | undefined;
 }
 
 /** Collects the inputs for building the program of a lab. */
-export async function recipeOf(module: LabModule, lab: Lab): Promise<Recipe> {
+export async function recipeOf(
+  module: LabModule,
+  lab: Lab,
+  isRecorded: boolean = false,
+): Promise<Recipe> {
   const toolchain = await findToolchain(module.root);
   const overlay = new Map([
     ...createOverlay(module),
     ...idCounterFiles(module),
     ...patchedLibrary(toolchain),
   ]);
+  const recorded = isRecorded ? await addRecorder(module, overlay, toolchain) : undefined;
   const testerFiles = readTesterFiles(module);
   const hash = createHash('sha256').update(`${hashSources(module)} ${toolchain.version} ${lab}\n`);
   // Leave the module's location out of the hash, so that a copy in another folder reuses the cached
@@ -66,15 +77,40 @@ export async function recipeOf(module: LabModule, lab: Lab): Promise<Recipe> {
     hash.update(`${file.replace(module.modFolder ?? module.root, '')}\0${text ?? ''}\0`);
   }
   const folder = path.join(cacheFolder(), hash.digest('hex').slice(0, 24));
-  return { toolchain, overlay, testerFiles, folder };
+  return { toolchain, overlay, testerFiles, folder, recorded };
+}
+
+/** Changes an overlay so that the program records the solution's code. */
+async function addRecorder(
+  module: LabModule,
+  overlay: Map<string, string | undefined>,
+  toolchain: Toolchain,
+): Promise<RecordedCode> {
+  const solution = sourcesOf(module).flatMap((file): [string, string][] => {
+    const absolute = path.join(module.root, file);
+    const text = overlay.has(absolute) ? overlay.get(absolute) : readFileSync(absolute, 'utf8');
+    return text === undefined || roleOf(file) !== 'solution' ? [] : [[file, text]];
+  });
+  const { code, sources } = await instrumentForRecording(module, new Map(solution), toolchain);
+  for (const [file, text] of [
+    ...sources,
+    ...ownPackage(module, 'go/record/host', 'faultlab/host'),
+  ]) {
+    overlay.set(path.join(module.root, file), text);
+  }
+  return code;
 }
 
 /**
  * Returns the program of a lab. Builds it with the user's Go unless it is in the cache.
  * @throws UserCodeError if the module does not compile
  */
-export async function buildModule(module: LabModule, lab: Lab): Promise<Program> {
-  const recipe = await recipeOf(module, lab);
+export async function buildModule(
+  module: LabModule,
+  lab: Lab,
+  isRecorded: boolean = false,
+): Promise<Program> {
+  const recipe = await recipeOf(module, lab, isRecorded);
   const { toolchain, folder } = recipe;
   const programFile = path.join(folder, PROGRAM_FILE);
   if (!existsSync(programFile)) {
@@ -84,6 +120,7 @@ export async function buildModule(module: LabModule, lab: Lab): Promise<Program>
   keep(folder);
   return {
     folder,
+    recorded: recipe.recorded,
     code: new Uint8Array(readFileSync(programFile)),
     module: module.name,
     support: readWasmExec(toolchain),
@@ -116,7 +153,12 @@ async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Prom
       module,
       overlay: files,
       workFolder: inputFolder,
-      command: ['build', '-o', path.join(workFolder, PROGRAM_FILE)],
+      command: [
+        'build',
+        '-o',
+        path.join(workFolder, PROGRAM_FILE),
+        ...(recipe.recorded === undefined ? [] : recordingFlags(module)),
+      ],
       target: `${module.name}/faultlab/${lab}`,
     });
   try {

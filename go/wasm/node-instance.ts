@@ -81,6 +81,8 @@ const MAILBOX = {
   seen: 32,
   iterations: 36,
   maxStallMs: 40,
+  stepsPtr: 44,
+  stepsLen: 48,
 };
 
 /** The size of a frame's header in bytes: four 32-bit integers (op, id, n and the part count). */
@@ -104,6 +106,13 @@ const decoder = new TextDecoder();
 
 /** The globals that wasm_exec.js uses. They are shadowed by parameters with simulated values. */
 const GLOBALS = ['fs', 'process', 'path', 'crypto', 'performance', 'Date', 'console'];
+
+/** Receives what an instrumented program records. */
+export interface ProgramRecorder {
+  /** @param lines the lines of record/recorder/recorder.go */
+  steps(lines: string): void;
+  warn(node: string, text: string): void;
+}
 
 /** A program compiled to machine code, from which any number of instances can be started. */
 export class Template {
@@ -141,6 +150,7 @@ export class Instance {
   wakeAtNs: number = Infinity;
   /** The import path of the student's module. */
   readonly module: string;
+  readonly recorder: ProgramRecorder | undefined;
   private readonly go: GoGlue;
   private readonly host: InstanceHost;
   /** Undefined once the run has ended and another process may be using the instance. */
@@ -155,7 +165,8 @@ export class Instance {
   private unfinishedLine = '';
 
   /** Starts the program and runs its initialization. */
-  constructor(template: Template, host: InstanceHost) {
+  constructor(template: Template, host: InstanceHost, recorder?: ProgramRecorder) {
+    this.recorder = recorder;
     const { module, variables, sharesGobTypes } = template.program;
     this.host = host;
     this.module = module;
@@ -302,7 +313,17 @@ export class Instance {
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       throw programError('stack overflow, probably caused by infinite recursion');
+    } finally {
+      if (this.recorder !== undefined) this.takeSteps(this.recorder);
     }
+  }
+
+  private takeSteps(recorder: ProgramRecorder): void {
+    const memory = this.memory();
+    const start = memory.readUInt32LE(this.mailbox + MAILBOX.stepsPtr);
+    const length = memory.readUInt32LE(this.mailbox + MAILBOX.stepsLen);
+    memory.writeUInt32LE(0, this.mailbox + MAILBOX.stepsLen);
+    if (length > 0) recorder.steps(memory.toString('utf8', start, start + length));
   }
 
   /** Returns the functions that replace the real clocks and timers of wasm_exec.js. */

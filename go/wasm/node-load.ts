@@ -183,7 +183,7 @@ const NOT_BUILT: ServerProgram = {
   fields: undefined,
 };
 
-type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'neverCounts' | 'origins'> & {
+type Loaded = Pick<UserCode, 'remarks' | 'neverHits' | 'neverCounts' | 'origins' | 'record'> & {
   readonly layers: Layers;
 };
 
@@ -289,7 +289,7 @@ async function buildLayers(
 ): Promise<Loaded> {
   const lab = selectProgram(module, wanted);
   if (lab === undefined) return { layers: {} };
-  const { start, fields, note, trialFailure } = await load(lab);
+  const { start, fields, note, trialFailure, record } = await load(lab);
   const layers = startedLayers(module, lab, { start, fields });
   const origins = layerOrigins(wanted, Object.keys(layers));
   const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
@@ -305,6 +305,7 @@ async function buildLayers(
   return {
     layers,
     origins,
+    record,
     remarks: remarks.filter((remark) => remark !== undefined),
     neverHits: [...(NEVER_HIT[lab] ?? []), ...(isLogHidden ? HIDDEN_LOG.probes : [])],
     neverCounts: isLogHidden ? HIDDEN_LOG.counters : [],

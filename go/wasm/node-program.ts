@@ -1,16 +1,22 @@
 /** Compiles the program of a lab, and infers the fields of its Raft. */
+import type { RecordingSink, UserCode } from '../../harness/user-code/node-user-code.ts';
+import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import type { RecordedCode } from '../record/node-instrument.ts';
+import { parseSteps } from '../record/steps.ts';
 import type { Start } from './go-process.ts';
 import { buildModule } from './node-build.ts';
 import type { GoConfig } from './raft-fields/node-config.ts';
 import { cachedInference, hashInferenceCode } from './raft-fields/node-field-cache.ts';
 import { inferRaftFields, type Inference } from './raft-fields/node-infer-fields.ts';
-import { Instance, Template } from './node-instance.ts';
+import { Instance, Template, type ProgramRecorder } from './node-instance.ts';
 import type { Lab, LabModule } from '../build/node-module.ts';
 import type { WatchInvariants } from './raft-fields/invariant-watch.ts';
 
 /** A compiled program, and the fields of its Raft if it has one. */
 export interface LoadedProgram extends Inference {
   readonly start: Start;
+  /** Makes `start` run an instrumented program, until the returned function is called. */
+  readonly record: NonNullable<UserCode['record']>;
 }
 
 /** The program that this thread has loaded most recently. */
@@ -42,16 +48,48 @@ export async function loadProgram(
   config: GoConfig,
   watch: WatchInvariants,
 ): Promise<LoadedProgram> {
-  const start = await startOf(module, lab, config.maxStallMs);
-  return /^lab[12]/.test(lab)
-    ? { start }
-    : { ...(await inferFields(module, config, watch)), start };
+  const plain = startOf(new Template(await buildModule(module, lab)), config.maxStallMs);
+  let current = plain;
+  let instrumented: Template | undefined;
+  const record: LoadedProgram['record'] = async (recorder) => {
+    instrumented ??= new Template(await buildModule(module, lab, true).catch(rejectInstrumented));
+    current = startOf(
+      instrumented,
+      config.maxStallMs,
+      connect(recorder, instrumented.program.recorded!),
+    );
+    return () => void (current = plain);
+  };
+  const inference = /^lab[12]/.test(lab) ? {} : await inferFields(module, config, watch);
+  return { ...inference, start: (host) => current(host), record };
 }
 
-async function startOf(module: LabModule, lab: Lab, maxStallMs?: number): Promise<Start> {
-  const template = new Template(await buildModule(module, lab));
+/** The solution itself compiles, so a compile error must not read as if it were the user's. */
+function rejectInstrumented(error: unknown): never {
+  if (!(error instanceof UserCodeError)) throw error;
+  const cause = /\S+\.go:\d+.*/.exec(error.message)?.[0] ?? error.message;
+  throw new UserCodeError(`Faultlab's hooks for recording do not compile: ${cause}`);
+}
+
+/** Adds a program's files and sites to a recording, which may also have those of a scenario. */
+function connect(recorder: RecordingSink, { files, sites }: RecordedCode): ProgramRecorder {
+  const [firstFile, firstSite] = [recorder.files.length, recorder.sites.length];
+  recorder.files.push(...files);
+  for (const site of sites) recorder.sites.push({ ...site, file: site.file + firstFile });
+  return {
+    steps(lines) {
+      for (const step of parseSteps(lines, firstSite)) recorder.log.add(step);
+    },
+    warn(node, text) {
+      // Many servers repeat the same warning, so only its last occurrence is reported.
+      recorder.findings.set(text, `${node} ${text}.`);
+    },
+  };
+}
+
+function startOf(template: Template, maxStallMs?: number, recorder?: ProgramRecorder): Start {
   return (host) => {
-    const instance = new Instance(template, host);
+    const instance = new Instance(template, host, recorder);
     if (maxStallMs !== undefined) instance.allowStalls(maxStallMs);
     return instance;
   };
@@ -66,10 +104,11 @@ export async function inferFields(
   config: GoConfig,
   watch: WatchInvariants,
 ): Promise<Inference> {
-  const { folder, variables } = await buildModule(module, 'lab3');
+  const program = await buildModule(module, 'lab3');
+  const { folder, variables } = program;
   inferenceCodeHash ??= hashInferenceCode();
   const inputs = { folder, variables, config, codeHash: inferenceCodeHash };
   return await cachedInference(inputs, async () =>
-    inferRaftFields(await startOf(module, 'lab3'), config, watch, module.edition),
+    inferRaftFields(startOf(new Template(program)), config, watch, module.edition),
   );
 }

@@ -20,7 +20,7 @@ export function hashSources(module: LabModule): string {
 }
 
 /** Lists the local Go files outside the module's root that the labs depend on, relative to it. */
-function sourcesOutsideRoot(module: LabModule): string[] {
+export function sourcesOutsideRoot(module: LabModule): string[] {
   const { root, modFolder } = module;
   if (modFolder === undefined) return [];
   const goMod = readFileSync(path.join(modFolder, 'go.mod'), 'utf8');

@@ -10,7 +10,6 @@ import type {
   StartResult,
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { STARTS_FROM_SNAPSHOT } from './diagnosis.ts';
 import { handlersOf } from './handlers.ts';
 import { GoProcess, type Start } from './go-process.ts';
 import type { Frame } from './node-instance.ts';
@@ -33,7 +32,7 @@ export interface GoRaftOptions {
   readonly fields?: RaftFields | undefined;
   /** True if Raft may persist data of its own around the service's snapshot. Default: false. */
   readonly mayWrapSnapshot?: boolean;
-  /** Called for each server that starts, if its Raft is a struct whose fields can be read. */
+  /** Called in a trial run for each server that starts, if its Raft's fields can be read. */
   readonly onStart?: (program: RaftProgram) => void;
 }
 
@@ -52,7 +51,8 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
     process.makeServer('raft', me, ids, persister.readState(), snapshot);
     const program = raftProgramOf(process, true);
     if (program !== undefined) onStart?.(program);
-    const view = attachView(env, process, program, fields);
+    // A trial run validates the fields, so it must not fail for a mere lack of persistence.
+    const view = attachView(env, process, program, fields, onStart === undefined);
     const startInTime = (command: Command, done: (result: StartResult) => void): void =>
       process.invokeNonBlocking('start', [utf8(encodeCommand(command))], ({ parts: [numbers] }) => {
         const [index = 0, term = 0, isLeader] = numbers!.split(' ').map(Number);
@@ -81,7 +81,7 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
 
 /** Writes to the trace that a server starts from a snapshot, if it does. */
 export function traceSnapshot(env: Env, persister: Persister): void {
-  if (persister.readSnapshot() !== undefined) env.log(() => STARTS_FROM_SNAPSHOT);
+  if (persister.readSnapshot() !== undefined) env.log(() => 'starts from a persisted snapshot');
 }
 
 /**
@@ -120,11 +120,13 @@ export function attachView(
   process: GoProcess,
   program: RaftProgram | undefined,
   fields: RaftFields | undefined,
+  checksPromises: boolean = true,
 ): GoRaftView | undefined {
   if (program === undefined || fields === undefined) return undefined;
   const view = new GoRaftView(new MemoryReader(program), fields, program.isServiceObserved);
   if (env.incarnation > 1 && !fields.isValidAfterRestart) view.distrustLog();
   process.afterEntry = () => view.refresh();
+  if (checksPromises) process.onPromise = (method, outline) => view.promised(method, outline);
   return view;
 }
 

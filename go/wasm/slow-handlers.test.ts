@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
-import { edited, hasGo, open, unlockedServer, withFiles } from '../testing/node-solutions.ts';
-import { diagnose } from './diagnosis.ts';
+import {
+  edited,
+  explained,
+  hasGo,
+  open,
+  unlockedServer,
+  withFiles,
+} from '../testing/node-solutions.ts';
+import { Trace } from '../../sim/index.ts';
 
 const WAITS = `package kvsrv
 
@@ -16,9 +23,12 @@ test.skipIf(!hasGo)('a run that does not finish names the line where a handler w
   const waiting = edited(unlockedServer, 'kvsrv1/server.go', put, `kv.await(); ${put}`);
   const target = await open(withFiles(waiting, { 'kvsrv1/await.go': WAITS }), 'kv/reliable-put');
   const report = await target.run({ from: { seed: '1' }, isTraced: true });
-  const [line] = diagnose(report);
+  const line = Trace.from(report.trace).records.find(({ text }) =>
+    text?.includes('the handler of'),
+  )?.text;
   expect(line).toMatch(/at kvsrv1\/await\.go:7: the handler of KVServer\.Put has been waiting/);
   expect(line).toMatch(/ for \d+ s in KVServer\.await \(chan receive\)$/);
+  expect(await explained(target)).toMatch(/waiting since:[^]*await\.go:7 +KVServer\.await +<-make/);
   const untraced = await target.run({ from: { seed: '1' }, isTraced: false });
   expect(untraced.result.digest).toBe(report.result.digest);
 });

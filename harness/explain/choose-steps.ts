@@ -27,7 +27,7 @@ const INTEREST: Readonly<Record<SiteKind, number>> = {
   variable: 1.5,
   return: 1.5,
   function: 0,
-  wait: 0,
+  wait: -3,
   resume: -Infinity,
 };
 

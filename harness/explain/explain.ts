@@ -38,7 +38,7 @@ export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
   const { droppedUntil, problems = [] } = recording;
   const dropped = `to limit memory, the code of events 1 to ${droppedUntil} was not kept`;
   return {
-    findings: stage === undefined ? [] : [stage],
+    findings: [...(recording.findings ?? []), ...(stage === undefined ? [] : [stage])],
     stories,
     limits: [...new Set(problems), ...(droppedUntil === undefined ? [] : [dropped])],
   };
@@ -47,15 +47,34 @@ export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
 function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
   const stuck = stuckEvents(index);
   const loop = loopStory(index, stuck, 3);
-  return [stoppedStory(index, stuck, loop === undefined ? 4 : 2), loop, waitsStory(index, 2)];
+  return [
+    relatedStory(index),
+    stoppedStory(index, stuck, loop === undefined ? 4 : 2),
+    loop,
+    waitsStory(index, 2),
+  ];
 }
 
 function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] {
   const causes = causesStory(index, failingEvent(index, result), 3);
   const unsaved = unsavedStory(index);
-  const shown = [causes, unsaved].flatMap((draft) => draft?.candidates ?? []);
+  const related = relatedStory(index, causes);
+  const shown = [causes, unsaved, related].flatMap((draft) => draft?.candidates ?? []);
   const events = new Set(shown.map(({ event }) => event));
-  return [unsaved, dataStory(index, dataOf(result, index), unsaved ? 2 : 4, events), causes];
+  const data = dataStory(index, dataOf(result, index), (unsaved ?? related) ? 2 : 4, events);
+  return [unsaved, related, data, causes];
+}
+
+/** Returns the events that the recording's findings are about, unless another story shows them. */
+function relatedStory(index: RunIndex, other?: Draft): Draft | undefined {
+  const candidates = [...new Set(index.recording.related)]
+    .toSorted((a, b) => a - b)
+    .flatMap((number) => index.at(number) ?? [])
+    .filter((event) => other?.candidates.some((one) => one.event === event) !== true)
+    .map((event) => ({ event }));
+  return candidates.length === 0
+    ? undefined
+    : { kind: 'data', title: 'Related events', candidates };
 }
 
 /** A check of the history runs after the last event, but its story says which operation failed. */

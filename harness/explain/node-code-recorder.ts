@@ -16,10 +16,14 @@ import { StepLog } from './step-log.ts';
 /** Matches the sources of a package, and those that a bundler's plugin made up. */
 const FOREIGN = /(^|\/)node_modules\/(?!faultlab\/examples\/)|^[\w-]+:|^<|\.json$/;
 
+const FINDINGS_MAX = 2;
+
 export class CodeRecorder {
   readonly log: StepLog;
   /** Why some code could not be recorded. */
   readonly problems: string[] = [];
+  /** One sentence for each kind of finding. */
+  readonly findings: Map<string, string> = new Map();
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
   private readonly indexes = new Map<string, number | undefined>();
@@ -43,7 +47,8 @@ export class CodeRecorder {
 
   finish(): Recording {
     const { files, sites, problems } = this;
-    return { files, sites, problems, ...this.log.finish() };
+    const findings = [...this.findings.values()].slice(0, FINDINGS_MAX);
+    return { files, sites, problems, findings, ...this.log.finish() };
   }
 
   private rewrite(bundle: BundleText): RewrittenCode | undefined {

@@ -24,7 +24,7 @@ export function raftStage({ events }: RunIndex): string | undefined {
     servers.set(node, Object.assign(server, payload, { name: node }));
     for (const field of Object.keys(payload as object)) server.changedUs[field] = timeUs;
   }
-  const rafts = [...servers.values()].filter((server) => FIELDS.every((field) => field in server));
+  const rafts = [...servers.values()].filter((server) => 'lastApplied' in server);
   const endUs = events.at(-1)?.record.timeUs ?? 0;
   // The servers of a group have names such as g1.s0 and g1.s1.
   return [...groupBy(rafts, ({ name }) => name.replace(/\d+$/, '')).values()]
@@ -46,6 +46,8 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
       `${since(slow, 'commitIndex')}, but lastApplied is ${slow.lastApplied}.`
     );
   }
+  // A Go Raft whose fields were not understood publishes them under its own names.
+  if (!group.every((server) => FIELDS.every((field) => field in server))) return undefined;
   const term = Math.max(...group.map((server) => server.term));
   const leader = group.find((server) => server.role === 'leader' && server.term === term);
   if (leader === undefined) return `Raft stopped at the election: term ${term} has no leader.`;

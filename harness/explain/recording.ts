@@ -65,6 +65,10 @@ export interface Recording {
   readonly droppedUntil?: number | undefined;
   /** Why some of the code could not be recorded. */
   readonly problems?: readonly string[] | undefined;
+  /** Facts that only the runner of this language knows, such as a failed call of Go's `Decode`. */
+  readonly findings?: readonly string[] | undefined;
+  /** The events that the findings are about. */
+  readonly related?: readonly number[] | undefined;
 }
 
 export const NO_RECORDING: Recording = { files: [], sites: [], events: [] };

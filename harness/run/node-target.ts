@@ -199,9 +199,12 @@ export class Target {
       steps.isOpen = false;
       run.judging?.();
     };
-    const report = await recorder.during(() =>
-      this.runJob({ ...run, scenario: this.reloadScenario(), steps, judging }, plan, job),
-    );
+    const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
+    const report = await recorder
+      .during(() =>
+        this.runJob({ ...run, scenario: this.reloadScenario(), steps, judging }, plan, job),
+      )
+      .finally(stop);
     return { ...report, recording: recorder.finish() };
   }
 

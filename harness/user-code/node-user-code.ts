@@ -4,6 +4,7 @@ import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { describeThrown, guarded, isA } from '../../sim/index.ts';
 import { PackError } from '../define/check-packs.ts';
 import type { Edit } from '../define/known-bug.ts';
+import type { CodeRecorder } from '../explain/node-code-recorder.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
@@ -63,7 +64,15 @@ export interface UserCode {
    * @throws UserCodeError if the run has failed because Faultlab does not support this code
    */
   rejectUnsupported?(result: RunResult): void;
+  /**
+   * Records code that is not JavaScript, until the returned function is called.
+   * @throws UserCodeError if the code cannot be instrumented
+   */
+  readonly record?: ((recorder: RecordingSink) => Promise<() => void>) | undefined;
 }
+
+/** The parts of a recording to which code in another language adds. */
+export type RecordingSink = Pick<CodeRecorder, 'files' | 'sites' | 'log' | 'findings'>;
 
 export type { LayerOrigin, UserModules };
 

@@ -58,10 +58,3 @@ test.each(['pass', 'violation'] as const)('a %s names the bug that is enabled', 
   expect(textOf({ ...FAILURE, verdict, bug: 'LK1' })).toContain('Known bug LK1 is enabled');
   expect(textOf({ ...FAILURE, verdict })).not.toContain('Known bug');
 });
-
-test("a diagnosis does not repeat the result's note", () => {
-  const report = { result: { ...FAILURE, note: 'a note' }, trace: new Trace().toColumns() };
-  const text = outcomeText(report, { width: 100, diagnosis: ['a cause', 'a note'] });
-
-  expect(text.match(/a cause|a note/g)).toEqual(['a note', 'a cause']);
-});

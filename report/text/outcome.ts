@@ -16,8 +16,6 @@ export interface OutcomeOptions {
   readonly folder?: string | undefined;
   /** If the faults before a failure need more lines than this, only their number is printed. */
   readonly maxFaultLines?: number | undefined;
-  /** Paragraphs that say where in the user's code a failure comes from. */
-  readonly diagnosis?: readonly string[];
 }
 
 /**
@@ -26,14 +24,12 @@ export interface OutcomeOptions {
  */
 export function outcomeText(
   { result, trace }: Pick<JobReport, 'result' | 'trace'>,
-  { width, folder, maxFaultLines = MAX_FAULT_LINES, diagnosis = [] }: OutcomeOptions,
+  { width, folder, maxFaultLines = MAX_FAULT_LINES }: OutcomeOptions,
 ): string {
   if (isAsExpected(result)) return runLine(result, width);
   if (result.verdict === 'pass') return failureBlock(result, folder, width);
   const { event: lastEvent = Infinity, story = [] } = result;
   const records = [...Trace.from(trace)].filter(({ event }) => event <= lastEvent);
-  // The failure block already shows the result's note, which a diagnosis may quote.
-  const remarks = diagnosis.filter((line) => line !== result.note);
   const faults = faultSpans(records).map(({ id, text, fromUs }): StoryLine => {
     return { timeUs: fromUs, who: 'fault', text: `${text} (${id})` };
   });
@@ -41,14 +37,14 @@ export function outcomeText(
   const causes = [...faults, ...droppedMessageLines(dropped)];
   if (causes.length <= maxFaultLines) {
     const timeline = [...causes, ...story].toSorted((a, b) => a.timeUs - b.timeUs);
-    return failureBlock({ ...result, story: timeline }, folder, width, remarks);
+    return failureBlock({ ...result, story: timeline }, folder, width);
   }
   // Without a folder no command to shrink is printed, and a run of a Go test cannot be shrunk.
   const advice = folder === undefined ? '' : ' Shrink the run to see which of them matter.';
   const note =
     `${counted(faults.length, 'fault')} and ${counted(dropped.length, 'dropped message')} ` +
     `preceded the failure.${advice}`;
-  return failureBlock(result, folder, width, [...remarks, note]);
+  return failureBlock(result, folder, width, [note]);
 }
 
 /** Returns one line per link and message type, at the time of the first drop. */

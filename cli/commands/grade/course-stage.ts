@@ -47,7 +47,7 @@ export async function* runCourseStage(
     ...stage,
     seedsOf: () => seedsIn(rangeOf(job, stage)),
     jobs: job.jobs ?? availableCores(),
-    timeoutMs: DEFAULT_TIMEOUT_MS,
+    timeoutMs: job.timeoutMs ?? DEFAULT_TIMEOUT_MS,
     isStress: false,
     isVetted: stage.isRaced !== true,
     isWanted: (test, runs) =>
@@ -56,6 +56,9 @@ export async function* runCourseStage(
     onProgress: (step) => listener.progress?.(step),
     async onRun(test, outcome, folder) {
       if (isUnsuccessful(outcome)) failedTests.add(test);
+      if (outcome.status === 'failed') {
+        listener.failed?.(gradedTestOf(test, stage), outcome.seed, shortReason(outcome));
+      }
       await failures.record(test, outcome, folder, interrupted);
     },
   };
@@ -83,8 +86,11 @@ function rangeOf({ range }: GradeJob, { isRaced }: CourseStage): SeedRange {
   return isRaced === true ? { ...range, last: range.first } : range;
 }
 
-function invocationOf({ tests }: GradeJob, { file, isRaced }: CourseStage): TestInvocation {
-  return { path: file, tests, isRaced };
+function invocationOf(
+  { tests, timeoutMs = DEFAULT_TIMEOUT_MS }: GradeJob,
+  { file, isRaced }: CourseStage,
+): TestInvocation {
+  return { path: file, tests, isRaced, timeoutMs };
 }
 
 function emptyRowOf(test: CourseTest, job: GradeJob, stage: CourseStage): GradeRow {

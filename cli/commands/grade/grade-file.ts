@@ -1,3 +1,4 @@
+import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import {
@@ -17,6 +18,7 @@ import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { ScenarioRunner } from './scenario-stage.ts';
 import { findSharedState } from './shared-state.ts';
 import { shrinkFailures } from './shrink-failures.ts';
+import type { StoredFailure } from './stored-failures.ts';
 
 /** Grades one solution. A solution that cannot be loaded gets a grade that holds the error. */
 export async function grade(
@@ -90,7 +92,7 @@ function gradeWithoutRuns({ name }: GradeJob, rows: readonly GradeRow[]): Grade 
 /** For `--only-failed`, drops the official tests that passed, and moves earlier failures first. */
 function withoutPassedTests(plan: GradePlan, { quick }: GradeJob): GradePlan {
   const repeated = quick?.repeated.map(({ name }) => name) ?? [];
-  if (repeated.length === 0) return plan;
+  if (repeated.length === 0) return withFailuresFirst(plan, quick?.earlier ?? []);
   const isRepeated = ({ name }: { readonly name: string }): boolean => repeated.includes(name);
   const stages = plan.stages.map((stage) => {
     if ('suite' in stage) {
@@ -107,6 +109,18 @@ function withoutPassedTests(plan: GradePlan, { quick }: GradeJob): GradePlan {
     stages,
     notes: [...plan.notes, 'Not run: the official tests that passed last time.'],
   };
+}
+
+/** Moves earlier failures to the front of their lab's official tests. */
+function withFailuresFirst(plan: GradePlan, earlier: readonly StoredFailure[]): GradePlan {
+  const stages = plan.stages.map((stage) => {
+    if (!('suite' in stage)) return stage;
+    const hasFailed = (test: CourseTest): number =>
+      Number(earlier.some(({ name }) => name === gradedTestOf(test, stage).name));
+    const tests = stage.tests.toSorted((a, b) => a.lab - b.lab || hasFailed(b) - hasFailed(a));
+    return { ...stage, tests };
+  });
+  return { ...plan, stages };
 }
 
 function testsOf({ stages }: GradePlan): GradedTest[] {

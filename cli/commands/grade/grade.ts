@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import pc from 'picocolors';
 import { isGoCode } from '../../../go/wasm/node-loader.ts';
@@ -15,6 +16,7 @@ import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
 import { limitPrinting } from '../../../harness/workers/node-thread.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { repeatOnChange } from '../sweep/file-watch.ts';
 import { gradeClass } from './class/grade-class.ts';
 import { findSolution, listSubmissions } from './class/submissions.ts';
 import { keptFolder } from './class/kept.ts';
@@ -27,7 +29,7 @@ import { storedFailures, storeFailures } from './stored-failures.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
-import { parseDuration, seedRange } from '../../options/seeds.ts';
+import { parseBail, parseDuration, seedRange } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions {
@@ -35,6 +37,8 @@ export interface GradeOptions extends JobsOption, ModeOptions, PackOptions {
   readonly lab?: readonly string[];
   readonly tests?: string;
   readonly resume?: boolean;
+  readonly watch?: boolean;
+  readonly timeout?: string;
 }
 
 /** The default number of seeds for an official test. */
@@ -54,6 +58,20 @@ export async function gradeCommand(
   files: readonly string[],
   options: GradeOptions,
 ): Promise<number> {
+  const interrupted = onInterrupt();
+  if (options.watch !== true) return await gradeOnce(files, options, interrupted);
+  const watched = [...files, ...(options.impl ?? [])];
+  if (watched.length !== 1 || !existsSync(watched[0]!)) {
+    throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
+  }
+  return await repeatOnChange(watched, interrupted, () => gradeOnce(files, options, interrupted));
+}
+
+async function gradeOnce(
+  files: readonly string[],
+  options: GradeOptions,
+  interrupted: AbortSignal,
+): Promise<number> {
   const {
     seeds,
     count = seeds === undefined ? DEFAULT_COUNT : undefined,
@@ -71,6 +89,10 @@ export async function gradeCommand(
   // Without --lab, a folder or an archive may also contain a solution of any system.
   const marks = labs.length > 0 ? layers : [...layers, ...systemExports(packs)];
   const extraMs = options.duration === undefined ? undefined : parseDuration(options.duration);
+  const timeoutMs =
+    options.timeout === undefined
+      ? undefined
+      : Math.ceil(parseDuration(options.timeout, '--timeout'));
   const names = listSubmissions(patterns, csv);
   const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
   const name = names[0]!;
@@ -78,9 +100,14 @@ export async function gradeCommand(
   const mayBeQuick = names.length === 1 && chooseMode(options, true) === 'quick';
   const file = mayBeQuick ? await findSolution(name, marks) : undefined;
   if (chooseMode(options, file !== undefined && isGoCode(file)) === 'quick') {
-    const quick = { repeated: onlyFailed ? storedFailures(name) : [] };
-    const job = { name, pack, labs, tests, jobs, quick, maxShrunk: 0 };
-    return await quickGrade({ ...job, file: file!, range: seedRange({ count: '1' }) }, json);
+    const earlier = storedFailures(name);
+    const quick = { repeated: onlyFailed ? earlier : [], earlier: json ? [] : earlier };
+    const job = { name, pack, labs, tests, jobs, timeoutMs, quick, maxShrunk: 0 };
+    return await quickGrade(
+      { ...job, file: file!, range: seedRange({ count: '1' }) },
+      options,
+      interrupted,
+    );
   }
   const range = seedRange({ seeds, count });
   if (csv !== undefined) prepareCsv(csv, names);
@@ -92,8 +119,7 @@ export async function gradeCommand(
     : isClass
       ? new ClassReporter(names)
       : new TerminalReporter();
-  const job = { pack, labs, tests, range, extraMs, jobs, maxShrunk };
-  const interrupted = onInterrupt();
+  const job = { pack, labs, tests, range, extraMs, jobs, timeoutMs, maxShrunk };
   const grades = gradeClass({ names, layers: marks, job, isResumed }, interrupted, reporter);
   const exitCode = await collectGrades(grades, names, csv);
   if (isClass && !json) {
@@ -104,14 +130,32 @@ export async function gradeCommand(
   return interrupted.aborted ? worstExitCode([exitCode, ExitCode.interrupted]) : exitCode;
 }
 
-async function quickGrade(job: GradeJob, isJson: boolean): Promise<number> {
-  const reporter = isJson ? new JsonReporter() : new QuickReporter();
+async function quickGrade(
+  job: GradeJob,
+  { json = false, bail }: GradeOptions,
+  interrupted: AbortSignal,
+): Promise<number> {
+  const reporter = json ? new JsonReporter() : new QuickReporter();
   const rows: GradeRow[] = [];
-  const listener = combined(reporter.listen(job), { row: (row) => void rows.push(row) });
-  const result = await grade(job, onInterrupt(), listener);
-  reporter.end(result);
-  if (result.error === undefined && !result.isInterrupted) storeFailures(result.file, rows);
-  return result.exitCode;
+  let remaining = parseBail(bail) ?? Infinity;
+  const bailed = new AbortController();
+  const onRow = (row: GradeRow): void => {
+    rows.push(row);
+    if (row.verdict !== 'unknown' && row.failed.length > 0 && --remaining === 0) bailed.abort();
+  };
+  const listener = combined(reporter.listen(job), { row: onRow });
+  const result = await grade(job, AbortSignal.any([interrupted, bailed.signal]), listener);
+  const isBailed = bailed.signal.aborted && !interrupted.aborted;
+  const exitCode = isBailed ? ExitCode.violation : result.exitCode;
+  reporter.end({ ...result, exitCode });
+  if (result.error === undefined && !interrupted.aborted) {
+    // The tests that --bail has left out keep their earlier failures.
+    const unknown = storedFailures(job.name).filter(
+      ({ name }) => !rows.some(({ test }) => test === name),
+    );
+    storeFailures(result.file, rows, isBailed ? unknown : []);
+  }
+  return exitCode;
 }
 
 /** Rewrites the CSV file after each grade, so that it is complete even after an interrupt. */

@@ -23,6 +23,8 @@ export interface GradeJob {
   readonly range: SeedRange;
   /** The time that the chaos scenarios share for further seeds, in ms. Default: none. */
   readonly extraMs?: number | undefined;
+  /** The limit for the virtual time of one of the course's Go tests, in ms. */
+  readonly timeoutMs?: number | undefined;
   /** The number of runs at a time. Default: up to one per core. */
   readonly jobs: number | undefined;
   /** The number of different failures that are shrunk. */
@@ -37,6 +39,8 @@ export interface QuickOptions {
    * runs.
    */
   readonly repeated: readonly StoredFailure[];
+  /** The failures of the last quick grade. Their tests run first. */
+  readonly earlier?: readonly StoredFailure[];
 }
 
 /** Receives the progress of a grade. */
@@ -46,6 +50,8 @@ export interface GradeListener {
    * @param notes sentences that say which code and tests run, and what is left out
    */
   begin?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
+  /** Called as soon as one of the course's tests has failed, before the failure is explained. */
+  failed?(test: GradedTest, seed: string, reason: string): void;
   row?(row: GradeRow): void;
   /** Called with a description of each step that starts. */
   progress?(step: string): void;

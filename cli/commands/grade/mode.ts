@@ -11,6 +11,7 @@ export type GradeMode = 'quick' | 'scored';
 export interface ModeOptions {
   readonly quick?: boolean;
   readonly onlyFailed?: boolean;
+  readonly bail?: string | true;
   readonly seeds?: string;
   readonly count?: string;
   readonly duration?: string;
@@ -27,10 +28,11 @@ export function chooseMode(options: ModeOptions, isOneGoSolution: boolean): Grad
   const { quick = false, onlyFailed = false, json = false, seeds, count, duration, csv } = options;
   const canBeQuick =
     isOneGoSolution && [seeds, count, duration, csv].every((value) => value === undefined);
-  if (!quick && !onlyFailed) return canBeQuick && !json ? 'quick' : 'scored';
+  const needing = quick ? '--quick' : onlyFailed ? '--only-failed' : options.bail && '--bail';
+  if (needing === undefined) return canBeQuick && !json ? 'quick' : 'scored';
   if (canBeQuick) return 'quick';
   throw new UsageError(
-    `${quick ? '--quick' : '--only-failed'} needs one Go solution, and cannot be combined with ` +
+    `${needing} needs one Go solution, and cannot be combined with ` +
       '--count, --seeds, --duration or --csv',
   );
 }

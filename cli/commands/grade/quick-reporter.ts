@@ -37,6 +37,8 @@ export class QuickReporter implements GradeReporter {
   private readonly printedProblems = new Set<string>();
   /** The rows for the next summary line: one lab's official tests, or its scenarios. */
   private group: GradeRow[] = [];
+  /** The first line of a failure whose details have not been printed yet. */
+  private heading: string | undefined;
   private groupSizes = new Map<string, number>();
 
   listen({ name }: GradeJob): GradeListener {
@@ -49,6 +51,10 @@ export class QuickReporter implements GradeReporter {
         for (const note of notes) print(wrap(note, '', pageWidth()).map(pc.dim).join('\n'));
       },
       progress: (step) => this.status.show(step),
+      failed: (test, seed, reason) => {
+        this.status.clear();
+        this.printHeading(`${FAILURE_LABELS.failed}  ${clean(test.name)}  seed ${seed}`, reason);
+      },
       row: (row) => {
         this.status.clear();
         if (this.group.length > 0 && titleOf(this.group[0]!) !== titleOf(row)) this.endGroup();
@@ -67,7 +73,8 @@ export class QuickReporter implements GradeReporter {
     }
     if (this.group.length > 0) this.endGroup();
     if (grade.isInterrupted) {
-      print(pc.yellow('Interrupted. The remaining tests were not run.'));
+      const ending = grade.exitCode === ExitCode.violation ? 'Stopped' : 'Interrupted';
+      print(pc.yellow(`${ending}. The remaining tests were not run.`));
       return;
     }
     const command = `npx faultlab grade ${quoted(grade.file)}`;
@@ -93,11 +100,17 @@ export class QuickReporter implements GradeReporter {
     const details = failure.details ?? row.stricter?.failures[0]?.details ?? [];
     const note = status === 'passed with a bug found' ? " (passes by the course's rules)" : '';
     const hasPlace = where === undefined || details.some((line) => line.includes(where));
-    print(`${FAILURE_LABELS[status]}  ${clean(row.test)}  seed ${seed}${note}`);
-    print(wrap(reason, '      ', pageWidth()).join('\n'));
+    this.printHeading(`${FAILURE_LABELS[status]}  ${clean(row.test)}  seed ${seed}${note}`, reason);
+    this.heading = undefined;
     for (const line of [...(hasPlace ? [] : [`at ${where}`]), ...details, `Repeat: ${repro}`]) {
       print(`      ${clean(line)}`);
     }
+  }
+
+  private printHeading(heading: string, reason: string): void {
+    if (heading === this.heading) return;
+    this.heading = heading;
+    print([heading, ...wrap(reason, '      ', pageWidth())].join('\n'));
   }
 
   private endGroup(): void {

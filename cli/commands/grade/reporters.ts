@@ -133,6 +133,7 @@ export class ClassReporter implements GradeReporter {
 export function combined(...listeners: readonly GradeListener[]): GradeListener {
   return {
     begin: (...args) => listeners.forEach((listener) => listener.begin?.(...args)),
+    failed: (...args) => listeners.forEach((listener) => listener.failed?.(...args)),
     row: (row) => listeners.forEach((listener) => listener.row?.(row)),
     progress: (step) => listeners.forEach((listener) => listener.progress?.(step)),
   };

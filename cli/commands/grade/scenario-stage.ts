@@ -1,6 +1,5 @@
 /** Grades with scenarios of the simulator: ports of the official tests, and additional ones. */
 import { availableParallelism, loadavg } from 'node:os';
-import { diagnose } from '../../../go/wasm/diagnosis.ts';
 import { isGoCode } from '../../../go/wasm/node-loader.ts';
 import { seedCount } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
@@ -11,6 +10,7 @@ import { emptyRow, gradeRow, type GradeRow } from '../../../report/grade/grade-r
 import { quoted } from '../../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
+import { explanationOf, plainLines } from '../../terminal/explanation.ts';
 import type { ScenarioStage } from './stages.ts';
 import { isAboutSolution, type GradeJob, type GradeListener, type LastRun } from './job.ts';
 import { isHopeless } from './limits.ts';
@@ -246,13 +246,14 @@ export class ScenarioRunner {
     const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
-    if (!this.policy.explainsAtOnce) return diagnose(report);
+    const story = plainLines(await explanationOf(runs, report));
+    if (!this.policy.explainsAtOnce) return story;
     const hint = hintFor(failure);
     const folder = runFolder(runs.info.name, seed);
     writeRun(folder, report);
     return [
       ...(hint === undefined ? [] : [`Expected: ${hint.guarantee} (${hint.source})`]),
-      ...diagnose(report),
+      ...story,
       `Trace: npx faultlab replay ${quoted(folder)}`,
     ];
   }

@@ -7,7 +7,12 @@ import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
-import { explanationOf, printExplanation, recordRun } from '../../terminal/explanation.ts';
+import {
+  explainedLines,
+  explanationOf,
+  printExplanation,
+  recordRun,
+} from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
@@ -40,7 +45,13 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   const test = savedTestRun(what, options);
   if (test !== undefined) {
     if (options.metrics === true) throw new UsageError("the course's tests have no --metrics");
-    printReplay(test.report, view, options);
+    if (options.explain !== true) printReplay(test.report, view, options);
+    const isWhole =
+      options.json !== true && hasPage(options) && (view.events ?? view.why) === undefined;
+    if (options.explain === true || isWhole) {
+      const trace = Trace.from(test.report.trace);
+      for (const line of explainedLines({ ...test.report, trace })) print(line);
+    }
     for (const remark of test.remarks) process.stderr.write(`${pc.yellow(remark)}\n`);
     return exitCodeOf(test.report.result);
   }

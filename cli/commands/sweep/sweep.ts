@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { seedCount } from '../../../harness/define/seed-range.ts';
 import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
 import { counted } from '../../../report/text/run.ts';
-import { exitCodeOfError, isUsage, UsageError } from '../../terminal/errors.ts';
+import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { reporterOf, type ReporterOptions } from '../../reporters/by-name.ts';
 import { packs } from '../../packs.ts';
 import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
-import { parseCount, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
-import { FileWatch } from './file-watch.ts';
+import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
+import { repeatOnChange } from './file-watch.ts';
 import { parseShard, seedsOfShard } from './shard.ts';
 import { placeOf, sweepEach, type SweepJob } from './sweep-runs.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
@@ -39,19 +39,7 @@ export async function sweepCommand(
       '--watch needs a file to watch: name a scenario file, or give --impl or --pack',
     );
   }
-  const watch = new FileWatch(files, interrupted);
-  for (;;) {
-    // Keep watching after a load error, because the user is probably about to fix it.
-    const exitCode = await sweepOnce(words, options, interrupted).catch((error: unknown) => {
-      if (!isUsage(error) || error instanceof UsageError) throw error;
-      process.stderr.write(`${error.message}\n`);
-      return exitCodeOfError(error);
-    });
-    if (interrupted.aborted) return exitCode;
-    process.stderr.write(`Waiting for a change in ${files.join(', ')} (press Ctrl-C to stop)\n`);
-    await watch.change();
-    if (interrupted.aborted) return exitCode;
-  }
+  return await repeatOnChange(files, interrupted, () => sweepOnce(words, options, interrupted));
 }
 
 async function sweepOnce(
@@ -151,8 +139,7 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
   const whole = seedRange(options);
   const shard = which === undefined ? undefined : parseShard(which);
   const range = shard === undefined ? whole : seedsOfShard(whole, shard);
-  const maxFailures =
-    bail === undefined ? undefined : bail === true ? 1 : parseCount('--bail', bail);
+  const maxFailures = parseBail(bail);
   const forMs = duration === undefined ? Infinity : parseDuration(duration);
   return () => {
     return {

@@ -7,13 +7,17 @@ import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../go/course/node-run-tes
 import type { SeedOutcome } from '../../../go/course/node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
 import { describeRace, raceKey } from '../../../go/course/races.ts';
+import { isStudentFrame } from '../../../go/course/stacks.ts';
 import { isTraceable, RunTracer, type TracedRun } from '../../../go/course/trace/node-trace-run.ts';
 import { describeWrongStep } from '../../../go/course/trace/wrong-step.ts';
+import { signatureOf } from '../../../harness/judge/verdict.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { quoted } from '../../../report/shell-word.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
+import { describeThrown } from '../../../sim/index.ts';
 import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { explainedLines, plainLines } from '../../terminal/explanation.ts';
 import { saveTrace } from './saved-trace.ts';
 
 /** The arguments of `faultlab test` that a failure depends on, apart from the test and the seed. */
@@ -91,13 +95,23 @@ export const ONLY_IF_PACED: string =
   'The seed passes when the clients run at their real speed instead of pausing, so "go test" ' +
   'may fail only in some runs, or in none.';
 
-/** Saves, traces and explains the first failed run of each test. The caller must close it. */
+/** Returns a string that is equal for failures with the same message at the same place. */
+function kindOf({ folder }: CourseTest, outcome: SeedOutcome): string {
+  const places = [outcome.stack, outcome.blocked[0]?.stack ?? []].map((stack) =>
+    stack.find(isStudentFrame),
+  );
+  return JSON.stringify([signatureOf({ check: folder, message: shortReason(outcome) }), places]);
+}
+
+/** Saves each test's first failure, and explains each kind once. The caller must close it. */
 export class FailureRecorder {
   private readonly suite: TestSuite;
   private readonly invocation: TestInvocation;
   private readonly root: string | undefined;
   private readonly tracer: RunTracer;
   private readonly details = new Map<CourseTest, string[]>();
+  /** The test that has first failed in each way. */
+  private readonly explained = new Map<string, CourseTest>();
   private readonly reportedRaces = new Set<string>();
 
   /** @param root the folder below which runs are saved. Default: `.faultlab` */
@@ -131,6 +145,16 @@ export class FailureRecorder {
         .push(...others.map((line) => `seed ${outcome.seed}: ${line}`), output);
       return;
     }
+    const kind = kindOf(test, outcome);
+    const earlier = this.explained.get(kind);
+    if (earlier !== undefined && races.length === 0) {
+      this.details.set(test, [
+        `Fails like ${earlier.name}. Repeat this test alone to have it explained.`,
+        output,
+      ]);
+      return;
+    }
+    this.explained.set(kind, test);
     const traced = isTraceable(test, outcome)
       ? await this.trace(test, outcome, folder, signal)
       : [];
@@ -158,19 +182,21 @@ export class FailureRecorder {
     try {
       traced = await this.tracer.trace({ test, seed, timeoutMs, isStress }, outcome, signal);
     } catch (error) {
-      if (error instanceof UserCodeError) return [`No trace: ${error.message}`];
-      throw error;
+      // The verdict stands, even if Faultlab fails to explain it.
+      const prefix = error instanceof UserCodeError ? '' : 'internal error: ';
+      return [`No trace: ${prefix}${describeThrown(error).message}`];
     }
     if (traced === undefined) return [];
-    const { broken, isChecked, remarks, rejected, finding, facts } = traced;
+    const { broken, isChecked, remarks } = traced;
     const step = broken === undefined ? [] : describeWrongStep(broken, this.suite.module.name);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
-    const cause = broken === undefined ? (finding?.lines.slice(0, 1) ?? []) : step.slice(0, 2);
-    const lines = [shortReason(outcome), ...cause.map((line) => line.trim())];
-    saveTrace(folder, { test, outcome, traced, lines, repro });
+    const lines = [shortReason(outcome), ...step.slice(0, 2).map((line) => line.trim())];
+    const run = saveTrace(folder, { test, outcome, traced, lines, repro });
     const unbroken = isChecked ? ["None of Raft's invariants was violated."] : remarks;
     return [
-      ...(broken === undefined ? [rejected ?? facts, unbroken].flat() : step),
+      ...step,
+      ...plainLines(explainedLines(run)),
+      ...(broken === undefined ? unbroken : []),
       `View: npx faultlab view ${quoted(folder)}`,
       ...(broken === undefined ? [] : [`Debug: ${repro} --debug --stop-at wrong-step`]),
     ];

@@ -6,13 +6,15 @@ import type { SeedOutcome } from '../../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import type { TracedRun } from '../../../go/course/trace/node-trace-run.ts';
 import type { View } from '../../../harness/define/view.ts';
+import type { ExplainedRun } from '../../../harness/explain/explain.ts';
+import type { Recording } from '../../../harness/explain/recording.ts';
 import { parseJson, validate } from '../../../harness/files/json-file.ts';
 import { readText } from '../../../harness/files/node-read-text.ts';
 import { parseTrace } from '../../../harness/files/trace-file.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { writeTrace } from '../../../report/store/node-output-folder.ts';
+import { pointTo, writeTrace } from '../../../report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
 import type { SubjectOptions } from '../../options/subject.ts';
 import { packs } from '../../packs.ts';
@@ -28,6 +30,9 @@ export interface SavedTestRun {
 /** The file that holds everything but the trace. It marks a folder as that of a course test. */
 const TEST_FILE = 'test.json';
 
+/** The file with the recorded code. Runs that were saved before version 0.5.0 have none. */
+const RECORDING_FILE = 'recording.json';
+
 const count = z.int().min(0);
 const testFile = z.object({
   format: z.literal(1),
@@ -39,6 +44,8 @@ const testFile = z.object({
   reason: z.string(),
   /** The event that first broke an invariant or linearizability, or else the last event. */
   event: count,
+  class: z.enum(['liveness', 'performance']).optional(),
+  subject: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
   simMs: count,
   digest: z.string(),
   repro: z.string(),
@@ -54,6 +61,20 @@ const testFile = z.object({
   ),
 });
 
+const recordingFile = z.object({
+  files: z.array(z.object({ path: z.string(), text: z.string() })),
+  sites: z.array(
+    z.looseObject({
+      kind: z.string(),
+      file: count,
+      line: count,
+      within: z.string(),
+      text: z.string(),
+    }),
+  ),
+  events: z.array(z.looseObject({ event: count, steps: z.custom(Array.isArray) })),
+});
+
 /** The inputs of {@link saveTrace}. */
 export interface TracedFailure {
   readonly test: CourseTest;
@@ -64,19 +85,22 @@ export interface TracedFailure {
   readonly repro: string;
 }
 
-export function saveTrace(folder: string, failure: TracedFailure): void {
+/** Saves a traced run, and returns it in the form that the explanation engine takes. */
+export function saveTrace(folder: string, failure: TracedFailure): ExplainedRun {
   const { test, outcome, traced, lines, repro } = failure;
-  const { trace, broken, revealed, remarks, finding } = traced;
+  const { trace, broken, revealed, remarks, facts, recording } = traced;
   const { seed, digest = '' } = outcome;
   const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
-  const content: z.input<typeof testFile> = {
+  const content: z.output<typeof testFile> = {
     format: 1,
     folder: test.folder,
     test: test.name,
     seed,
     check: broken?.rule ?? "the course's test passes",
     reason: lines.join('. '),
-    event: broken?.event ?? finding?.event ?? last?.event ?? 0,
+    event: facts.event ?? last?.event ?? 0,
+    class: facts.class,
+    subject: facts.subject,
     simMs: outcome.virtualMs ?? Math.ceil((last?.timeUs ?? 0) / 1000),
     digest,
     repro,
@@ -85,6 +109,11 @@ export function saveTrace(folder: string, failure: TracedFailure): void {
   };
   writeTrace(folder, { scenario: test.name, seed }, trace);
   orFileError(path.join(folder, TEST_FILE), (file) => writeFileSync(file, JSON.stringify(content)));
+  orFileError(path.join(folder, RECORDING_FILE), (file) =>
+    writeFileSync(file, JSON.stringify(recording)),
+  );
+  pointTo(folder);
+  return { result: resultOf(content, trace), trace, recording };
 }
 
 /**
@@ -109,6 +138,7 @@ export function savedTestRun(folder: string, options: SubjectOptions): SavedTest
     plan: undefined,
     result: resultOf(saved, trace),
     trace: trace.toColumns(),
+    recording: readRecording(path.join(folder, RECORDING_FILE)),
     picture: { revealed: saved.revealed, checked: [] },
     unmatchedOverrides: 0,
     idleFaults: [],
@@ -124,6 +154,13 @@ export function savedTestRun(folder: string, options: SubjectOptions): SavedTest
   };
 }
 
+function readRecording(file: string): Recording | undefined {
+  if (!existsSync(file)) return undefined;
+  const recording = parseJson(readText(file), file);
+  validate(recordingFile, recording, file);
+  return recording as Recording;
+}
+
 function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
   const { test: scenario, seed, check, reason, event, simMs, digest, repro } = saved;
   const { records } = trace;
@@ -131,6 +168,7 @@ function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
   return {
     format: 1,
     ...{ scenario, seed, check, reason, event, simMs, digest, repro },
+    ...{ class: saved.class, subject: saved.subject },
     verdict: 'violation',
     expected: 'pass',
     events: records.at(-1)?.event ?? 0,
@@ -147,20 +185,25 @@ function viewsOf(folder: string): readonly View[] {
   return folder.startsWith('raft') ? views : views.filter(({ kind }) => kind !== 'cluster');
 }
 
-/** The field in which the paper puts the result of each reply. */
-const RESULT_FIELDS: Readonly<Record<string, string>> = {
-  'RequestVote.reply': 'voteGranted',
-  'AppendEntries.reply': 'success',
+/** The fields of the paper that the label of each type of message needs. */
+const LABELLED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  'RequestVote.reply': ['voteGranted'],
+  AppendEntries: ['prevLogIndex', 'entries'],
+  'AppendEntries.reply': ['success'],
+  InstallSnapshot: ['lastIncludedIndex'],
 };
 
-/** Removes the label of a reply whose result has another name, because it would always say "no". */
+/** Removes the labels and the count of votes that would be wrong, because a field is unknown. */
 function withFittingLabels(view: View, trace: Trace): View {
-  if (view.kind !== 'messages') return view;
-  const fits = ([type]: [string, unknown]): boolean => {
-    const field = RESULT_FIELDS[type];
-    if (field === undefined) return true;
-    const reply = trace.records.find(({ kind, label }) => kind === 'send' && label === type);
-    return Object.hasOwn(reply?.payload ?? {}, field);
+  const fits = (type: string): boolean => {
+    const sent = trace.records.find(({ kind, label }) => kind === 'send' && label === type);
+    const fields = sent === undefined ? [] : (LABELLED_FIELDS[type] ?? []);
+    return fields.every((field) => Object.hasOwn(sent!.payload ?? {}, field));
   };
-  return { ...view, words: Object.fromEntries(Object.entries(view.words).filter(fits)) };
+  if (view.kind === 'cluster' && !fits('RequestVote.reply')) {
+    return { ...view, panels: view.panels?.filter(({ kind }) => kind !== 'quorum') ?? [] };
+  }
+  if (view.kind !== 'messages') return view;
+  const words = Object.entries(view.words).filter(([type]) => fits(type));
+  return { ...view, words: Object.fromEntries(words) };
 }

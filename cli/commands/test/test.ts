@@ -4,23 +4,31 @@ import pc from 'picocolors';
 import { shortReason } from '../../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../go/course/node-run-test.ts';
 import { runCourseTests } from '../../../go/course/node-test-runner.ts';
-import type { TestResult, TestSession } from '../../../go/course/node-test-runner.ts';
-import { missingTestFiles } from '../../../go/course/node-test-suite.ts';
+import type { SeedOutcome, TestResult, TestSession } from '../../../go/course/node-test-runner.ts';
+import { missingTestFiles, type CourseTest } from '../../../go/course/node-test-suite.ts';
 import type { TestStatus } from '../../../go/course/test-output.ts';
 import { aboutOf } from '../../../go/build/node-module.ts';
 import { findToolchain, whyNoRaceDetector } from '../../../go/build/node-toolchain.ts';
+import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { ExitCode } from '../../../report/exit-code.ts';
 import { clean, visible } from '../../../report/text/fold.ts';
 import { seconds } from '../../../report/text/run.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
-import { parseDuration, selectedSeeds, type EachSeedOptions } from '../../options/seeds.ts';
+import {
+  parseBail,
+  parseDuration,
+  selectedSeeds,
+  type EachSeedOptions,
+} from '../../options/seeds.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { print, printJson, StatusLine } from '../../terminal/output.ts';
+import { PIPED_PROGRESS_MS, print, printJson, StatusLine } from '../../terminal/output.ts';
 import { UsageError } from '../../terminal/errors.ts';
+import { repeatOnChange } from '../sweep/file-watch.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
 import { failedRun, FailureRecorder, ONLY_IF_PACED } from './failure-report.ts';
 import { repeatCommand, type TestInvocation } from './failure-report.ts';
+import { LastFailures } from './last-failures.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
 
 export interface TestOptions extends TestFilter, EachSeedOptions, JobsOption, DebugOptions {
@@ -32,6 +40,19 @@ export interface TestOptions extends TestFilter, EachSeedOptions, JobsOption, De
   readonly stress?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
+  readonly watch?: boolean;
+  readonly onlyFailed?: boolean;
+  readonly bail?: string | true;
+}
+
+/** One pass over the selected tests. With `--watch`, each change of a file starts another. */
+interface Pass {
+  readonly options: TestOptions;
+  readonly invocation: TestInvocation;
+  readonly last: LastFailures;
+  /** Aborted by Ctrl-C, and once `--bail` is reached. */
+  readonly ended: AbortSignal;
+  onFailure(): void;
 }
 
 /** The result of a test over all of its seeds. */
@@ -50,7 +71,7 @@ const MAX_LISTED_SEEDS = 10;
 
 /** Runs the course's own tests on a virtual clock, and returns the exit code. */
 export async function testCommand(path: string, options: TestOptions): Promise<number> {
-  const { timeout, json = false } = options;
+  const { timeout } = options;
   const timeoutMs =
     timeout === undefined ? DEFAULT_TIMEOUT_MS : Math.ceil(parseDuration(timeout, '--timeout'));
   const { tests, stress: isStress, race: isRaced, vet: isVetted } = options;
@@ -61,13 +82,68 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   if (debugOnly) throw new UsageError('--stop-at, --server and --listen need --debug');
   const noDetector = isRaced === true ? await whyNoRaceDetector() : undefined;
   if (noDetector !== undefined) throw new UsageError(`--race: ${noDetector}`);
+  const seedOption = (['seed', 'seeds', 'count'] as const).find((name) => name in options);
+  if (options.onlyFailed === true && seedOption !== undefined) {
+    throw new UsageError(
+      `--only-failed cannot be combined with --${seedOption}, because it repeats the failed seeds`,
+    );
+  }
+  // Reject invalid options before anything is built.
+  selectedSeeds(options);
+  parseBail(options.bail);
   const interrupted = onInterrupt();
+  if (options.watch !== true) return await testOnce(selections, options, invocation, interrupted);
+  const folders = selections.map(({ suite }) => relative('.', suite.module.root) || '.');
+  return await repeatOnChange(folders, interrupted, async () => {
+    try {
+      return await testOnce(selectTests(path, options), options, invocation, interrupted);
+    } catch (error) {
+      // An edit may remove the selected tests for a moment.
+      throw error instanceof UsageError ? new UserCodeError(error.message) : error;
+    }
+  });
+}
+
+async function testOnce(
+  selections: readonly Selection[],
+  options: TestOptions,
+  invocation: TestInvocation,
+  interrupted: AbortSignal,
+): Promise<number> {
+  const { json = false, onlyFailed = false } = options;
+  const last = new LastFailures(invocation);
+  const hasFailed = (test: CourseTest): boolean => last.seedsOf(test).length > 0;
+  const ordered = selections.flatMap((selection) => {
+    const { tests } = selection;
+    const others = onlyFailed ? [] : tests.filter((test) => !hasFailed(test));
+    // Scripts that read the JSON get the tests in the course's order.
+    const chosen = json && !onlyFailed ? tests : [...tests.filter(hasFailed), ...others];
+    return chosen.length === 0 ? [] : [{ ...selection, tests: chosen }];
+  });
+  if (ordered.length === 0) {
+    throw new UserCodeError(
+      '--only-failed: no failure of the selected tests is stored; run them without this option',
+    );
+  }
+  let remaining = parseBail(options.bail) ?? Infinity;
+  const bailed = new AbortController();
+  const ended = AbortSignal.any([interrupted, bailed.signal]);
+  const onFailure = (): void => void (--remaining === 0 && bailed.abort());
   const startedMs = performance.now();
   const results: TestResult[] = [];
-  for (const selection of selections) {
-    results.push(...(await runSelection(selection, options, invocation, interrupted)));
+  for (const selection of ordered) {
+    if (ended.aborted) break;
+    results.push(
+      ...(await runSelection(selection, { options, invocation, last, ended, onFailure })),
+    );
   }
-  if (!json) print(summary(results, performance.now() - startedMs, interrupted.aborted));
+  const notRun = ordered.flatMap(({ tests }) => tests).length - results.length;
+  const ending = interrupted.aborted
+    ? '; interrupted'
+    : notRun > 0
+      ? `; ${notRun} not run because of --bail`
+      : '';
+  if (!json) print(summary(results, performance.now() - startedMs, ending));
   return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(results.map(statusOf));
 }
 
@@ -76,9 +152,10 @@ function debugSelected(
   options: TestOptions,
   timeoutMs: number,
 ): Promise<number> {
-  const names = ['count', 'seeds', 'race', 'json'] as const;
+  const names = ['count', 'seeds', 'race', 'json', 'watch', 'onlyFailed', 'bail'] as const;
   const unfit = names.find((name) => options[name] !== undefined);
-  if (unfit !== undefined) throw new UsageError(`--debug cannot be combined with --${unfit}`);
+  if (unfit !== undefined)
+    throw new UsageError(`--debug cannot be combined with --${unfit.replace('F', '-f')}`);
   const [test, ...others] = selections.flatMap(({ tests }) => tests);
   if (others.length > 0) {
     throw new UsageError(
@@ -91,40 +168,47 @@ function debugSelected(
 }
 
 /** Runs and prints the selected tests of one copy of the labs. */
-async function runSelection(
-  selection: Selection,
-  options: TestOptions,
-  invocation: TestInvocation,
-  interrupted: AbortSignal,
-): Promise<TestResult[]> {
+async function runSelection(selection: Selection, pass: Pass): Promise<TestResult[]> {
+  const { options, invocation, last, ended } = pass;
   const { json = false, verbose = false } = options;
   const { version } = await findToolchain(selection.suite.module.root);
-  const status = new StatusLine();
+  const status = new StatusLine(PIPED_PROGRESS_MS);
   const failures = new FailureRecorder(selection.suite, invocation);
   const session: TestSession = {
-    ...sessionFor(selection, options, invocation),
+    ...sessionFor(selection, pass),
     onProgress: (step) => status.show(step),
     async onRun(test, outcome, folder) {
-      if (verbose) {
-        status.clear();
+      status.clear();
+      if (verbose)
         (json ? process.stderr : process.stdout).write(readFileSync(join(folder, OUTPUT_FILE)));
-      }
-      await failures.record(test, outcome, folder, interrupted);
+      if (failedRun(outcome) === undefined) return;
+      const printed = failures.detailsOf(test).length;
+      // Print the verdict at once, because the explanation takes seconds.
+      if (printed === 0 && !json) print(describeFailure(test, outcome));
+      await failures.record(test, outcome, folder, ended);
+      const repeat =
+        printed === 0 ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
+      status.clear();
+      if (!json)
+        for (const line of [...failures.detailsOf(test).slice(printed), ...repeat])
+          print(indented(line));
+      if (outcome.status === 'failed') pass.onFailure();
     },
   };
   if (!json) print(heading(selection, version, options));
   const results: TestResult[] = [];
   try {
-    for await (const result of runCourseTests(session, interrupted)) {
+    for await (const result of runCourseTests(session, ended)) {
       const { test, compileErrors } = result;
       const details = failures.detailsOf(test);
       status.clear();
-      if (compileErrors !== undefined && results.at(-1)?.test.folder !== test.folder) {
+      if (compileErrors !== undefined && !results.some((one) => one.test.folder === test.folder)) {
         process.stderr.write(`${test.folder} does not compile:\n${visible(compileErrors)}\n`);
       }
       if (json) printJson({ format: 1, go: version, status: statusOf(result), ...result, details });
-      else if (compileErrors === undefined) print(describeResult(result, details, invocation));
+      else if (compileErrors === undefined) for (const line of describeResult(result)) print(line);
       results.push(result);
+      last.update(result);
     }
     return results;
   } finally {
@@ -135,17 +219,14 @@ async function runSelection(
 
 function sessionFor(
   { suite, tests }: Selection,
-  options: TestOptions,
-  {
-    timeoutMs = DEFAULT_TIMEOUT_MS,
-    isStress = false,
-    isRaced = false,
-    isVetted = true,
-  }: TestInvocation,
+  { options, invocation, last }: Pass,
 ): Omit<TestSession, 'onRun' | 'onProgress'> {
-  const seedsOf = (): Iterable<string> => selectedSeeds(options) ?? [options.seed ?? '1'];
-  // Reject contradictory seed options before anything is built.
-  seedsOf();
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = invocation;
+  const { isRaced = false, isVetted = true } = invocation;
+  const seedsOf = (test: CourseTest): Iterable<string> =>
+    options.onlyFailed === true
+      ? last.seedsOf(test)
+      : (selectedSeeds(options) ?? [options.seed ?? '1']);
   const jobs = options.jobs === undefined ? availableCores() : jobsFor(options, Infinity);
   return { suite, tests, seedsOf, jobs, timeoutMs, isStress, isRaced, isVetted };
 }
@@ -175,45 +256,43 @@ function statusOf({ runs, compileErrors }: TestResult): Status {
   return worst ?? 'skipped';
 }
 
-function describeResult(
-  result: TestResult,
-  details: readonly string[],
-  invocation: TestInvocation,
-): string {
-  const { test, runs } = result;
-  const title = `${LABELS[statusOf(result)]}  ${test.folder}  ${test.name}`;
+function titleOf(result: TestResult): string {
+  return `${LABELS[statusOf(result)]}  ${result.test.folder}  ${result.test.name}`;
+}
+
+function indented(line: string): string {
+  return `      ${clean(line)}`;
+}
+
+/** Returns the first lines about a test's first failed run. */
+function describeFailure(test: CourseTest, outcome: SeedOutcome): string {
+  const isOnlyPaced = outcome.pacedFailure !== undefined;
+  const found = isOnlyPaced ? pc.magenta('with a bug found in ') : '';
+  const lines = [shortReason(failedRun(outcome)!), ...(isOnlyPaced ? [ONLY_IF_PACED] : [])];
+  const title = `${titleOf({ test, runs: [outcome] })}  ${found}seed ${outcome.seed}`;
+  return [title, ...lines.map(indented)].join('\n');
+}
+
+/** Returns the line that ends a test, unless its only run has already been described. */
+function describeResult(result: TestResult): string[] {
+  const { runs } = result;
   const failed = runs.flatMap((run) => failedRun(run) ?? []);
-  const [first] = failed;
-  if (first === undefined) {
+  if (failed.length === 0) {
     const { reason, virtualMs = 0 } = runs[0]!;
     const detail = runs.length > 1 ? `${runs.length} seeds` : `${seconds(virtualMs)} simulated`;
-    return `${title}  ${pc.dim(reason ?? detail)}`;
+    return [`${titleOf(result)}  ${pc.dim(reason ?? detail)}`];
   }
+  if (runs.length === 1) return [];
   const listed = failed
     .slice(0, MAX_LISTED_SEEDS)
     .map(({ seed }) => seed)
     .join(', ');
   const more = failed.length > MAX_LISTED_SEEDS ? ', ...' : '';
-  const seeds =
-    runs.length === 1
-      ? `seed ${listed}`
-      : `${failed.length} of ${runs.length} seeds: ${listed}${more}`;
-  const isOnlyPaced = runs.find(({ seed }) => seed === first.seed)!.pacedFailure !== undefined;
-  const lines = [
-    shortReason(first),
-    ...(isOnlyPaced ? [ONLY_IF_PACED] : []),
-    ...details,
-    `Repeat: ${repeatCommand(invocation, test, first.seed)}`,
-  ];
   const found = statusOf(result) === 'passed' ? pc.magenta('with a bug found in ') : '';
-  return [`${title}  ${found}${seeds}`, ...lines.map((line) => `      ${clean(line)}`)].join('\n');
+  return [`${titleOf(result)}  ${found}${failed.length} of ${runs.length} seeds: ${listed}${more}`];
 }
 
-function summary(
-  results: readonly TestResult[],
-  elapsedMs: number,
-  isInterrupted: boolean,
-): string {
+function summary(results: readonly TestResult[], elapsedMs: number, ending: string): string {
   const statuses = results.map(statusOf);
   const counts = Object.keys(LABELS)
     .map((status) => ({ status, count: statuses.filter((one) => one === status).length }))
@@ -223,7 +302,7 @@ function summary(
     .flatMap(({ runs }) => runs)
     .reduce((sum, run) => sum + (run.virtualMs ?? 0), 0);
   const times = `${seconds(virtualMs)} simulated in ${seconds(elapsedMs)}`;
-  return pc.bold(`${counts.join(', ')}; ${times}${isInterrupted ? '; interrupted' : ''}`);
+  return pc.bold(`${counts.join(', ')}; ${times}${ending}`);
 }
 
 function exitCodeOf(statuses: readonly Status[]): number {

@@ -5,6 +5,11 @@ import { groupOf, type FieldChange, type RawSite } from './raw-trace.ts';
 import type { Actor } from './trace-builder.ts';
 import type { TracedRaft } from './traced-raft.ts';
 
+export const LEADER_COMPLETENESS =
+  "a leader's log contains all committed entries (Leader Completeness)";
+export const DURABILITY =
+  'the term, vote and log entries that a server has acknowledged survive a crash';
+
 /** One execution of a statement of the student's code. */
 export interface Cause {
   readonly node: string;
@@ -37,27 +42,37 @@ export interface TracedServer {
   applied?: number;
 }
 
+/** The field of Figure 2 that a rule is about. All other rules are first of all about the log. */
+const FIELD_OF_RULE: Readonly<Record<string, 'role' | 'commitIndex'>> = {
+  'at most one leader is elected per term (Election Safety)': 'role',
+  'a leader has the votes of a majority': 'role',
+  [LEADER_COMPLETENESS]: 'role',
+  'a leader commits only an entry of its own term that a majority has stored': 'commitIndex',
+  'all servers apply the same entry at each index (State Machine Safety)': 'commitIndex',
+};
+
+const MONOTONE =
+  "a server's term and indices never decrease, and it never changes its vote within a term";
+
 /**
- * Returns the server's latest change of the part of Raft's state that a violation is about.
+ * Returns the server's latest change of the part of Raft's state that a rule is about.
  * @param action what the server is doing, in case it has changed nothing
  */
 export function lastChange(
   server: TracedServer,
   mapping: RaftFields,
-  message: string,
+  rule: string,
   action: string,
 ): Cause {
   const { term, role, votedFor, commitIndex, log, snapshot } = mapping;
-  const likely: [RegExp, string | undefined][] = [
-    [/\bsnapshot\b/, snapshot?.index],
-    [/its vote|the vote/, votedFor],
-    [/^the term/, term],
-    [/committed (index|different)/, commitIndex.name],
-    [/is the leader|became the leader|leaders/, role.name],
-  ];
-  const named = likely.filter(([pattern]) => pattern.test(message)).map(([, name]) => name);
+  const { unchecked, raft } = server;
+  const decreased = [term, snapshot?.index].filter((name = '') =>
+    unchecked.includes(raft.lastDecreases.get(name)!),
+  );
+  const field = FIELD_OF_RULE[rule];
+  const named = rule === MONOTONE ? [...decreased, votedFor] : [field && mapping[field].name];
   const [change] = [...named, log, commitIndex.name, snapshot?.index, role.name, term].flatMap(
-    (name) => server.unchecked.findLast((one) => one.name === name) ?? [],
+    (name) => unchecked.findLast((one) => one.name === name) ?? [],
   );
   return causeOf(server, change?.site, change === undefined ? action : describeChange(change));
 }
@@ -84,10 +99,12 @@ export function wrongVote(
 /** Returns the change that is missing after a restart, if no save has followed it. */
 export function unsavedChange(
   former: TracedServer | undefined,
+  restarted: GoRaftView,
   { term, votedFor, log }: RaftFields,
-  message: string,
 ): Cause | undefined {
-  const name = message.includes('vote') ? votedFor : message.includes('entries') ? log : term;
+  const before = former?.view ?? restarted;
+  const isSameVote = restarted.votedFor === before.votedFor;
+  const name = restarted.currentTerm < before.currentTerm ? term : isSameVote ? log : votedFor;
   const site = former?.raft.lastChanges.get(name ?? '')?.site;
   if (former === undefined || (site?.step ?? 0) <= former.raft.savedAtStep) return undefined;
   return causeOf(former, site, `changes ${name} and does not persist it`);

@@ -1,16 +1,20 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
 import type { Revealed } from '../../../harness/define/view.ts';
+import type { Recording, Site } from '../../../harness/explain/recording.ts';
+import { StepLog } from '../../../harness/explain/step-log.ts';
 import type { Trace } from '../../../sim/index.ts';
+import type { RecordedCode } from '../../record/node-instrument.ts';
+import { parseSteps } from '../../record/steps.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import { describeFrame } from '../stacks.ts';
 import { NetworkFaults } from './partitions.ts';
 import { describeChange } from './blame.ts';
+import type { ClerkCall } from './clerk-calls.ts';
 import type { ClerkOperation } from './history.ts';
 import { RaftChecks, type BrokenRule } from './raft-checks.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import { RpcConverter, type Rpc } from './rpcs.ts';
-import { serviceTrace, type ServiceTrace } from './service/service-trace.ts';
 import { TraceBuilder, type Actor } from './trace-builder.ts';
 
 /** The facts about a solution that are needed to interpret its records. */
@@ -20,8 +24,7 @@ export interface TraceContext {
   /** The meaning of Raft's fields. Undefined if it is unknown. */
   readonly fields: RaftFields | undefined;
   readonly watch: WatchInvariants;
-  /** The number of shards. Undefined if it is unknown how keys are mapped to shards. */
-  readonly shardCount?: number | undefined;
+  readonly code: RecordedCode;
 }
 
 export interface ConvertedTrace {
@@ -32,16 +35,34 @@ export interface ConvertedTrace {
   readonly broken: BrokenRule | undefined;
   /** The operations that the tester has recorded for its check of linearizability. */
   readonly operations: readonly ClerkOperation[];
-  readonly service: ServiceTrace;
+  readonly rpcs: readonly Rpc[];
+  /** The tester's calls of clerks and controllers, in the order in which they started. */
+  readonly calls: readonly ClerkCall[];
+  readonly recording: Recording;
 }
 
 export function convertTrace(records: readonly RawRecord[], context: TraceContext): ConvertedTrace {
   const converter = new Converter(records, context);
   for (const record of records) converter.convert(record);
   const { trace, revealed } = converter.builder;
-  const { checks, operations, rpcs, builder } = converter;
-  const service = serviceTrace(records, rpcs, builder, context);
-  return { trace, revealed, broken: checks.broken, operations, service };
+  const { checks, operations, calls, log, limitNs } = converter;
+  const rpcs = converter.rpcs.all;
+  for (const rpc of rpcs) calls.get(rpc.invocation)?.rpcs.push(rpc);
+  const problems =
+    limitNs === undefined
+      ? []
+      : [`to limit memory, some code from ${(limitNs / 1e9).toFixed(3)} s on was not recorded`];
+  const recording = { ...context.code, ...log.finish(), problems };
+  const { broken } = checks;
+  return { trace, revealed, broken, operations, rpcs, calls: [...calls.values()], recording };
+}
+
+/** Matches the runtime's functions that run deferred calls of a method that has not returned. */
+const UNWINDING = /^runtime\.(gopanic|Goexit) /;
+
+/** Returns true if a goroutine whose steps start at this site was woken by another goroutine. */
+function isWakeUp({ kind, text }: Site): boolean {
+  return kind === 'resume' && !/\b(Call|R?Lock)\(/.test(text);
 }
 
 class Converter {
@@ -49,12 +70,17 @@ class Converter {
   readonly checks: RaftChecks;
   readonly operations: ClerkOperation[] = [];
   readonly rpcs: RpcConverter;
+  readonly calls = new Map<number, ClerkCall>();
+  readonly log = new StepLog();
+  /** The time at which a process first stopped recording its code. */
+  limitNs: number | undefined;
+  private loggedEvent = 0;
   private readonly context: TraceContext;
   private readonly network: NetworkFaults;
   /** The incarnation of each server that has started last. */
   private readonly started = new Map<string, Actor>();
-  /** The RPCs after which a clerk's later call has returned on the same goroutine. */
-  private readonly superseded = new Set<Rpc>();
+  /** The call that has returned last on the goroutine that made each RPC. */
+  private readonly returned = new Map<number | undefined, ClerkCall>();
 
   constructor(records: readonly RawRecord[], context: TraceContext) {
     this.context = context;
@@ -65,8 +91,8 @@ class Converter {
   }
 
   convert(record: RawRecord): void {
-    if (record.kind === 'result') this.noteResult(record);
-    if (['invoke', 'result', 'create'].includes(record.kind)) return;
+    if (record.kind === 'code-limit') this.limitNs ??= record.ns;
+    if (record.kind === 'create' || record.kind === 'code-limit') return;
     const { builder, network } = this;
     const actor = builder.actorOf(record);
     const isSetting = ['end', 'link', 'mode', 'peer', 'crash'].includes(record.kind);
@@ -81,10 +107,37 @@ class Converter {
     }
   }
 
-  private noteResult(record: RawRecord<'result'>): void {
-    const rpc = this.rpcs.lastOf(record);
-    if (rpc === undefined || this.builder.actorOf(record).isServer) return;
-    if (rpc.invocation !== record.invocation) this.superseded.add(rpc);
+  private addSteps(record: RawRecord<'code'>, actor: Actor): void {
+    const { builder, rpcs, log } = this;
+    const steps = parseSteps(record.steps);
+    const site = this.context.code.sites[steps[0]?.[0] ?? -1];
+    if (site === undefined) return;
+    if (isWakeUp(site)) builder.wake(actor, site.within);
+    else builder.resume(actor, site.within, rpcs.causeOf(actor, record.call));
+    rpcs.continued(actor, record.call);
+    if (this.loggedEvent !== builder.event)
+      log.begin((this.loggedEvent = builder.event), actor.node);
+    for (const step of steps) log.add(step);
+  }
+
+  private noteCall(record: RawRecord<'invoke' | 'result'>, actor: Actor): void {
+    const { builder, calls } = this;
+    const [own, caller] = studentFrames(record.stack, this.context.module);
+    if (record.kind === 'invoke') {
+      // A server's own clerks, and goroutines that a clerk has started, are not the tester's calls.
+      if (own === undefined || caller !== undefined || actor.isServer) return;
+      const { function: method } = own;
+      builder.startEvent(actor, { kind: 'invoke', label: method });
+      builder.note({ kind: 'invocation', label: method });
+      calls.set(record.invocation, { node: actor.node, method, startNs: record.ns, rpcs: [] });
+      return;
+    }
+    const call = calls.get(record.invocation);
+    if (call === undefined || record.stack.some((frame) => UNWINDING.test(frame))) return;
+    builder.wake(actor, call.method);
+    builder.note({ kind: 'completion', label: call.method });
+    call.returned = { ns: record.ns, event: builder.event };
+    this.returned.set(record.call, call);
   }
 
   private convertStep(record: RawRecord, actor: Actor): void {
@@ -92,20 +145,21 @@ class Converter {
     const resume = (label: string): void =>
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
+    else if (record.kind === 'code') this.addSteps(record, actor);
+    else if (record.kind === 'invoke' || record.kind === 'result') this.noteCall(record, actor);
     else if (record.kind === 'operation') {
-      const rpc = rpcs.lastOf(record);
-      this.operations.push({ record, rpc: rpc && !this.superseded.has(rpc) ? rpc : undefined });
+      this.operations.push({ record, call: this.returned.get(record.call) });
     } else if (record.kind === 'print') {
       const lines = record.text.split('\n').filter((line) => !/^(=== RUN|\s*$)/.test(line));
       if (lines.length > 0) resume('print');
-      for (const line of lines) this.log(line);
+      for (const line of lines) this.print(line);
     } else if (record.kind === 'save' && actor.isServer) {
       resume('persist');
       builder.note({ kind: 'save', label: 'save', payload: 'raft' });
       checks.saved(actor, record, studentFrames(record.site.stack, this.context.module).length > 0);
     } else if (record.kind === 'apply') {
       resume('apply');
-      this.log(describeApply(record.value));
+      this.print(describeApply(record.value));
       checks.applied(actor, record);
     } else if (['call', 'handle', 'reply', 'return'].includes(record.kind)) {
       const rpc = rpcs.convert(record as Parameters<RpcConverter['convert']>[0]);
@@ -117,9 +171,17 @@ class Converter {
     const { builder, context } = this;
     const caller = studentFrames(record.site.stack, context.module).at(-1)?.function ?? 'Make';
     builder.resume(actor, caller, this.rpcs.causeOf(actor, record.call));
-    for (const change of this.checks.update(actor, record)) {
+    const changes = this.checks.update(actor, record);
+    // If the meaning of the fields is unknown, show them under their own names.
+    const scalars = changes.flatMap(({ name, value }) =>
+      value === undefined ? [] : [[name, value]],
+    );
+    if (context.fields === undefined && scalars.length > 0) {
+      builder.note({ kind: 'state', label: 'state', payload: Object.fromEntries(scalars) });
+    }
+    for (const change of changes) {
       const [frame] = studentFrames(change.site?.stack ?? [], context.module);
-      if (frame !== undefined) this.log(`${describeFrame(frame)} ${describeChange(change)}`);
+      if (frame !== undefined) this.print(`${describeFrame(frame)} ${describeChange(change)}`);
     }
   }
 
@@ -139,7 +201,7 @@ class Converter {
     this.builder.note({ kind: 'crash', label: 'crash' });
   }
 
-  private log(text: string): void {
+  private print(text: string): void {
     this.builder.note({ kind: 'log', label: 'log', text });
   }
 }

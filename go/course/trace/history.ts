@@ -4,7 +4,6 @@
  */
 import {
   checkOperations,
-  describeCall,
   HistoryError,
   versionedKvLabModel,
   type Operation,
@@ -12,24 +11,23 @@ import {
   type VersionedKvOutput,
   type VersionedPutOutput,
 } from '../../../porcupine-ts/index.ts';
+import type { ClerkCall } from './clerk-calls.ts';
 import type { RawRecord } from './raw-trace.ts';
-import type { Rpc } from './rpcs.ts';
-import { explainReply } from './service/explain-service.ts';
-import { describeInnerReturns, describeLastRpc, describeOrigin } from './service/phrases.ts';
-import { describeReturn, describeSender } from './service/phrases.ts';
-import type { ServiceTrace } from './service/service-trace.ts';
 
-/** An operation in the tester's log, with the last RPC that its clerk made for it. */
+/** An operation in the tester's log, with the call of the clerk that has performed it. */
 export interface ClerkOperation {
   readonly record: RawRecord<'operation'>;
-  readonly rpc: Rpc | undefined;
+  readonly call: ClerkCall | undefined;
 }
 
 /** Why a history is not linearizable. */
 export interface HistoryFinding {
-  readonly lines: readonly string[];
-  /** The event in which the operation that exposes the violation got its last reply. */
-  readonly event: number | undefined;
+  readonly sentences: readonly string[];
+  readonly key: string;
+  /** The call that exposes the violation. */
+  readonly call: ClerkCall | undefined;
+  /** The other calls that the violation involves. */
+  readonly involved: readonly ClerkCall[];
 }
 
 type KvOperation = Operation<VersionedKvInput, VersionedKvOutput>;
@@ -43,33 +41,23 @@ const MAYBE_RULE =
   'The tester assumes that a put with ErrMaybe has taken effect if its version was current, ' +
   'so a clerk must retry until a server replies with OK, ErrVersion or ErrNoKey.';
 
-/**
- * Returns the contradiction in a history, and where the clerks got the results that it involves.
- * Returns undefined if there is none.
- */
-export function explainHistory(
-  operations: readonly ClerkOperation[],
-  service: ServiceTrace,
-): HistoryFinding | undefined {
+/** Returns the contradiction in a history, or undefined if there is none. */
+export function explainHistory(operations: readonly ClerkOperation[]): HistoryFinding | undefined {
   const history = operations.map(toOperation);
   const violation = forbiddenResult(history) ?? contradiction(history);
   if (violation === undefined) return undefined;
   const involved = [
     violation.index,
-    ...violation.operations,
     ...writersOf(history, violation.index),
+    ...violation.operations,
   ];
-  const shown = [...new Set(involved)].slice(0, MAX_OPERATIONS).toSorted((a, b) => a - b);
+  const shown = [...new Set(involved)].slice(0, MAX_OPERATIONS);
   const hasMaybe = shown.some((index) => history[index]!.output!.err === 'ErrMaybe');
-  const { rpc } = operations[violation.index]!;
   return {
-    lines: [
-      `Contradiction: ${violation.reason}`,
-      ...shown.flatMap((index) => describeSource(history[index]!, operations[index]!.rpc, service)),
-      ...(hasMaybe ? [`  ${MAYBE_RULE}`] : []),
-      ...(rpc === undefined ? [] : explainReply(service, rpc)),
-    ],
-    event: rpc?.callerEvent,
+    sentences: [`Contradiction: ${violation.reason}.`, ...(hasMaybe ? [MAYBE_RULE] : [])],
+    key: history[violation.index]!.input.key,
+    call: operations[violation.index]!.call,
+    involved: shown.slice(1).flatMap((index) => operations[index]!.call ?? []),
   };
 }
 
@@ -107,10 +95,10 @@ function contradiction(history: readonly KvOperation[]): Violation | undefined {
   }
 }
 
-function toOperation({ record, rpc }: ClerkOperation): KvOperation {
+function toOperation({ record, call }: ClerkOperation): KvOperation {
   const { client, callNs, returnNs, input, output } = record;
   const common = {
-    clientId: rpc?.caller.node ?? client,
+    clientId: call?.node ?? client,
     call: callNs,
     return: returnNs,
     metadata: { invokedUs: toWholeMs(callNs), completedUs: toWholeMs(returnNs) },
@@ -127,25 +115,4 @@ function toOperation({ record, rpc }: ClerkOperation): KvOperation {
 /** Converts ns to µs, rounded to the precision with which the report prints times. */
 function toWholeMs(ns: number): number {
   return Math.round(ns / 1e6) * 1000;
-}
-
-function describeSource(
-  operation: KvOperation,
-  rpc: Rpc | undefined,
-  { module, invocations }: ServiceTrace,
-): string[] {
-  const title = `  ${operation.clientId}: ${describeCall(versionedKvLabModel, operation)}`;
-  if (rpc === undefined) return [title];
-  const invocation = invocations.get(rpc.invocation);
-  const result = invocation?.result;
-  const clerk =
-    result === undefined
-      ? `at ${describeSender(rpc, module)}`
-      : `The clerk ${describeReturn(result)}${describeInnerReturns(invocation!, result)}`;
-  const origin = describeOrigin(rpc, module);
-  return [
-    title,
-    `    ${describeLastRpc(rpc, invocation)}`,
-    `    ${origin === undefined ? '' : `${origin}. `}${clerk}`,
-  ];
 }

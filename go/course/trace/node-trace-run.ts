@@ -1,34 +1,31 @@
 /** Repeats a failed run of the course's tests with the tracer. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { NO_RECORDING } from '../../../harness/explain/recording.ts';
+import { largestGroups } from '../../../harness/group-by.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
+import type { RecordedCode } from '../../record/node-instrument.ts';
 import { inferFields } from '../../wasm/node-program.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import { readConfig } from '../../wasm/raft-fields/node-config.ts';
 import { withoutFields, type Inference } from '../../wasm/raft-fields/node-infer-fields.ts';
-import { buildTests, type BuildResult } from '../node-build-tests.ts';
+import { buildTests, type BuildResult, type Variant } from '../node-build-tests.ts';
 import { OUTPUT_FILE, runTest, type RunSettings } from '../node-run-test.ts';
 import { makeWorkFolder } from '../node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../node-test-suite.ts';
 import type { TestOutcome } from '../test-output.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
-import { explainHistory, type HistoryFinding } from './history.ts';
-import { parseRawTrace, type RawRecord } from './raw-trace.ts';
+import { failureFacts, type FailureFacts } from './failure-facts.ts';
+import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
-import { explainService } from './service/explain-service.ts';
-import { shardCountIn } from './service/shards.ts';
+import { shardCountIn } from './shards.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
   /** True if Raft's invariants were checked on the whole run. */
   readonly isChecked: boolean;
-  /** The line that names the RPC or the applied message that has ended the run, if one has. */
-  readonly rejected: string | undefined;
-  /** Why the history is not linearizable, if that is why the test has failed. */
-  readonly finding: HistoryFinding | undefined;
-  /** The lines that lead from the failure to the student's code, apart from Raft's invariants. */
-  readonly facts: readonly string[];
+  readonly facts: FailureFacts;
   /** Sentences that say what the trace or its checks leave out. */
   readonly remarks: readonly string[];
 }
@@ -36,12 +33,8 @@ export interface TracedRun extends ConvertedTrace {
 /** The output of a traced run is not read if it is larger than this. V8's limit is 512 MB. */
 const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 
-/** Matches the failures of the checks that the tester makes once all of its clients have ended. */
-const WRONG_HISTORY = /not linearizable|Wrong number of puts|puts on server/;
-
-const NO_SERVICE_HOOKS =
-  "The trace lacks your clerks' returns and the lines that chose each Err, because Faultlab's " +
-  'hooks for them do not fit your types. This is not a bug in your code.';
+/** However long a run is, the code of this last part of it is recorded, in ms. */
+const ENDING_MS = 6000;
 
 /** Traces runs of one solution. The caller must close it. */
 export class RunTracer {
@@ -67,21 +60,13 @@ export class RunTracer {
     interrupted: AbortSignal,
   ): Promise<TracedRun | undefined> {
     const { suite, watch } = this;
-    const built = await this.build(settings.test, interrupted);
-    if (interrupted.aborted) return undefined;
-    if ('compileErrors' in built) {
-      throw new UserCodeError(`the tracer does not compile: ${built.compileErrors.split('\n')[0]}`);
-    }
-    const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
-    const outcome = await runTest({ ...settings, ...built, suite, folder }, interrupted);
-    if (outcome === undefined) return undefined;
-    if (untraced !== undefined && outcome.digest !== untraced.digest) {
-      throw new UserCodeError('the run was different when it was repeated with the tracer');
-    }
-    const output = path.join(folder, OUTPUT_FILE);
-    if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');
-    const { records, isTruncated } = parseRawTrace(readFileSync(output, 'utf8'));
-    rmSync(folder, { recursive: true });
+    let run = await this.run(settings, 'record', untraced, interrupted).catch(asUserCodeError);
+    const problems =
+      run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
+    if (run instanceof UserCodeError)
+      run = await this.run(settings, 'trace', untraced, interrupted);
+    if (run === undefined) return undefined;
+    const { records, isTruncated, outcome, code } = run;
     const hasRaft = records.some(({ kind }) => kind === 'fields');
     const { fields: inferred, note } = hasRaft ? await this.inferFields() : ({} as Inference);
     // Without the snapshot's fields, a compacted log would look like one that has lost entries.
@@ -90,24 +75,23 @@ export class RunTracer {
     const shardcfg = suite.files.get('shardkv1/shardcfg/shardcfg.go');
     const shardCount =
       shardcfg === undefined ? undefined : shardCountIn(readFileSync(shardcfg, 'utf8'));
-    const context = { module: suite.module.name, fields, watch, shardCount };
-    const converted = convertTrace(records, context);
-    // A truncated trace may lack the put that explains a get, so its history is not checked.
-    const isRejected = !isTruncated && WRONG_HISTORY.test(outcome.reason ?? '');
-    const { operations, service } = converted;
-    const finding = isRejected ? explainHistory(operations, service) : undefined;
+    const converted = convertTrace(records, { module: suite.module.name, fields, watch, code });
+    const { recording } = converted;
+    const facts = failureFacts(converted, outcome, shardCount, isTruncated);
+    const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
     return {
       ...converted,
-      finding,
-      facts: [
-        ...(finding?.lines ?? explainService(service, outcome, isTruncated)),
-        ...(built.lacksServiceHooks === true ? [NO_SERVICE_HOOKS] : []),
-      ],
+      recording: {
+        ...recording,
+        problems: [...problems, ...(recording.problems ?? [])],
+        findings: rejected === undefined ? facts.findings : [`${rejected}.`],
+        related: facts.related,
+      },
+      facts,
       isChecked: fields !== undefined && note === undefined && !isTruncated,
-      rejected: describeRejected(records, outcome.reason ?? '', suite.module.name),
       remarks: [
         ...(note === undefined ? [] : [note]),
-        ...(isTruncated ? ['The run is too long, so the trace ends before the failure.'] : []),
+        ...(isTruncated ? [describeTruncation(converted)] : []),
       ],
     };
   }
@@ -116,15 +100,49 @@ export class RunTracer {
     if (this.workFolder !== undefined) rmSync(this.workFolder, { recursive: true, force: true });
   }
 
-  private async build(test: CourseTest, interrupted: AbortSignal): Promise<BuildResult> {
+  private async run(
+    settings: RunSettings,
+    variant: Variant,
+    untraced: TestOutcome | undefined,
+    interrupted: AbortSignal,
+  ): Promise<(RawTrace & { outcome: TestOutcome; code: RecordedCode }) | undefined> {
+    const built = await this.build(settings.test, variant, interrupted);
+    if (interrupted.aborted) return undefined;
+    if ('compileErrors' in built) {
+      throw new UserCodeError(
+        `Faultlab's hooks do not compile: ${built.compileErrors.split('\n')[0]}`,
+      );
+    }
+    const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
+    const fromMs = Math.max(0, (untraced?.virtualMs ?? 0) - ENDING_MS);
+    const variables = { FAULTLAB_CODE_FROM_NS: String(fromMs * 1e6) };
+    const run = { ...settings, ...built, suite: this.suite, folder, variables };
+    const outcome = await runTest(run, interrupted);
+    if (outcome === undefined) return undefined;
+    if (untraced !== undefined && outcome.digest !== untraced.digest) {
+      throw new UserCodeError("the run was different when it was repeated with Faultlab's hooks");
+    }
+    const output = path.join(folder, OUTPUT_FILE);
+    if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');
+    const raw = parseRawTrace(readFileSync(output, 'utf8'));
+    rmSync(folder, { recursive: true });
+    return { ...raw, outcome, code: built.code ?? NO_RECORDING };
+  }
+
+  private async build(
+    test: CourseTest,
+    variant: Variant,
+    interrupted: AbortSignal,
+  ): Promise<BuildResult> {
     const { suite, builds } = this;
-    if (!builds.has(test.folder)) {
+    const key = `${test.folder} ${variant}`;
+    if (!builds.has(key)) {
       const workFolder = (this.workFolder ??= await makeWorkFolder());
       const toolchain = await findToolchain(suite.module.root);
-      const options = { suite, test, toolchain, workFolder, isVetted: false };
-      builds.set(test.folder, await buildTests({ ...options, variant: 'trace' }, interrupted));
+      const options = { suite, test, toolchain, workFolder, variant, isVetted: false };
+      builds.set(key, await buildTests(options, interrupted));
     }
-    return builds.get(test.folder)!;
+    return builds.get(key)!;
   }
 
   /** Finds the meaning of Raft's fields as the scenarios do, in trial runs in the simulator. */
@@ -139,6 +157,20 @@ export class RunTracer {
   }
 }
 
+function asUserCodeError(error: unknown): UserCodeError {
+  if (error instanceof UserCodeError) return error;
+  throw error;
+}
+
+/** Says where a trace ends, and names the RPC that has filled it. */
+function describeTruncation({ trace, rpcs }: ConvertedTrace): string {
+  const seconds = (trace.at(trace.length - 1).timeUs / 1e6).toFixed(3);
+  const [most = []] = largestGroups(rpcs, ({ caller, method }) => `${caller.node} ${method}`);
+  const [rpc] = most;
+  const flood = rpc && ` By then ${rpc.caller.node} had sent ${rpc.method} ${most.length} times.`;
+  return `The run is too long, so the trace already ends at ${seconds} s.${flood ?? ''}`;
+}
+
 /** Returns true if a server may have compacted its log, even without saving the snapshot. */
 function hasSnapshots({ name }: CourseTest, records: readonly RawRecord[]): boolean {
   return (
@@ -150,9 +182,9 @@ function hasSnapshots({ name }: CourseTest, records: readonly RawRecord[]): bool
 /** Returns false for the runs that are not traced. */
 export function isTraceable(
   { lab, name }: CourseTest,
-  { status, reason = '' }: TestOutcome,
+  { status, stop, races }: TestOutcome,
 ): boolean {
   // Lab 1 does not use labrpc. The tracer's own memory would change the result of a memory test.
   const hasTrace = lab !== 1 && !name.startsWith('TestMem');
-  return hasTrace && status === 'failed' && !/^(data race|endless loop)/.test(reason);
+  return hasTrace && status === 'failed' && stop !== 'loop' && races === undefined;
 }

@@ -1,14 +1,11 @@
 /** Inserts the calls to the tracer in ../tracer/ into a module, without moving any line. */
-import { readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
-import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { withInsertions, type Insertion } from '../../build/loops.ts';
 import type { LabModule } from '../../build/node-module.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../../build/source-text.ts';
+import { LOGGING_FUNCTION } from '../../build/source-text.ts';
+import { ownPackage, RECORDER_PACKAGE } from '../../record/node-instrument.ts';
 import { roleOf } from '../course-packages.ts';
-import { LOGGING_FUNCTION } from '../instrument.ts';
-import { interfaceNamesIn, serviceHooks } from './service-hooks.ts';
 
 const TRACER_PACKAGE = 'faultlab/tracer';
 
@@ -79,29 +76,19 @@ const APPLY = /(?<=(?:^|[{;])[ \t]*)[\w.]*appl\w* *<-/gim;
 /**
  * Returns the files to add or replace in order to trace or debug a run.
  * @param sources the text of every Go file, by its path relative to the root of the labs
- * @param hasServiceHooks false to leave out the hooks of {@link serviceHooks}
  * @throws UserCodeError if labrpc differs too much from the course's
  */
 export function tracedSources(
   module: LabModule,
   sources: ReadonlyMap<string, string>,
-  hasServiceHooks: boolean,
 ): Map<string, string> {
-  const tracer = packageFile('go/course/tracer');
-  const files = new Map(
-    readdirSync(tracer).map((name) => [
-      `${TRACER_PACKAGE}/${name}`,
-      // The constraint lets these files use newer features than the student's go.mod allows.
-      `//go:build go1.21\n\n${readFileSync(path.join(tracer, name), 'utf8')}`,
-    ]),
-  );
+  const files = new Map([
+    ...ownPackage(module, 'go/course/tracer', TRACER_PACKAGE),
+    ...ownPackage(module, 'go/record/recorder', RECORDER_PACKAGE),
+  ]);
   if (!sources.has('labrpc/labrpc.go')) throw new UserCodeError('there is no labrpc/labrpc.go');
-  const solution = [...sources].filter(([file]) => roleOf(file) === 'solution');
-  const interfaceNames = interfaceNamesIn(solution.map(([, source]) => source));
   for (const [file, source] of sources) {
-    const traced = traceFile(file, source, module, () =>
-      hasServiceHooks ? serviceHooks(file, source, interfaceNames) : [],
-    );
+    const traced = traceFile(file, source, module);
     if (traced === source) continue;
     const imports =
       `; import faultlabTracer "${module.name}/${TRACER_PACKAGE}"` +
@@ -112,18 +99,10 @@ export function tracedSources(
   return files;
 }
 
-function traceFile(
-  file: string,
-  source: string,
-  { raft }: LabModule,
-  hooksOfService: () => Insertion[],
-): string {
+function traceFile(file: string, source: string, { raft }: LabModule): string {
   const role = roleOf(file);
   const isRaft = file.startsWith(`${raft}/`);
-  if (role === 'solution') {
-    const service = isRaft ? [] : hooksOfService();
-    return withInsertions(source, [...solutionHooks(source, isRaft), ...service]);
-  }
+  if (role === 'solution') return withInsertions(source, solutionHooks(file, source, isRaft));
   if (file === 'kvtest1/porcupine.go') return edited(source, [HISTORY_EDIT]);
   if (file !== 'labrpc/labrpc.go') {
     return isRaft || file.startsWith('tester1/') ? edited(source, TESTER_EDITS) : source;
@@ -138,16 +117,27 @@ function edited(source: string, edits: readonly Edit[]): string {
   return edits.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), source);
 }
 
-function solutionHooks(source: string, isRaft: boolean): Insertion[] {
+function solutionHooks(file: string, source: string, isRaft: boolean): Insertion[] {
   const code = maskCommentsAndLiterals(source);
   const functions = functionsIn(source).filter(({ name }) => !LOGGING_FUNCTION.test(name));
   const entries = functions.map(({ name, isMethod, parameters, start }): Insertion => {
     const header = code.slice(code.lastIndexOf('\nfunc', start), start);
-    const receiver = /^\s*func\s*\(\s*([a-zA-Z]\w*) \*(?:Raft|Clerk)\s*\)/.exec(header)?.[1];
+    const [, variable, type = ''] = /^\s*func\s*\(\s*([a-zA-Z]\w*) \*(\w+)\s*\)/.exec(header) ?? [];
+    // Until 2024, ShardCtrler was the name of a server.
+    const isClient =
+      type === 'ShardCtrler' ? file.startsWith('shardkv1/') : /^(Clerk|Lock)$/.test(type);
+    const receiver = isClient || type === 'Raft' ? variable : undefined;
     const applyCh = /(\w+) chan\b/.exec(parameters)?.[1] ?? 'nil';
     const owner =
       !isMethod && CONSTRUCTOR.test(name) ? `Create(${applyCh})` : receiver && `Enter(${receiver})`;
-    return [start + 1, (owner === undefined ? '' : `defer faultlabTracer.${owner}();`) + step([])];
+    const deferred = [
+      owner ?? [],
+      isClient && /^[A-Z]/.test(name) && name !== 'Leader' ? 'Invoke()' : [],
+    ].flat();
+    return [
+      start + 1,
+      deferred.map((call) => `defer faultlabTracer.${call}();`).join('') + step([]),
+    ];
   });
   if (!isRaft) return entries;
   return [

@@ -1,9 +1,10 @@
 /** Checks Raft's invariants on the trace of a native run, and finds the first violation. */
-import { InvariantViolation } from '../../../sim/index.ts';
+import { InvariantViolation, type Subject } from '../../../sim/index.ts';
 import type { InvariantWatch, WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import { GoRaftView } from '../../wasm/raft-fields/raft-view.ts';
 import { groupOf, type FieldChange, type RawRecord } from './raw-trace.ts';
+import { DURABILITY, LEADER_COMPLETENESS } from './blame.ts';
 import { lastChange, rewindOf, unsavedChange, wrongVote } from './blame.ts';
 import type { Cause, TracedServer } from './blame.ts';
 import type { Rpc } from './rpcs.ts';
@@ -15,13 +16,14 @@ import { TracedRaft } from './traced-raft.ts';
 export interface BrokenRule extends Cause {
   readonly rule: string;
   readonly message: string;
+  readonly subject?: Subject | undefined;
   /** The event and time at which the violation became visible. */
   readonly event: number;
   readonly timeUs: number;
 }
 
 /** Returns the statement to blame for a violation of a rule. */
-type Suspect = (rule: string, message: string) => Cause;
+type Suspect = (rule: string) => Cause;
 
 /** The RPCs whose fields the invariants understand, if they have the paper's names. */
 const RAFT_METHODS = ['RequestVote', 'AppendEntries'];
@@ -137,9 +139,9 @@ export class RaftChecks {
       this.reportLoss(server.lostSnapshot, message);
     }
     if (actor.incarnation > 1 && !mapping.isValidAfterRestart) server.view.distrustLog();
-    this.suspect = (rule, message) =>
-      (rule.includes('survive a crash') ? unsavedChange(former, mapping, message) : undefined) ??
-      lastChange(server, mapping, message, 'starts');
+    this.suspect = (rule) =>
+      (rule === DURABILITY ? unsavedChange(former, server.view!, mapping) : undefined) ??
+      lastChange(server, mapping, rule, 'starts');
     this.watchOf(actor.node).began(actor.node, server.view);
     server.unchecked = [];
   }
@@ -151,15 +153,14 @@ export class RaftChecks {
   }
 
   private suspectOf(server: TracedServer, action: string): Suspect {
-    return (rule, message) =>
-      (rule.includes('Leader Completeness')
-        ? wrongVote(server, this.servers, this.mapping!)
-        : undefined) ?? lastChange(server, this.mapping!, message, action);
+    return (rule) =>
+      (rule === LEADER_COMPLETENESS ? wrongVote(server, this.servers, this.mapping!) : undefined) ??
+      lastChange(server, this.mapping!, rule, action);
   }
 
-  private report({ rule, message }: InvariantViolation): void {
+  private report({ rule, message, subject }: InvariantViolation): void {
     const { event, nowUs: timeUs } = this.builder;
-    this.broken ??= { rule, message, event, timeUs, ...this.suspect!(rule, message) };
+    this.broken ??= { rule, message, subject, event, timeUs, ...this.suspect!(rule) };
   }
 
   /** Reports that a server lacks a snapshot, if a save is known to have lost it. */

@@ -16,7 +16,7 @@ export type RawEntry = Readonly<Record<string, unknown>>;
 /** A change of one field of a Raft. A slice has `from` and `entries` instead of `value`. */
 export interface FieldChange {
   readonly name: string;
-  readonly value?: number | string | boolean;
+  readonly value?: number | string | boolean | readonly number[];
   /** The position from which `entries` replace the rest of the slice. */
   readonly from?: number;
   readonly entries?: readonly RawEntry[];
@@ -39,9 +39,6 @@ interface RawKvOperation {
 /** The tester's name of a server: a number, or a string such as `server-100-0`. */
 type ServerName = string | number;
 
-/** An argument or result of a method. Null stands for a value of any other type. */
-export type Scalar = string | number | boolean | null;
-
 /** A place within a call of a method of a clerk or controller. */
 interface InInvocation {
   /** The number of the outermost such call, or 0 if there is none. */
@@ -51,12 +48,13 @@ interface InInvocation {
 
 type Body =
   | ({ kind: 'call'; cause: number; end: string; method: string; value: unknown } & InInvocation)
-  | ({ kind: 'invoke'; values: Scalar[] } & InInvocation)
-  | ({ kind: 'result'; values: Scalar[]; isNested: boolean; line: number } & InInvocation)
+  | ({ kind: 'invoke' | 'result' } & InInvocation)
+  | { kind: 'code'; steps: string }
+  | { kind: 'code-limit' }
   | { kind: 'create'; stack: string[] }
   | { kind: 'route'; server: ServerName | null; ok: boolean }
   | { kind: 'handle'; method: string }
-  | { kind: 'reply'; value: unknown; origin: string[] }
+  | { kind: 'reply'; value: unknown }
   | { kind: 'return'; ok: boolean }
   | { kind: 'start'; server: ServerName }
   | { kind: 'crash'; name: ServerName }
@@ -91,7 +89,7 @@ export interface RawTrace {
 
 const RECORD_START = '\u001E{"kind":"';
 const FAILURE = /\nfaultlab: (failed after|stopped) /;
-const MAX_RECORDS = 500_000;
+const MAX_RECORDS = 800_000;
 
 /** Returns the records in a traced test's output. What follows the failure is only cleanup. */
 export function parseRawTrace(output: string): RawTrace {
@@ -103,11 +101,9 @@ export function parseRawTrace(output: string): RawTrace {
     const isCut = lineEnd === -1 || piece.startsWith('truncated"');
     if (isCut || records.length === MAX_RECORDS) return { records, isTruncated: true };
     const record = JSON.parse(`{"kind":"${piece.slice(0, lineEnd)}`) as RawRecord;
-    records.push(
-      record.kind === 'print'
-        ? { ...record, text: piece.slice(lineEnd + 1, lineEnd + 1 + record.size) }
-        : record,
-    );
+    const rest = piece.slice(lineEnd + 1);
+    if (record.kind === 'print') records.push({ ...record, text: rest.slice(0, record.size) });
+    else records.push(record.kind === 'code' ? { ...record, steps: rest } : record);
   }
   return { records, isTruncated: false };
 }

@@ -1,12 +1,13 @@
 /**
  * Finds the statement that has sent what the course's code rejects: an RPC that labrpc cannot
- * dispatch, or a message on applyCh. Both are received on a goroutine of the tester, so the stack
- * of the failure has no line of the student's.
+ * dispatch, a value that gob cannot encode, or a message on applyCh. These fail on a goroutine of
+ * the tester, so the stack of the failure has no line of the student's.
  */
 import { describeFrame } from '../stacks.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 
 const DISPATCH_ERROR = /reflect: Call using|labrpc\.\w+\.dispatch\(\): unknown/;
+const UNREGISTERED = /gob: type not registered for interface: (\S+(?: \{\})?)/;
 const APPLY_ERROR = /^apply error: server (\d+) /;
 
 /**
@@ -23,6 +24,8 @@ export function describeRejected(
     const callers = studentFrames(stack, module).slice(0, 2).map(describeFrame);
     return callers.length === 0 ? undefined : `${action} at ${callers.join(', called from ')}`;
   };
+  const type = UNREGISTERED.exec(reason)?.[1];
+  if (type !== undefined) return describeUnregistered(type, records, module);
   if (DISPATCH_ERROR.test(reason)) {
     const call = findLast(records, 'call', ({ method }) =>
       reason.includes(method.split('.').at(-1)!),
@@ -34,6 +37,21 @@ export function describeRejected(
   const start = findLast(records, 'start', ({ server }) => nodeName(server) === `s${number}`);
   const apply = findLast(records, 'apply', ({ owner }) => owner === start?.owner);
   return locate(`s${number} last sent on applyCh`, apply?.site?.stack);
+}
+
+/**
+ * Names the function that starts a server only if it is clear which kind of server needs the type.
+ * @param type a type as Go prints it, such as `rsm.Op`
+ */
+function describeUnregistered(type: string, records: readonly RawRecord[], module: string): string {
+  const frames = records.flatMap((record) =>
+    record.kind === 'create' ? studentFrames(record.stack, module).slice(0, 1) : [],
+  );
+  const owner = /^(\w+)\.\w+$/.exec(type)?.[1];
+  const own = frames.findLast(({ file }) => file.split('/').at(-2)?.replace(/1$/, '') === owner);
+  const frame = own ?? (new Set(frames.map(describeFrame)).size === 1 ? frames[0] : undefined);
+  const place = frame === undefined ? '' : `. A server can do so in ${describeFrame(frame)}`;
+  return `Call labgob.Register with a value of type ${type} wherever one is encoded${place}`;
 }
 
 function findLast<Kind extends RawRecord['kind']>(

@@ -1,5 +1,5 @@
 /** Converts the raw records of RPCs to sends, deliveries and losses. */
-import { lowerFirst } from '../../wasm/text.ts';
+import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
 import { nodeName, studentFrames, type RawRecord } from './raw-trace.ts';
 import type { Actor, RecordDetails, TraceBuilder } from './trace-builder.ts';
 
@@ -15,8 +15,7 @@ export interface Rpc {
   readonly invocation: number;
   readonly sentNs: number;
   reply?: unknown;
-  /** The incarnation that has replied, the time, and the calls that chose the reply's result. */
-  replier?: { readonly server: Actor; readonly ns: number; readonly origin: readonly string[] };
+  repliedNs?: number;
   to?: string;
   isReachable?: boolean;
   isHandled?: boolean;
@@ -44,7 +43,12 @@ export class RpcConverter {
       if (record.kind === 'end') targets.set(record.name, nodeName(record.value));
       if (record.kind === 'call') {
         const method = record.method.slice(record.method.indexOf('.') + 1);
-        const rpc = { caller: builder.actorOf(record), method, args: plain(record.value), n: 0 };
+        const rpc = {
+          caller: builder.actorOf(record),
+          method,
+          args: withPaperNames(method, record.value),
+          n: 0,
+        };
         const to = targets.get(record.end) ?? 'unknown';
         const { stack, invocation, ns: sentNs } = record;
         this.rpcs.set(record.call, { ...rpc, to, stack, invocation, sentNs });
@@ -72,6 +76,13 @@ export class RpcConverter {
     const rpc = this.rpcs.get(call);
     if (rpc?.caller === actor) return rpc.callerEvent;
     return rpc?.to === actor.node ? rpc.handlerEvent : undefined;
+  }
+
+  /** Notes that the handler of an RPC, if the goroutine is one, has run in the current event. */
+  continued(actor: Actor, call: number | undefined): void {
+    const rpc = this.rpcs.get(call);
+    if (rpc?.to === actor.node && rpc.repliedNs === undefined)
+      rpc.handlerEvent = this.builder.event;
   }
 
   /** Adds a record to the trace, and returns its RPC unless the record is left out. */
@@ -106,11 +117,11 @@ export class RpcConverter {
     }
   }
 
-  private sendReply(rpc: Rpc, server: Actor, { value, ns, origin }: RawRecord<'reply'>): void {
+  private sendReply(rpc: Rpc, server: Actor, { value, ns }: RawRecord<'reply'>): void {
     const { builder } = this;
     builder.resume(server, rpc.method, rpc.handlerEvent);
-    rpc.reply = plain(value);
-    rpc.replier = { server, ns, origin };
+    rpc.reply = withPaperNames(`${rpc.method}.reply`, value);
+    rpc.repliedNs = ns;
     rpc.handlerEvent = builder.event;
     builder.note({ kind: 'send', ...replyOf(rpc) });
     if (rpc.isAnswered === false)
@@ -138,10 +149,13 @@ function replyOf({ caller, to, method, n, reply }: Rpc): Omit<RecordDetails, 'ki
   return { label: `${method}.reply`, from: to, to: caller.node, n, payload: reply };
 }
 
-/** Gives the top-level fields of a Go struct the lower-case names that the paper and views use. */
-function plain(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [lowerFirst(name), field]),
-  );
+/** Returns a field of an RPC's arguments or reply. The name starts with a lower-case letter. */
+export function fieldOf(message: unknown, name: string): unknown {
+  return (message as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+}
+
+/** Returns the Err with which a server has replied, even if the reply was lost. */
+export function errOf({ reply }: Rpc): string | undefined {
+  const err = fieldOf(reply, 'err');
+  return typeof err === 'string' ? err : undefined;
 }

@@ -18,6 +18,9 @@ export type RecordDetails = Omit<TraceRecord, 'event' | 'cause' | 'timeUs' | 'in
 /** Consecutive records of one node belong to one event if they are at most this many µs apart. */
 const SAME_EVENT_US = 500;
 
+/** A goroutine that ends its wait at most this many µs after an event was woken by that event. */
+const WAKE_US = 3000;
+
 /** Collects the trace of a run, and knows which actor each record belongs to. */
 export class TraceBuilder {
   readonly trace: Trace = new Trace();
@@ -28,6 +31,7 @@ export class TraceBuilder {
   /** The time of the raw record that is being converted. */
   nowUs = 0;
   private readonly actors = new Map<number, Actor>([[0, this.tester]]);
+  private readonly lastEvents = new Map<Actor, { event: number; timeUs: number }>();
   private current: { readonly actor: Actor; readonly timeUs: number } | undefined;
 
   /** Names the actors in advance, because a server gets its name only after it has started. */
@@ -42,7 +46,7 @@ export class TraceBuilder {
     }
     let clerks = 0;
     for (const { kind, owner } of records) {
-      if (kind !== 'call' || this.actors.has(owner)) continue;
+      if ((kind !== 'call' && kind !== 'invoke') || this.actors.has(owner)) continue;
       this.actors.set(owner, { node: `c${clerks++}`, incarnation: 1, isServer: false, isUp: true });
     }
   }
@@ -61,6 +65,7 @@ export class TraceBuilder {
     const { node, incarnation } = actor;
     this.current = { actor, timeUs: this.nowUs };
     const event = ++this.event;
+    this.lastEvents.set(actor, { event, timeUs: this.nowUs });
     this.trace.record({ event, cause, timeUs: this.nowUs, node, incarnation, ...details });
   }
 
@@ -70,6 +75,16 @@ export class TraceBuilder {
     const isSameTurn = current?.actor === actor && nowUs - current.timeUs <= SAME_EVENT_US;
     const isCaused = cause === undefined || cause === this.event || cause === this.currentCause();
     if (!isSameTurn || !isCaused) this.startEvent(actor, { kind: 'wake', label }, cause);
+  }
+
+  /**
+   * Like {@link resume}, for a goroutine that has been woken by another one of the same actor. It
+   * continues the actor's last event, or else starts an event which that one has caused.
+   */
+  wake(actor: Actor, label: string): void {
+    const last = this.lastEvents.get(actor);
+    const isRecent = last !== undefined && this.nowUs - last.timeUs <= WAKE_US;
+    this.resume(actor, label, isRecent ? last.event : undefined);
   }
 
   /** Adds a note to the current event. It belongs to that event's node, unless it names a node. */

@@ -106,6 +106,14 @@ func (raft *watched) changeOf(name string, field reflect.Value) string {
 		value = field.Bool()
 	case kind == reflect.String:
 		value = field.String()
+	case kind == reflect.Slice && field.Type().Elem().Kind() == reflect.Int && field.Len() <= maxElements:
+		// nextIndex and matchIndex
+		list := string(appendValue(nil, field, 0))
+		if raft.scalars[name] == list {
+			return ""
+		}
+		raft.scalars[name] = list
+		return `"value":` + list
 	case kind == reflect.Slice && isEntry(field.Type().Elem()):
 		return raft.listChange(name, reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem())
 	}

@@ -34,9 +34,9 @@ func appendValue(out []byte, value reflect.Value, depth int) []byte {
 	switch kind := value.Kind(); {
 	case !value.IsValid() || depth > maxDepth:
 	case value.CanInt():
-		return strconv.AppendInt(out, value.Int(), 10)
+		return appendInteger(out, strconv.FormatInt(value.Int(), 10))
 	case value.CanUint():
-		return strconv.AppendUint(out, value.Uint(), 10)
+		return appendInteger(out, strconv.FormatUint(value.Uint(), 10))
 	case value.CanFloat():
 		return appendString(out, strconv.FormatFloat(value.Float(), 'g', -1, 64))
 	case kind == reflect.Bool:
@@ -70,6 +70,15 @@ func appendValue(out []byte, value reflect.Value, depth int) []byte {
 		return append(out, '}')
 	}
 	return append(out, "null"...)
+}
+
+// appendInteger encodes an integer as a string if JavaScript might round it.
+func appendInteger(out []byte, digits string) []byte {
+	const maxExactDigits = 15
+	if len(digits) > maxExactDigits {
+		return appendString(out, digits)
+	}
+	return append(out, digits...)
 }
 
 func appendMap(out []byte, value reflect.Value, depth int) []byte {

@@ -15,8 +15,6 @@ import (
 type site struct {
 	step  int64
 	stack stack
-	// The RPC that the goroutine was handling. It is set only for assignments.
-	call int64
 }
 
 type stack [6]uintptr
@@ -40,7 +38,7 @@ func Step(fields ...string) bool {
 		return isStop() && awaitDebugger()
 	}
 	if len(fields) > 0 {
-		here := site{step: steps, call: CurrentCall()}
+		here := site{step: steps}
 		runtime.Callers(2, here.stack[:])
 		for _, field := range fields {
 			sites[siteKey{owner(), field}] = here

@@ -52,6 +52,7 @@ func emit(kind string, pairs ...interface{}) {
 	if !isTraced || writtenBytes > maxBytes {
 		return
 	}
+	open.goroutine = nil
 	record = append(record[:0], "\x1e{\"kind\":\""+kind+"\""...)
 	common := []interface{}{"ns", elapsedNs(), "owner", owner(), "call", runtime.FaultlabCurrent().Call}
 	pairs = append(common, pairs...)
@@ -135,7 +136,7 @@ func Handle(receiver reflect.Value, method string, reply reflect.Value) (handled
 	return func() {
 		sampleOwner(owner())
 		runtime.FaultlabCurrent().Call = call
-		emit("reply", "value", reply.Interface(), "origin", originOf(reply, call))
+		emit("reply", "value", reply.Interface())
 		leave()
 	}
 }

@@ -26,7 +26,7 @@ const (
 const (
 	Made   = iota + 1 // a server has started; the parts are its RPC methods and memory layout
 	Call              // an outgoing RPC: destination, method, arguments
-	Reply             // the reply to an incoming RPC; N is 1 if it is JSON
+	Reply             // the reply to an incoming RPC, and perhaps its outline; N is 1 if it is JSON
 	Result            // the result of a method that the simulator called with an Ask frame
 	Save              // persist state and a snapshot; see Persister.Save
 	Apply             // a message from applyCh; N is its index
@@ -83,6 +83,8 @@ var mailbox struct {
 	// maxStallMs is the longest time for which Pause may stall a goroutine, in ms. If it is 0,
 	// there are no stalls, and a pause lasts at most maxPauseMs.
 	maxStallMs uint32
+	// The recorded steps that the simulator has not read yet. See ../../record/host.
+	stepsPtr, stepsLen uint32
 }
 
 var (

@@ -158,7 +158,7 @@ func handle(f Frame) {
 		Tell(f.Text(0) + " " + content(args.Interface()) + " answers " + content(reply.Interface()))
 	}
 	if f.N == 0 {
-		Send(Reply, f.Id, 0, Encode(reply.Interface()))
+		Send(Reply, f.Id, 0, Encode(reply.Interface()), outlineOfPromise(f.Parts[0], args, reply))
 		return
 	}
 	text, err := json.Marshal(reply.Interface())

@@ -2,6 +2,7 @@ package host
 
 import (
 	"fmt"
+	"io"
 	"reflect"
 	"strconv"
 	"strings"
@@ -17,6 +18,10 @@ const maxContent = 200
 // Tell writes a line to the trace. It uses standard output, because sending a frame would change
 // the run: Persister.Save merges two saves only if no frame was sent between them.
 func Tell(text string) { syscall.Write(1, []byte(text+"\n")) }
+
+// warn writes a line to the trace that the explanation of a failure repeats. The first character
+// marks it for go-process.ts.
+func warn(text string) { Tell("\x1cat " + Place() + ": " + text) }
 
 // TellCall writes a finished RPC to the trace, with the line that has made the call.
 func TellCall(to, method string, args interface{}, ok bool, reply interface{}) {
@@ -107,14 +112,17 @@ var HasSnapshot bool
 // TraceSave writes a line to the trace if a call to the persister discards the snapshot.
 func TraceSave(previous, snapshot []byte) {
 	if Traced && len(snapshot) == 0 && (HasSnapshot || len(previous) > 0) {
-		Tell("at " + Place() + ": saved an empty snapshot")
+		warn("saved an empty snapshot; every Save must pass the current snapshot")
 	}
 }
 
 // TraceDecodeError writes a line to the trace if a call to Decode has failed. It returns err.
 func TraceDecodeError(err error) error {
-	if Traced && err != nil {
-		Tell("at " + Place() + ": Decode failed: " + err.Error())
+	if Traced && err == io.EOF {
+		// Solutions commonly decode an empty snapshot at the first start, and ignore the error.
+		Tell("at " + Place() + ": Decode failed: EOF")
+	} else if Traced && err != nil {
+		warn("Decode failed: " + err.Error() + "; check the order of Encode calls and labgob.Register")
 	}
 	return err
 }

@@ -1,8 +1,14 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../diagnosis.ts';
-import { fixedLeader, hasGo, open, run, withFiles } from '../../testing/node-solutions.ts';
+import {
+  explained,
+  fixedLeader,
+  hasGo,
+  open,
+  run,
+  withFiles,
+} from '../../testing/node-solutions.ts';
 
 const FIXTURES = path.join(import.meta.dirname, '../../testing/log-layouts');
 const SOURCE = readFileSync(path.join(FIXTURES, 'raft.go'), 'utf8');
@@ -118,6 +124,6 @@ describe.skipIf(!hasGo)("inference of Raft's fields", { timeout: 300_000 }, () =
     const target = await open(module, 'raft/only-snapshot');
     const report = await target.run({ ...JOB, isTraced: true });
     expect(report.result.reason).toMatch(/^s\d delivered an empty snapshot$/);
-    expect(diagnose(report).join('\n')).toMatch(/at raft1\/raft\.go:\d+: saved an empty snapshot/);
+    expect(await explained(target)).toMatch(/at raft1\/raft\.go:\d+: saved an empty snapshot/);
   });
 });

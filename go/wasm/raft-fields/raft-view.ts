@@ -1,4 +1,5 @@
 import type { LogView, RaftView } from '../../../raft/index.ts';
+import { withPaperNames } from './paper-names.ts';
 import type { IndexField, RaftFields } from './raft-fields.ts';
 
 /** Reads the fields of a Raft by their names, from a running program or from a trace. */
@@ -14,6 +15,12 @@ export interface FieldReader {
   watch?(name: string): void;
 }
 
+type Inspection = {
+  -readonly [K in keyof NonNullable<RaftView['inspection']>]-?: NonNullable<
+    RaftView['inspection']
+  >[K];
+};
+
 /**
  * The state of a Raft written in Go, under the names of Figure 2. The state is read whenever the
  * program has run, and also within an event when the commit index has changed, because a snapshot
@@ -27,16 +34,18 @@ export class GoRaftView implements RaftView {
   commitIndex = 0;
   lastApplied = 0;
   readonly log: GoLogView;
-  readonly inspection: { isStale: boolean; isLogUncertain: boolean; isServiceObserved: boolean };
+  readonly inspection: Inspection;
   private readonly reader: FieldReader;
   private readonly mapping: RaftFields;
+  private readonly replied: { method: string; args: Record<string, unknown>; reply: unknown }[] =
+    [];
   private check: (() => void) | undefined = undefined;
 
   /** @param isServiceObserved true if the service above Raft reports its snapshots to the checks */
   constructor(reader: FieldReader, mapping: RaftFields, isServiceObserved: boolean) {
     this.reader = reader;
     this.mapping = mapping;
-    this.inspection = { isStale: false, isLogUncertain: false, isServiceObserved };
+    this.inspection = { isStale: false, isLogUncertain: false, isServiceObserved, promises: [] };
     this.log = new GoLogView(reader, mapping);
     this.refresh();
   }
@@ -47,6 +56,15 @@ export class GoRaftView implements RaftView {
     // was just acquired is unrelated, and Raft may be in the middle of an update.
     if (this.mapping.locks.length > 0) this.reader.onChange?.(() => this.refresh());
   };
+
+  /** Takes the outline of an RPC to which the server has just replied. */
+  promised(method: string, outline: string): void {
+    const [request, response] = JSON.parse(outline) as unknown[];
+    const args = withPaperNames(method, request) as Record<string, unknown>;
+    if (typeof args['entries'] === 'number')
+      args['entries'] = Array.from({ length: args['entries'] });
+    this.replied.push({ method, args, reply: withPaperNames(`${method}.reply`, response) });
+  }
 
   /** Turns off the checks on the log for the rest of the run. */
   distrustLog(): void {
@@ -59,6 +77,12 @@ export class GoRaftView implements RaftView {
     if (this.inspection.isStale) return;
     this.readTermAndRole();
     this.readLog();
+    // The state may have moved on since the reply, and a pre-vote promises nothing.
+    for (let one = this.replied.shift(); one !== undefined; one = this.replied.shift()) {
+      const { term, candidateId } = one.args;
+      const isVoted = one.method !== 'RequestVote' || candidateId === this.votedFor;
+      if (term === this.currentTerm && isVoted) this.inspection.promises.push(one);
+    }
     this.check?.();
   }
 

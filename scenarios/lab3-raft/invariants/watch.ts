@@ -153,6 +153,11 @@ export class Watch {
       }
     }
     if (look !== undefined) this.judge(look);
+    const decoded = view.inspection?.promises;
+    for (let one = decoded?.shift(); one !== undefined; one = decoded!.shift()) {
+      this.promises.onMessage(server, { ...one, reply: undefined, isOwn: false });
+      this.promises.onMessage(server, { ...one, isOwn: true });
+    }
     // Empty the array with `pop`, because setting its length to 0 would free its storage, and this
     // code runs after every event.
     while (spoken.length > 0) spoken.pop();

@@ -32,6 +32,7 @@ var faultlabOutputBytes int64
 // faultlabPrinting is called before each write to stdout or stderr.
 func faultlabPrinting(size int32) {
 	faultlabOutputBytes += int64(size)
+	faultlabFlushRecords()
 	// The runtime's own prints run on the system stack or hold the print lock.
 	gp := getg()
 	isProgram := gp.faultlab.isManaged && gp.m.printlock == 0
@@ -48,9 +49,36 @@ func faultlabPrinting(size int32) {
 	}
 }
 
+// faultlabRecords holds the trace records that have not been written yet. It has no pointers,
+// because the scheduler may flush it where write barriers are forbidden.
+var faultlabRecords struct {
+	length int
+	bytes  [1 << 16]byte
+}
+
 // FaultlabWriteRecord writes a trace record to stdout, where it has its place among the prints.
 func FaultlabWriteRecord(record []byte) {
-	write1(1, unsafe.Pointer(&record[0]), int32(len(record)))
+	for pending := &faultlabRecords; len(record) > 0; {
+		if pending.length == len(pending.bytes) {
+			faultlabFlushRecords()
+		}
+		copied := copy(pending.bytes[pending.length:], record)
+		pending.length += copied
+		record = record[copied:]
+	}
+}
+
+// FaultlabIsFlushed reports whether other output may have followed the last record.
+func FaultlabIsFlushed() bool {
+	return faultlabRecords.length == 0
+}
+
+// faultlabFlushRecords is called before any other output, and before another process gets the turn.
+func faultlabFlushRecords() {
+	if pending := &faultlabRecords; pending.length > 0 {
+		write1(1, unsafe.Pointer(&pending.bytes[0]), int32(pending.length))
+		pending.length = 0
+	}
 }
 
 // FaultlabSleepInRealTime sleeps for some µs while the goroutine keeps the turn.

@@ -205,6 +205,7 @@ func (peer *FaultlabPeer) signal(kind int64) {
 }
 
 func (peer *FaultlabPeer) send(frame faultlabFrame) {
+	faultlabFlushRecords()
 	frame.length, frame.nowNs = int64(len(peer.outgoing)-faultlabFrameSize), faketime
 	start := unsafe.Pointer(&peer.outgoing[0])
 	*(*faultlabFrame)(start) = frame

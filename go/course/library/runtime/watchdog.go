@@ -3,6 +3,8 @@
 
 package runtime
 
+import "unsafe"
+
 const (
 	// A goroutine counts as being in an endless loop once it has used this many ms of CPU time
 	// without blocking. Real time would be unfair, because a busy machine may not run the process
@@ -37,6 +39,7 @@ func faultlabWatch() {
 	faultlabElapsedCPUMs()
 	for {
 		usleep(faultlabCheckEveryMs * 1_000)
+		faultlabReportProgress()
 		turnRealMs += faultlabCheckEveryMs
 		turnCPUMs += faultlabElapsedCPUMs()
 		switch {
@@ -51,6 +54,15 @@ func faultlabWatch() {
 		case turnRealMs >= faultlabMaxTurnRealMs:
 			faultlabAbort("stalled")
 		}
+	}
+}
+
+// faultlabReportProgress appends the virtual time to the file that ../../node-run-test.ts has opened.
+func faultlabReportProgress() {
+	const descriptor = 3
+	if faultlabTurns.root == nil {
+		ms := int32(faultlabElapsedMs())
+		write1(descriptor, noescape(unsafe.Pointer(&ms)), 4)
 	}
 }
 

@@ -68,3 +68,9 @@ func TestRecovery5B(t *testing.T) {
 		t.Fatal("didn't recover")
 	}
 }
+
+func TestLargeNumber5A(t *testing.T) {
+	_, _, sck := start()
+	sck.Step("InstallShard", 1<<62+1)
+	t.Fatal("the number is too big")
+}

@@ -5,8 +5,7 @@ import "6.5840/shardkv1/shardgrp"
 
 type ShardCtrler struct{ Group *shardgrp.Clerk }
 
-func (sck *ShardCtrler) InitController() {
-} // recovered
+func (sck *ShardCtrler) InitController() {} // recovered
 
 func (sck *ShardCtrler) Query() int { return 1 }
 

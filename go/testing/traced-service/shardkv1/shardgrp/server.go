@@ -43,8 +43,6 @@ func StartServerShardGrp() *KVServer { // start
 	go func() {
 		for op := range kv.ops {
 			op.done <- kv.apply(op.Method, op.args)
-			// This later use of the same constant must not count as the origin of the reply.
-			kv.lastError()
 		}
 	}()
 	return kv
@@ -56,8 +54,6 @@ func Persist(command any) {
 		panic(err)
 	}
 }
-
-func (kv *KVServer) lastError() Err { return ErrNoKey }
 
 func (kv *KVServer) apply(method string, args *Args) (reply Reply) {
 	switch {

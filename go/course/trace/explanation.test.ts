@@ -2,14 +2,15 @@
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { watchRaft } from '../../../../scenarios/node-user-modules.ts';
-import { findModule } from '../../../build/node-module.ts';
-import { hasGo, withFiles } from '../../../testing/node-solutions.ts';
-import { runCourseTests } from '../../node-test-runner.ts';
-import { readTestSuite } from '../../node-test-suite.ts';
-import { RunTracer } from '../node-trace-run.ts';
+import type { RunResult } from '../../../harness/judge/result.ts';
+import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { findModule } from '../../build/node-module.ts';
+import { explanationText, hasGo, withFiles } from '../../testing/node-solutions.ts';
+import { runCourseTests } from '../node-test-runner.ts';
+import { readTestSuite } from '../node-test-suite.ts';
+import { RunTracer } from './node-trace-run.ts';
 
-const testing = path.join(import.meta.dirname, '../../../testing');
+const testing = path.join(import.meta.dirname, '../../testing');
 const read = (file: string): string => readFileSync(path.join(testing, file), 'utf8');
 const [SERVER, CLERK] = ['shardkv1/shardgrp/server.go', 'shardkv1/shardgrp/client.go'];
 const CONTROLLER = 'shardkv1/shardctrler/shardctrler.go';
@@ -39,7 +40,8 @@ async function explain(files: Record<string, string>, only = ''): Promise<Map<st
       expect(result.compileErrors).toBeUndefined();
       const run = { ...settings, test: result.test, seed: '1' };
       const traced = await tracer.trace(run, result.runs[0], signal);
-      explanations.set(result.test.name, traced!.facts.join('\n'));
+      const failure = { ...traced!.facts, reason: result.runs[0]!.reason } as unknown as RunResult;
+      explanations.set(result.test.name, explanationText({ ...traced!, result: failure }));
     }
   } finally {
     tracer.close();
@@ -54,19 +56,22 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     explanations = await explain({});
   });
 
-  test("names the clerk's return, and the line that chose the Err on another goroutine", () => {
+  test("shows the clerk's return, and the line that chose the Err on another goroutine", () => {
     const text = explanations.get('TestWrongErr5A');
-    expect(text).toContain(`Clerk.Get("k0") returned ("", "ErrNoKey") at ${at(CLERK, 'result')} `);
-    expect(text).toContain(`g1.s0 chose ErrNoKey at ${at(SERVER, 'missing')} (KVServer.apply)`);
+    expect(text).toContain('Its RPCs: Get on g1.s0: ErrNoKey.');
+    expect(text).toMatch(new RegExp(`${at(CLERK, 'result')} .*\\("", "ErrNoKey"\\)`));
+    expect(text).toMatch(new RegExp(`${at(SERVER, 'missing')} +KVServer.apply .*"" -> "ErrNoKey"`));
   });
 
   test('shows the RPC that a stuck clerk repeats, and a step with an outdated number', () => {
     const text = explanations.get('TestOutdatedDelete5A');
-    expect(text).toMatch(/Clerk\.Get\("k0"\) has not returned since .*\n {2}\d+ x Get on g1\.s0/);
-    expect(text).toContain(`ErrWrongGroup, chosen at ${at(SERVER, 'disowned')} `);
-    expect(text).toMatch(/steps for shard 10: .*InstallShard number 3 on g1 \(shardctrler\.go:/);
-    expect(text).toContain('DeleteShard number 2, and earlier to InstallShard with the');
-    expect(text).toContain(`It chose OK at ${at(SERVER, 'deleted')} `);
+    expect(text).toMatch(
+      /Clerk\.Get .* has not returned\. Its RPCs: \d+ x Get on g1\.s0: ErrWrongGroup/,
+    );
+    expect(text).toContain(`${at(SERVER, 'disowned')} `);
+    expect(text).toContain('steps for shard 10: InstallShard number 3 on g1');
+    expect(text).toContain('DeleteShard number 2, after InstallShard with the higher number 3');
+    expect(text).toMatch(/kv\.isDeleted = true .*false -> true/);
   });
 
   test('does not point out an outdated step that the group has ignored', () => {
@@ -75,29 +80,35 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     expect(text).not.toContain('higher number');
   });
 
-  test('names a restart after which a put is lost', () => {
-    const text = explanations.get('TestRestart5A');
-    expect(text).toMatch(/accepted a put of "k0" at .* g1\.s0 restarted at 1\.\d+ s in /);
-    expect(text).toContain(`${at(SERVER, 'start')} (StartServerShardGrp)`);
+  test('shows the put that a restart has lost', () => {
+    expect(explanations.get('TestRestart5A')).toMatch(
+      /kv\.data\[args\.Key\] = args\.Value[^]*g1\.s0 +crashes[^]*ErrNoKey/,
+    );
   });
 
-  test("names the controller's call whose effect the tester has checked", () => {
-    expect(explanations.get('TestRecovery5B')).toContain(
-      `returned at ${at(CONTROLLER, 'recovered')} (ShardCtrler.InitController), and made no RPC`,
-    );
+  test("shows the controller's call whose effect the tester has checked", () => {
+    const text = explanations.get('TestRecovery5B');
+    expect(text).toContain('called ShardCtrler.InitController');
+    expect(text).toContain(`${at(CONTROLLER, 'recovered')} `);
   });
 
   test('names the missing call of labgob.Register and the start function', () => {
-    expect(explanations.get('TestUnregistered5A')).toBe(
-      'Call labgob.Register with a value of type shardgrp.Op before one is encoded, ' +
-        `for example in ${at(SERVER, 'start')} (StartServerShardGrp)`,
+    const text = explanations.get('TestUnregistered5A');
+    expect(text).toContain('Call labgob.Register with a value of type shardgrp.Op');
+    expect(text).toContain(`${at(SERVER, 'start')} (StartServerShardGrp)`);
+  });
+
+  test('keeps a 64-bit number exact', () => {
+    expect(explanations.get('TestLargeNumber5A')).toMatch(
+      /num="?4611686018427387905[^]*0 -> 4611686018427387905/,
     );
   });
 
-  test('is still traced, with a note, if the hooks do not compile', async () => {
-    const text =
-      'package shardgrp\n\nfunc text() string {\n\terr := "" + ""\n\terr = OK\n\treturn err\n}\n';
-    const reduced = await explain({ 'shardkv1/shardgrp/text.go': text }, 'Unregistered');
-    expect(reduced.get('TestUnregistered5A')).toMatch(/StartServerShardGrp.*\nThe trace lacks/);
+  test('is still traced, with a note, if the recording does not compile', async () => {
+    const text = 'package shardgrp\n\ntype flag bool\n\nfunc isBig(n int) flag { return n > 9 }\n';
+    const reduced = await explain({ 'shardkv1/shardgrp/flag.go': text }, 'WrongErr');
+    expect(reduced.get('TestWrongErr5A')).toMatch(
+      /receives Get from c0[^]*Note: the code was not recorded/,
+    );
   });
 });

@@ -1,0 +1,123 @@
+/** Reuses the binaries of the course's tests, and the approval of `go vet`, between commands. */
+import * as fs from 'node:fs';
+import path from 'node:path';
+import { importsIn } from '../build/imports.ts';
+import { cacheFolder, cachedFolder, hashOf } from '../build/node-cache.ts';
+import type { Toolchain } from '../build/node-toolchain.ts';
+import { sourcesOutsideRoot } from '../wasm/node-source-hash.ts';
+import type { TestSuite } from './node-test-suite.ts';
+
+/** Everything that determines one output of a build. */
+export interface CachedStep {
+  readonly build: {
+    readonly suite: TestSuite;
+    readonly variant: string;
+    readonly toolchain: Toolchain;
+  };
+  /** The text that the compiler sees, by path relative to the root of the labs. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The patched files of Go's library. */
+  readonly runtime: ReadonlyMap<string, string>;
+  readonly flags: readonly string[];
+  /** The folder of the tested package, or the file of a program. */
+  readonly target: string;
+  /** The file that the step creates. */
+  readonly output: string;
+  readonly signal: AbortSignal;
+}
+
+/** Each edit makes new binaries of several MB, so only this many versions of each are cached. */
+const MAX_VERSIONS = 3;
+
+/** Matches the extensions of the files other than Go's that the compiler reads. */
+const OTHER_SOURCE = /\.(s|c|cc|cpp|h|syso|pgo)$/i;
+
+/**
+ * Creates the step's output from the cache, or else calls `make` and caches its output.
+ * @param make returns the compiler's messages if it has failed. A failure is not cached
+ */
+export async function withBuildCache(
+  step: CachedStep,
+  make: () => Promise<string | undefined>,
+): Promise<string | undefined> {
+  const { build, target, output, signal } = step;
+  const version = versionOf(step);
+  if (version === undefined) return await make();
+  const slot = hashOf([build.suite.module.root, build.variant, target, path.basename(output)]);
+  let errors: string | undefined;
+  const folder = await cachedFolder(path.join(slot, version), async (empty) => {
+    errors = await make();
+    if (errors !== undefined || signal.aborted) return false;
+    fs.copyFileSync(output, path.join(empty, 'output'), fs.constants.COPYFILE_FICLONE);
+    return true;
+  });
+  if (folder === undefined) return errors;
+  if (fs.existsSync(output)) {
+    deleteOldVersions(path.join(cacheFolder(), slot));
+    return undefined;
+  }
+  try {
+    // Run a copy, because another command may delete this version while the tests start servers.
+    fs.mkdirSync(path.dirname(output), { recursive: true });
+    fs.copyFileSync(path.join(folder, 'output'), output, fs.constants.COPYFILE_FICLONE);
+    return undefined;
+  } catch {
+    fs.rmSync(folder, { recursive: true, force: true });
+    return await make();
+  }
+}
+
+/** Returns a hash of the step's inputs, or undefined if the compiler may read files beyond them. */
+function versionOf({ build, files, runtime, flags, target }: CachedStep): string | undefined {
+  const { module } = build.suite;
+  const { root, modFolder = root } = module;
+  const vendored = [...files.keys()].filter((file) => file.startsWith('vendor/'));
+  const used = [...filesUsedBy(target, files, module.name), ...vendored];
+  const outside = sourcesOutsideRoot(module).map((file) => path.join(root, file));
+  const texts = [
+    ...used.map((file) => files.get(file)!),
+    ...[...outside, path.join(modFolder, 'go.mod'), path.join(modFolder, 'go.sum')].map(textOf),
+  ];
+  const folders = new Set(
+    [...used, ...outside].map((file) => path.dirname(path.resolve(root, file))),
+  );
+  const hasOtherSources = [...folders].some(
+    (folder) =>
+      fs.existsSync(folder) && fs.readdirSync(folder).some((name) => OTHER_SOURCE.test(name)),
+  );
+  if (hasOtherSources || texts.some((text) => text.includes('//go:embed'))) return undefined;
+  // A package outside the root may import any package of the labs.
+  const others = outside.length > 0 ? [...files].flat() : [];
+  const settings = JSON.stringify([build.toolchain, process.arch, flags, used, outside]);
+  return hashOf([settings, ...texts, ...others, ...runtime.values()]);
+}
+
+function textOf(file: string): string {
+  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+}
+
+/** Lists the files of a package or program, and of the module's packages that they import. */
+function filesUsedBy(target: string, files: ReadonlyMap<string, string>, module: string): string[] {
+  const filesIn = (folder: string): string[] =>
+    [...files.keys()].filter((file) => path.posix.dirname(file) === folder);
+  // Iterating over a Set also visits the elements that are added during the loop.
+  const used = new Set(files.has(target) ? [target] : filesIn(target));
+  for (const file of used) {
+    for (const { path: imported } of importsIn(files.get(file)!)) {
+      if (!`${imported}/`.startsWith(`${module}/`)) continue;
+      for (const source of filesIn(imported.slice(module.length + 1) || '.')) {
+        if (!source.endsWith('_test.go')) used.add(source);
+      }
+    }
+  }
+  return [...used];
+}
+
+function deleteOldVersions(slot: string): void {
+  const usedMs = (name: string): number =>
+    fs.statSync(path.join(slot, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const newestFirst = fs.readdirSync(slot).toSorted((a, b) => usedMs(b) - usedMs(a));
+  for (const name of newestFirst.slice(MAX_VERSIONS)) {
+    fs.rmSync(path.join(slot, name), { recursive: true, force: true });
+  }
+}

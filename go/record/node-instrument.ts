@@ -1,0 +1,101 @@
+/** Instruments a solution's files, so that a replay records what they do. Both runners use it. */
+import { execFile } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import type { Recording, Site } from '../../harness/explain/recording.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
+import { cachedFolder, hashOf } from '../build/node-cache.ts';
+import type { LabModule } from '../build/node-module.ts';
+import { compareVersions, NATIVE_TARGET, requiredVersion, runGo } from '../build/node-toolchain.ts';
+import type { Toolchain } from '../build/node-toolchain.ts';
+import { LOGGING_FUNCTION } from '../build/source-text.ts';
+
+/** The part of a recording that is known before the run. */
+export type RecordedCode = Pick<Recording, 'files' | 'sites'>;
+
+export interface InstrumentedCode {
+  readonly code: RecordedCode;
+  /** The instrumented files and the recorder, by their path relative to the root of the labs. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** The package of recorder/, relative to the root of the labs. */
+export const RECORDER_PACKAGE = 'faultlab/recorder';
+
+/** The first version of Go with generic functions, which instrumented code calls. */
+const GENERICS_SINCE = '1.18';
+
+/**
+ * Inserts the calls to the recorder.
+ * @param sources the solution's files by their path relative to the root of the labs. They may
+ * already contain other hooks, as long as no line has moved
+ */
+export async function instrumentForRecording(
+  module: LabModule,
+  sources: ReadonlyMap<string, string>,
+  toolchain: Toolchain,
+): Promise<InstrumentedCode> {
+  const running = promisify(execFile)(await buildInstrumenter(toolchain), { maxBuffer: 1 << 28 });
+  running.child.stdin!.end(
+    JSON.stringify({
+      sources: [...sources.values()],
+      recorder: `${module.name}/${RECORDER_PACKAGE}`,
+      logging: `(?i)${LOGGING_FUNCTION.source}`,
+    }),
+  );
+  const result = JSON.parse((await running).stdout) as { sources: string[]; sites: Site[] };
+  const names = [...sources.keys()];
+  const files = names.map((name) => {
+    const file = path.join(module.root, name);
+    return { path: path.relative('.', file), text: readFileSync(file, 'utf8') };
+  });
+  const instrumented = names.map((name, i): [string, string] => [name, result.sources[i]!]);
+  return {
+    code: { files, sites: result.sites },
+    sources: new Map([
+      ...instrumented,
+      ...ownPackage(module, 'go/record/recorder', RECORDER_PACKAGE),
+    ]),
+  };
+}
+
+/**
+ * Returns the files of one of Faultlab's Go packages, to be added to a student's module.
+ * @param target the package's folder, relative to the root of the labs
+ */
+export function ownPackage(
+  { name: module }: LabModule,
+  source: string,
+  target: string,
+): [file: string, text: string][] {
+  return readdirSync(packageFile(source)).map((name) => [
+    `${target}/${name}`,
+    // The constraint lets these files use newer features than the student's go.mod allows.
+    `//go:build go1.21\n\n${readFileSync(packageFile(`${source}/${name}`), 'utf8')}`.replace(
+      '"6.5840/',
+      `"${module}/`,
+    ),
+  ]);
+}
+
+/** Returns the flags with which instrumented code compiles, even if go.mod names an old Go. */
+export function recordingFlags({ modFolder, name }: LabModule): string[] {
+  if (modFolder === undefined) return [];
+  const version = requiredVersion(path.join(modFolder, 'go.mod')) ?? '1.16';
+  const isOld = compareVersions(version, GENERICS_SINCE) < 0;
+  return isOld ? [`-gcflags=${name}/...=-lang=go${GENERICS_SINCE}`] : [];
+}
+
+/** Returns the path of the program in instrumenter/, which is compiled on its first use. */
+async function buildInstrumenter({ version }: Toolchain): Promise<string> {
+  const source = packageFile('go/record/instrumenter');
+  const files = readdirSync(source).toSorted();
+  const texts = files.map((file) => readFileSync(path.join(source, file), 'utf8'));
+  const folder = await cachedFolder(hashOf([version, ...texts]), async (output) => {
+    const flags = ['-ldflags=-s -w', '-trimpath', '-o', path.join(output, 'instrumenter.exe')];
+    await runGo(['build', ...flags, ...files], source, { ...NATIVE_TARGET, GO111MODULE: 'off' });
+    return true;
+  });
+  return path.join(folder!, 'instrumenter.exe');
+}

@@ -1,0 +1,136 @@
+// Formats values by reflection alone. Package fmt would call their String methods.
+
+package recorder
+
+import (
+	"reflect"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	// The text of a struct is cut after the field that passes this many bytes.
+	maxWidth       = 110
+	maxStringBytes = 60
+	maxDepth       = 3
+	maxMapEntries  = 3
+	// A longer list shows only its last elements, because a log changes at its end.
+	maxNumbers, maxOtherElements = 12, 2
+)
+
+// appendText formats a value. The result contains no tab and no line break.
+func appendText(out []byte, value reflect.Value, depth int) []byte {
+	if !value.IsValid() {
+		return append(out, "nil"...)
+	}
+	switch t, kind := value.Type(), value.Kind(); {
+	case t == reflect.TypeOf(Unknown{}) || t == reflect.TypeOf(Held{}):
+		return append(out, '?')
+	case t == reflect.TypeOf(time.Duration(0)):
+		return append(out, time.Duration(value.Int()).Round(time.Microsecond).String()...)
+	case t == reflect.TypeOf(time.Time{}):
+		// Interface panics for an unexported field.
+		if value.CanInterface() {
+			return value.Interface().(time.Time).UTC().AppendFormat(out, "15:04:05.000000")
+		}
+	case value.CanInt():
+		return strconv.AppendInt(out, value.Int(), 10)
+	case value.CanUint():
+		return strconv.AppendUint(out, value.Uint(), 10)
+	case value.CanFloat():
+		return strconv.AppendFloat(out, value.Float(), 'g', -1, 64)
+	case kind == reflect.Bool:
+		return strconv.AppendBool(out, value.Bool())
+	case kind == reflect.String:
+		return strconv.AppendQuote(out, bothEnds(value.String()))
+	case kind == reflect.Ptr || kind == reflect.Interface:
+		// Stop at a pointer to a pointer or an interface, which may point to itself.
+		if to := value.Elem().Kind(); kind == reflect.Interface || to != reflect.Ptr && to != reflect.Interface {
+			return appendText(out, value.Elem(), depth)
+		}
+	case kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
+		return append(out, strconv.Itoa(value.Len())+" bytes"...)
+	case kind == reflect.Slice || kind == reflect.Array:
+		return appendList(out, value, depth)
+	case kind == reflect.Map && !value.IsNil():
+		return appendMap(out, value, depth)
+	case kind == reflect.Struct:
+		return appendStruct(out, value, depth)
+	case (kind == reflect.Map || kind == reflect.Chan || kind == reflect.Func) && value.IsNil():
+		return append(out, "nil"...)
+	}
+	return append(out, value.Kind().String()...)
+}
+
+// bothEnds shortens a long string. It keeps the end, because a value that grows changes there.
+func bothEnds(text string) string {
+	if len(text) <= maxStringBytes {
+		return text
+	}
+	return text[:maxStringBytes/2] + "…" + text[len(text)-maxStringBytes/2:]
+}
+
+func appendList(out []byte, list reflect.Value, depth int) []byte {
+	length, shown := list.Len(), maxOtherElements
+	if length > 0 && (list.Index(0).CanInt() || list.Index(0).Kind() == reflect.Bool) {
+		shown = maxNumbers
+	}
+	if depth >= maxDepth {
+		shown = 0
+	}
+	out = append(out, '[')
+	if length > shown {
+		out = append(out, strconv.Itoa(length)+" in all: …"...)
+	}
+	for i := max(0, length-shown); i < length; i++ {
+		if i > 0 {
+			out = append(out, ", "...)
+		}
+		out = appendText(out, list.Index(i), depth+1)
+	}
+	return append(out, ']')
+}
+
+func appendMap(out []byte, value reflect.Value, depth int) []byte {
+	if value.Len() > maxMapEntries || depth >= maxDepth {
+		return append(out, "map["+strconv.Itoa(value.Len())+" in all]"...)
+	}
+	var entries []string
+	for entry := value.MapRange(); entry.Next(); {
+		key := append(appendText(nil, entry.Key(), depth+1), ": "...)
+		entries = append(entries, string(appendText(key, entry.Value(), depth+1)))
+	}
+	sort.Strings(entries)
+	return append(out, "map["+strings.Join(entries, ", ")+"]"...)
+}
+
+func appendStruct(out []byte, value reflect.Value, depth int) []byte {
+	t := value.Type()
+	// Timers, buffers, encoders and objects with a lock are machinery, and their fields say little.
+	if depth >= maxDepth || isMachinery(t) {
+		return append(out, t.Name()+"{…}"...)
+	}
+	start := len(out)
+	out = append(out, '{')
+	for i := 0; i < t.NumField(); i++ {
+		if i > 0 {
+			out = append(out, ", "...)
+		}
+		if len(out)-start > maxWidth {
+			return append(out, "…}"...)
+		}
+		out = appendText(append(out, t.Field(i).Name+": "...), value.Field(i), depth+1)
+	}
+	return append(out, '}')
+}
+
+func isMachinery(t reflect.Type) bool {
+	switch t.Name() {
+	case "Timer", "Ticker", "Buffer", "Reader", "Cond", "Mutex", "RWMutex", "WaitGroup", "File",
+		"Encoder", "Decoder", "LabEncoder", "LabDecoder", "ClientEnd", "Clnt", "Persister":
+		return true
+	}
+	return t.NumField() > 0 && t.Field(0).Type.Name() == "Mutex"
+}

@@ -1,0 +1,36 @@
+/** Recognizes the fields of Raft's RPCs under the names that solutions commonly give them. */
+import { lowerFirst } from '../text.ts';
+
+/** For each type of message, the paper's names and their synonyms, without `log` and `_`. */
+const SYNONYMS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
+  RequestVote: {
+    candidateId: /^candidate(id|index|idx)?$/,
+    lastLogIndex: /^last(index|idx)$/,
+    lastLogTerm: /^lastterm$/,
+  },
+  'RequestVote.reply': { voteGranted: /^(is)?(vote)?grant(ed)?$/ },
+  AppendEntries: {
+    prevLogIndex: /^pre(v|vious)?(index|idx)$/,
+    prevLogTerm: /^pre(v|vious)?term$/,
+    entries: /^(entries|s)$/,
+  },
+  'AppendEntries.reply': { success: /^(is)?(success(ful)?|ok)$/ },
+  InstallSnapshot: { lastIncludedIndex: /^(lastincluded?|snapshot)?(index|idx)$/ },
+};
+
+/**
+ * Gives the fields of a Go struct lower-case names, and the paper's names if they are recognized.
+ * @param type the RPC's method, followed by `.reply` for a reply
+ */
+export function withPaperNames(type: string, message: unknown): unknown {
+  if (typeof message !== 'object' || message === null || Array.isArray(message)) return message;
+  const names = Object.keys(message);
+  const renamed = new Map<string, string>();
+  for (const [paper, synonyms] of Object.entries(SYNONYMS[type] ?? {})) {
+    const fitting = names.filter((name) => synonyms.test(name.toLowerCase().replace(/log|_/g, '')));
+    if (fitting.length === 1) renamed.set(fitting[0]!, paper);
+  }
+  return Object.fromEntries(
+    Object.entries(message).map(([name, value]) => [renamed.get(name) ?? lowerFirst(name), value]),
+  );
+}
