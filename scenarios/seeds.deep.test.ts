@@ -33,6 +33,12 @@ const LONGER_FOR_OTHERS: Readonly<Record<string, JsonObject>> = {
   'shardkv/chaos-5': { chaosMs: 8000 },
 };
 
+/**
+ * The number of seeds for the churn scenarios. Their logs grow to thousands of entries, and the
+ * independent Raft saves its whole log at each change, so a run's cost is quadratic in its length.
+ */
+const CHURN_SEEDS_FOR_OTHERS = 5;
+
 function names(lab: number, isChaosToo: boolean): string[] {
   return registry.scenarios
     .filter((scenario) => scenario.lab === lab)
@@ -77,7 +83,8 @@ const ours = Object.entries(SEEDS).flatMap(([lab, seeds]) => rowsOf(Number(lab),
 const others = OTHERS.flatMap(({ lab, impl, seeds }) =>
   names(lab, lab !== 3).map((scenario): Row => {
     const params = LONGER_FOR_OTHERS[scenario] ?? {};
-    return { spec: { scenario, impl: packageFile(impl), overrides: { params } }, seeds };
+    const spec = { scenario, impl: packageFile(impl), overrides: { params } };
+    return { spec, seeds: scenario.endsWith('-churn') ? CHURN_SEEDS_FOR_OTHERS : seeds };
   }),
 );
 
