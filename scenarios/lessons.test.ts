@@ -129,6 +129,8 @@ describe.each(packs.filter(isPlayable).map((pack) => [pack.name, pack] as const)
       expect(highlight.filter((one) => !exists(one, run, step))).toEqual([]);
       expect(windowMs[0]).toBeLessThan(result.simMs);
       if (ask !== undefined) expect(ask.options).toContain(ask.answer);
+      const times = [windowMs[0], step.askAtMs ?? windowMs[0], windowMs[1] ?? Infinity];
+      expect(times).toEqual(times.toSorted((a, b) => a - b));
       const { nodes, panels } = run.cluster;
       const cast = step.cast?.flatMap((entry) => entry.nodes) ?? [];
       expect(nodes.map(({ id }) => id)).toEqual(expect.arrayContaining(cast));

@@ -83,9 +83,9 @@ describePages('a lesson', (pages) => {
   });
 
   test('hides an outcome until it has played, and then explains a wrong choice', async () => {
-    const step = figureSteps[2]!;
+    const step = figureSteps[3]!;
     const wrong = wrongOptionOf(step);
-    const page = await open('lesson=figure-8&step=3', { isAnimated: true });
+    const page = await open('lesson=figure-8&step=4', { isAnimated: true });
     await clickButton(page, wrong);
     await waitForText(page, '.guide', `You predicted: ${wrong}`);
     expect(await page.locator('.guide').innerText()).not.toContain(step.say);

@@ -46,6 +46,8 @@ export interface PanelOf<K extends PanelKind, F = Fields> {
   readonly title: string;
   /** A legend below the panel, such as `number = term, solid = committed`. */
   readonly caption?: string;
+  /** If true, the panel appears only in the lesson steps that list it. Default: false. */
+  readonly isForLessons?: boolean;
   /**
    * Computes the panel's content. It must also work at the start of the run, before any node has
    * published a field with `env.show`.
@@ -75,6 +77,8 @@ export interface LogRow {
   readonly cells: readonly LogCell[];
   /** The last index that a snapshot has replaced. Default: no snapshot. */
   readonly snapshot?: number | undefined;
+  /** The text in the boxes that the snapshot has replaced. Default: `snapshot`. */
+  readonly snapshotText?: string | undefined;
 }
 
 export interface LogCell extends Styled {

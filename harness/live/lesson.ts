@@ -50,13 +50,18 @@ export interface LessonStep {
   /** A question that the reader answers before the step plays. Default: it plays at once. */
   readonly ask?: Prediction;
   /**
+   * The time at which the question's situation is visible, in ms. The step plays up to this time,
+   * and continues once the reader has answered. Default: the start of `windowMs`.
+   */
+  readonly askAtMs?: number;
+  /**
    * The explanation of the step's outcome. If the step has a question, the explanation is hidden
    * until the reader has answered.
    */
   readonly say: string;
   /**
-   * The interval of the run that the step plays, in ms. The step's question is asked at `from`.
-   * Playback stops at `until`, so the state at that time must match the explanation in `say`.
+   * The interval of the run that the step plays, in ms. Playback stops at `until`, so the state at
+   * that time must match the explanation in `say`.
    * Default: the whole run.
    */
   readonly windowMs?: readonly [from: number, until: number];

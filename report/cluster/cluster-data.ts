@@ -32,6 +32,7 @@ export interface ClusterPanel {
   readonly kind: PanelKind;
   readonly title: string;
   readonly caption?: string | undefined;
+  readonly isForLessons?: boolean | undefined;
   readonly contents: Track;
 }
 
@@ -100,8 +101,8 @@ export function clusterData(report: JobReport, views: readonly View[]): ClusterD
     nodes: [...recorder.looks].map(([{ id, isClient }, looks]) => {
       return { id, isClient, group: isClient ? undefined : view.groupOf?.(id), looks };
     }),
-    panels: [...recorder.contents].map(([{ kind, title, caption }, contents]) => {
-      return { kind, title, caption, contents };
+    panels: [...recorder.contents].map(([{ kind, title, caption, isForLessons }, contents]) => {
+      return { kind, title, caption, isForLessons, contents };
     }),
     sentences: recorder.sentences,
     background: view.background ?? [],

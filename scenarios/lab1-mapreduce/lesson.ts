@@ -127,6 +127,7 @@ export const lastTask: Lesson = {
       },
       panels: ['Tasks'],
       windowMs: [140, 1070],
+      askAtMs: 151,
       say:
         'The coordinator gives map 1 to W1. A task depends only on its input file, so any ' +
         'worker can run it again and get the same result.',

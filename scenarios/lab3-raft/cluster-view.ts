@@ -97,7 +97,7 @@ export function logGrid(
 const logsPanel: Panel<RaftFields> = {
   kind: 'log',
   title: 'Logs',
-  caption: '"T2" is an entry from the leader of term 2. A solid outline means committed.',
+  caption: '"T1" is an entry from the leader of term 1. A dashed entry is not committed yet.',
   read: ({ servers }) => logGrid(servers, ({ group: term }) => `T${term}`),
 };
 

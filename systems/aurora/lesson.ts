@@ -143,6 +143,7 @@ export const zonePlusOne: Lesson = {
         'The deposit is there': 's3, s4 and s5 were down when it was written.',
       }),
       windowMs: [309, 760],
+      askAtMs: 660.1,
       say:
         'The three nodes that stored the deposit and the three that the standby asked have no ' +
         'node in common. Nothing tells the standby that a record is missing.',
@@ -169,8 +170,8 @@ export const zonePlusOne: Lesson = {
       windowMs: [299, 330],
       say:
         'Only three nodes store the records, so the writer keeps Bob waiting. With a zone and ' +
-        'one more node down, Aurora accepts no writes. It promises only to lose none that it has ' +
-        'confirmed.',
+        'one more node down, Aurora accepts no writes. But it can still read every confirmed ' +
+        'deposit from the three remaining nodes, as the next step shows.',
       highlight: [
         { node: 'w0', note: 'needs a fourth copy' },
         { panel: PANEL, ids: ['state'] },
@@ -200,6 +201,7 @@ export const zonePlusOne: Lesson = {
         'Asks Bob to send it again': 'Bob already has his confirmation, and may be gone.',
       }),
       windowMs: [309, 760],
+      askAtMs: 660.1,
       say:
         'Three nodes are the read quorum. Four plus three is more than six, so any three include ' +
         'one that stored the deposit. w1 copies it to s4 and s5. New deposits must wait for a ' +
@@ -240,6 +242,7 @@ export const zonePlusOne: Lesson = {
         'From four': 'Only three are left. Aurora is designed to recover from exactly this.',
       }),
       windowMs: [299, 420],
+      askAtMs: 301,
       say:
         'Any one copy may have gaps, but a read quorum has every commit. After the repair there ' +
         'are six copies again, and writes can continue.',

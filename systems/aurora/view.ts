@@ -95,7 +95,11 @@ function recordTable({ servers }: ClusterState<Shown>): DataTable {
   );
   const stateOf = (lsn: number): DataCell => {
     if (isAnnulled(truncation, lsn)) return { text: 'discarded', tone: 'bad' };
-    return lsn <= vdl ? { text: 'durable', tone: 'good' } : { text: 'waiting', tone: 'warn' };
+    if (lsn > vdl) return { text: 'waiting', tone: 'warn' };
+    const running = nodes.filter(({ status }) => status !== 'down');
+    return running.some(({ records }) => records.some((record) => record.lsn === lsn))
+      ? { text: 'durable', tone: 'good' }
+      : { text: 'unreachable', tone: 'bad' };
   };
   const rows = nodes.map(({ id, status, records }) => ({
     id,

@@ -148,6 +148,7 @@ export const longestChain: Lesson = {
         'Both, by merging them': 'The branches may spend the same coin differently.',
       }),
       windowMs: [99, 830],
+      askAtMs: 759,
       say:
         'Every miner follows the chain with the most work, which is usually the longest. The ' +
         "shop's miner abandons its own blocks. So the newest blocks can be replaced, and each " +

@@ -275,6 +275,7 @@ export const splitView: Lesson = {
         'Say that Ann made her root up': "It carries the log's own signature.",
       }),
       windowMs: [1299, 2200],
+      askAtMs: 1300.1,
       say:
         'No consistency proof can link the two signed roots, so anyone can see that the log ' +
         'lied. To get away with it, the log would have to keep Ann apart from everyone else ' +

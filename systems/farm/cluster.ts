@@ -12,6 +12,8 @@ import { type Membership, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';
 import { Application } from './client.ts';
 import type { FarmEvent } from './contract.ts';
+import type { Machine } from './machine.ts';
+import type { RevealedMemory } from './machines-panel.ts';
 import { type Layout, Manager } from './manager.ts';
 import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
@@ -26,7 +28,7 @@ export interface ClusterParams {
 
 type Context = Pick<
   NodeContext<unknown, FarmLayers, FarmObserver, FarmEvent>,
-  'layers' | 'observer' | 'report'
+  'layers' | 'observer' | 'report' | 't'
 >;
 
 export const REPEAT_MS = 20;
@@ -66,12 +68,30 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
  * Starts a FaRM machine. A machine that restarts after a crash has lost its in-memory data and
  * never rejoins. It replies to every transaction request with `REMOVED`.
  */
-export function startMachine(env: Env, { layers, observer, report }: Context): void {
+export function startMachine(env: Env, { layers, observer, report, t }: Context): void {
   if (env.incarnation > 1) return env.serve({ transact: () => REMOVED });
   const { rules, makeFarmCoordinator } = layers;
-  const config = { layout: observer.layout, initialValue: FIRST_BALANCE, rules, report };
+  const onProcessed = (machine: Machine): void =>
+    t.reveal('memory', env.id, () => memoryOf(machine));
+  const config = {
+    layout: observer.layout,
+    initialValue: FIRST_BALANCE,
+    rules,
+    report,
+    onProcessed,
+  };
   const server = new Server(env, config, (machine) => makeFarmCoordinator(machine, rules));
   observer.servers.set(env.id, server);
+}
+
+/** Returns those of the first two accounts that a machine stores. */
+function memoryOf(machine: Machine): RevealedMemory {
+  return Object.fromEntries(
+    fleet('k', 2).flatMap((key) => {
+      const region = machine.regions.get(machine.regionOf(key));
+      return region === undefined ? [] : [[key, region.read(key)]];
+    }),
+  );
 }
 
 /** Creates an application that runs on the machine with this index. */

@@ -54,7 +54,7 @@ export const commit: Scenario = defineScenario({
     const observer = new FarmObserver(t.world, layout);
     t.addNodes(layout.managers, (env) => startManager(env, { observer }));
     t.addNodes(layout.machines, (env) => {
-      startMachine(env, { layers: t.layers(env), observer, report: () => {} });
+      startMachine(env, { layers: t.layers(env), observer, report: () => {}, t });
     });
     return layout;
   },

@@ -45,12 +45,12 @@ export const oneSided: Lesson = {
         {
           nodes: ['c1', 'c0'],
           text:
-            'Applications. Ann runs on s1, and moves $1 from the savings to the wallet. Zoe is ' +
-            'idle.',
+            'Applications. Ann runs on s1, and moves $1 from the savings to the wallet. Zoe ' +
+            'has read the wallet earlier.',
         },
       ],
       change: { moves: [transferRequest(100)] },
-      panels: ['Regions'],
+      panels: ['Machines'],
       windowMs: [99, 102.4],
       say:
         's1 reads both balances straight from the memory of their primaries, with a version ' +
@@ -58,6 +58,7 @@ export const oneSided: Lesson = {
       highlight: [
         { message: 'read', from: 's1' },
         { message: 'read.reply', to: 's1' },
+        { panel: 'Machines', ids: ['s0', 's2'], note: 'the CPUs of the primaries are idle' },
       ],
     },
     {
@@ -69,7 +70,7 @@ export const oneSided: Lesson = {
         'version is unchanged. COMMIT-BACKUP stores the new balance at the backups. ' +
         'COMMIT-PRIMARY makes it visible.',
       change: { moves: [transferRequest(100)] },
-      panels: ['Latest commit'],
+      panels: ['Machines', 'Latest commit'],
       ask: multipleChoice("For which record must s1 wait for the receiver's CPU?", {
         LOCK: CORRECT,
         'COMMIT-BACKUP':
@@ -97,7 +98,7 @@ export const oneSided: Lesson = {
         'Ann, on s1, and Bob, on s2, both read the same versions of the two accounts, and both ' +
         'try to commit.',
       change: { moves: [transferRequest(100), transferRequest(101)] },
-      panels: ['Requests'],
+      panels: ['Machines', 'Requests'],
       ask: multipleChoice('What happens to the slower transfer?', {
         'It queues for the lock':
           'Its new balances come from old versions, so they would be wrong after the wait.',
@@ -188,7 +189,7 @@ export const oneSided: Lesson = {
         'Ann lowers the savings to $99 at the new primary. Then Bob, who runs on s2, reads the ' +
         'savings.',
       change: { moves: [cutOffS2, transferRequest(400), readK0], bug: 'FA7' },
-      panels: ['Requests'],
+      panels: ['Machines', 'Requests'],
       ask: multipleChoice('Does validation protect Bob?', {
         'No, it sees the same old version': CORRECT,
         'Yes, it sees a newer version':

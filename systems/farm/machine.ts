@@ -21,6 +21,8 @@ export interface MachineConfig {
   readonly initialValue: number;
   readonly rules: FarmRules;
   readonly report: (event: FarmEvent) => void;
+  /** Called after the machine's CPU has processed its logs, which may change its memory. */
+  readonly onProcessed?: ((machine: Machine) => void) | undefined;
 }
 
 /**

@@ -36,6 +36,7 @@ export class Server {
   private readonly manager: ServiceClient;
   private readonly logs: Logs;
   private readonly coordinator: FarmCoordinator;
+  private readonly onProcessed: MachineConfig['onProcessed'];
   private recovery: Recovery;
   /**
    * The number of the configuration whose log records this machine processes. Records of earlier
@@ -48,6 +49,7 @@ export class Server {
   constructor(env: Env, config: MachineConfig, makeCoordinator: MakeFarmCoordinator) {
     const { layout } = config;
     this.env = env;
+    this.onProcessed = config.onProcessed;
     this.name = nameOf(env.id, env.incarnation, 0);
     this.manager = new ServiceClient(env, layout.managers, layout.leaseMs);
     const types = Object.keys({ ...this.regionHandlers, ...this.controlHandlers });
@@ -167,6 +169,7 @@ export class Server {
       // Skip lock replies and recovery messages once this machine knows a newer configuration.
       if (c === this.machine.c) this.controlHandlers[type]?.(content, from);
     }
+    this.onProcessed?.(this.machine);
   }
 
   /**

@@ -19,6 +19,7 @@ import type {
   TransactRequest,
   WriteRecord,
 } from './contract.ts';
+import { machinesPanel } from './machines-panel.ts';
 import { type Configuration, initialReplicasOf, replicasOf } from './manager.ts';
 import type { RecoveryVote } from './recovery.ts';
 import type { RegionState } from './region.ts';
@@ -148,6 +149,7 @@ const cluster: ClusterView = clusterView<Shown>({
     },
   ],
   panels: [
+    machinesPanel,
     {
       kind: 'shards',
       title: 'Regions',

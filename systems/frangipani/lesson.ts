@@ -135,6 +135,7 @@ export const cachesAndLogs: Lesson = {
           'The log of s0 is in Petal, where any workstation can read it.',
       }),
       windowMs: [139, 900],
+      askAtMs: 141,
       say:
         'When the lease has expired, the lock service has s1 replay the log of s0: s1 makes the ' +
         'logged changes in Petal. Only then are the locks of s0 freed. No workstation depends on ' +
@@ -193,6 +194,7 @@ export const cachesAndLogs: Lesson = {
         'No, the record is older than the block': CORRECT,
       }),
       windowMs: [249, 960],
+      askAtMs: 251,
       say:
         "Each change raises the version number of the directory's block, and its log record " +
         'carries that number. The record has version 1, and Petal already has version 2, so s1 ' +
@@ -244,6 +246,7 @@ export const cachesAndLogs: Lesson = {
           'No block reaches Petal before its log record, so a change is never half done.',
       }),
       windowMs: [139, 900],
+      askAtMs: 141,
       say:
         'This is the price of the default: recent changes can be lost, as on a local disk. But ' +
         'they are lost whole, and no other workstation has seen them, because reading them would ' +

@@ -204,6 +204,7 @@ export const tableOne: Lesson = {
           "The master raised a number on the live replicas before Bob's append went ahead.",
       }),
       windowMs: [999, 1054],
+      askAtMs: 1000.1,
       say:
         "Whenever the master appoints a primary, it raises the chunk's version on the replicas " +
         'that it can reach. s2 still has version 1, so it is stale. The master sends no reader ' +

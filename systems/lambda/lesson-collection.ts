@@ -102,6 +102,7 @@ export const collection: Lesson = {
         'Root 2 lacks the manifest': CORRECT,
       }),
       windowMs: [399, 500],
+      askAtMs: 413,
       say:
         'The manifest is copied last, so an image is either complete in root 2 or still read ' +
         'from root 1. After the restart, the origin compares the two roots and continues.',

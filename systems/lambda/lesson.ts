@@ -223,6 +223,7 @@ export const coldStart: Lesson = {
         'It asks z1 again': 'A retry comes only after a timeout, which is the delay to avoid.',
       }),
       windowMs: [149, 200],
+      askAtMs: 150.1,
       say:
         'w1 asks all five servers at once, and rebuilds the chunk from the first four replies. ' +
         'It never has to decide whether z1 is slow or dead. The start takes 7 ms.',

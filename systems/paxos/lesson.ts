@@ -95,6 +95,7 @@ export const chosenValue: Lesson = {
           's2 has never heard of pizza, because it did not ask the other acceptors.',
       }),
       windowMs: [1.1, 4.2],
+      askAtMs: 1.25,
       say:
         's2 could not know that pizza was already chosen. A proposer must first find out what a ' +
         'majority has accepted, and that is the job of phase 1.',
@@ -121,6 +122,7 @@ export const chosenValue: Lesson = {
         'Pizza, with a higher number': CORRECT,
       }),
       windowMs: [2.1, 5.7],
+      askAtMs: 2.25,
       say:
         'Any two majorities share an acceptor, here s1. Its promise reports pizza, and a ' +
         'proposer must adopt the reported value with the highest number. s2 therefore finishes ' +
@@ -146,6 +148,7 @@ export const chosenValue: Lesson = {
           'The promises of s1 and s2 prove that nothing was chosen, so there is no need to ask s0.',
       }),
       windowMs: [2.1, 5.7],
+      askAtMs: 2.25,
       say:
         's1 and s2 report that they have accepted nothing, so pizza was not chosen. They have ' +
         'also promised to reject proposal 10, so that proposal can never succeed. s2 is free to ' +
@@ -190,6 +193,7 @@ export const chosenValue: Lesson = {
           'The disk of s1 holds a valid older state, so s1 cannot tell that anything is missing.',
       }),
       windowMs: [1.9, 5.2],
+      askAtMs: 2.25,
       say:
         'The two majorities share only s1, and s1 has forgotten pizza. An acceptor must ' +
         'therefore save each promise and acceptance before it replies.',

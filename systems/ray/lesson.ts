@@ -141,6 +141,7 @@ export const ownership: Lesson = {
         'load1 and map1': CORRECT,
       }),
       windowMs: [99, 554.7],
+      askAtMs: 101,
       say:
         'An owner remembers the task and the arguments behind each future: its lineage. The ' +
         'driver owns both lost results, so it runs load1 again, and then map1. Results need no ' +
@@ -171,6 +172,7 @@ export const ownership: Lesson = {
           "The owner's table was only in memory, so a restarted w0 knows nothing.",
       }),
       windowMs: [79, 900],
+      askAtMs: 81,
       say:
         "Keeping the table only in the owner's memory is what makes Ray fast. The price is that " +
         'the table dies with its owner, and then no node can find or rebuild the result.',
@@ -195,6 +197,7 @@ export const ownership: Lesson = {
           'That worker knows neither who holds the future nor how the result was made.',
       }),
       windowMs: [79, 671.6],
+      askAtMs: 81,
       say:
         'Whatever depends on a dead owner fails with it, which is called fate sharing. The ' +
         'driver still owns "prepare" and "analyze", so it runs both again. The new "prepare" ' +

@@ -36,8 +36,10 @@ export const challenge: Challenge = {
   ],
   diff: {
     file: 'systems/spanner/rules.ts',
-    correct: 'Math.min(lastApplied, ...prepared.map(({ ts }) => ts - 1)),',
-    buggy: 'lastApplied,',
+    correct:
+      'safeTime: (lastApplied, prepared) =>\n  Math.min(lastApplied,\n' +
+      '    ...prepared.map(({ ts }) => ts - 1)),',
+    buggy: 'safeTime: (lastApplied) => lastApplied,',
   },
   solution: lateOutcome,
   debrief:

@@ -39,7 +39,7 @@ export const commitWait: Lesson = {
         },
       ],
       change: { moves: [sendTransfer] },
-      panels: ['Requests'],
+      panels: ['Versions', 'Requests'],
       windowMs: [499, 533],
       say:
         'The transfer locks both accounts and uses two-phase commit: East votes, and West ' +
@@ -56,7 +56,7 @@ export const commitWait: Lesson = {
       act: 'Read without locks',
       setup: 'A little later, Bob reads the wallet. He takes a timestamp t from his own clock.',
       change: { moves: [sendTransfer, readK1(600)] },
-      panels: ['Requests'],
+      panels: ['Versions', 'Requests'],
       windowMs: [599, 606],
       say:
         'East returns the newest balance with a timestamp of at most t. No writer has to wait ' +
@@ -183,23 +183,25 @@ export const commitWait: Lesson = {
       name: 'late-outcome',
       act: 'Read while East awaits the outcome',
       setup:
-        "East has voted yes, and West's decision is delayed. Bob asks East for the wallet at a " +
-        'time after that vote.',
+        'East is prepared: it has saved the new balance and voted yes, but does not know the ' +
+        "outcome. West's decision is delayed. Bob asks East for the wallet at a time after that " +
+        'vote.',
       change: { moves: lateOutcome },
-      panels: ['Requests'],
+      panels: ['Versions', 'Requests'],
       ask: multipleChoice('What does East do?', {
         'It returns $157': 'Ann has already been told that the transfer is done.',
         'It returns $158': 'For all that East knows, the transfer may have aborted.',
         'It delays its reply': CORRECT,
       }),
       windowMs: [529, 590],
+      askAtMs: 561,
       say:
         'A replica serves reads only up to its safe time, the time up to which its data can no ' +
-        'longer change. An undecided transfer holds the safe time back.',
+        'longer change. A prepared transfer holds the safe time back.',
       highlight: [
         { message: 'vote.reply', note: 'commit, delayed' },
         { message: 'snapshot', from: 'c2', note: 'wallet at t?' },
-        { panel: 'Requests', ids: ['c2'] },
+        { panel: 'Versions', ids: ['k1'], note: 't is after the safe time' },
       ],
     },
     {

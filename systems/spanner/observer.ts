@@ -56,6 +56,10 @@ export class SpannerObserver {
   }
 
   onEvent(event: SpannerEvent, { node }: EventSource): void {
+    // The panel of versions draws these timestamps.
+    if (event.type === 'written' || event.type === 'promise') {
+      this.t.reveal(event.type, node, () => event.ts);
+    }
     if (event.type !== 'outcome' || this.outcomes.has(event.tid)) return;
     const { tid, outcome } = event;
     this.outcomes.set(tid, outcome);

@@ -21,6 +21,7 @@ import type {
 } from './contract.ts';
 import type { Vote } from './coordinator.ts';
 import type { RevealedClock, RevealedCommit } from './observer.ts';
+import { versionsPanel } from './versions-panel.ts';
 
 /** The fields that a replica publishes for the viewer. */
 interface Shown {
@@ -109,6 +110,7 @@ const cluster: ClusterView = clusterView<Shown>({
       caption: 'Each TT.now() is an interval that contains the true time, which is marked "now".',
       read: readTrueTime,
     },
+    versionsPanel,
     bankRequestsPanel(),
   ],
 });

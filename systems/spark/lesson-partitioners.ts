@@ -1,14 +1,12 @@
 import { CORRECT, type Lesson, type RunSpec, multipleChoice } from '../../harness/index.ts';
 import { params, run } from './lesson-runs.ts';
 
-const LINEAGE = 'Lineage';
-const panels = [LINEAGE];
+const PAGES = 'Pages';
+const panels = [PAGES];
 
 const withProgram = (program: string): Partial<RunSpec> => ({
   params: { ...params, program, width: 2, workers: 2, cores: 1 },
 });
-const partitionsOf = (...datasets: string[]): string[] =>
-  datasets.flatMap((dataset) => [0, 1].map((i) => `c0.0/${dataset}[${i}]`));
 
 export const partitioners: Lesson = {
   name: 'partitioners',
@@ -44,9 +42,9 @@ export const partitioners: Lesson = {
       ],
       windowMs: [0, 62.4],
       say:
-        'The workers read a file of links, which lists the pages in no particular order, and ' +
-        'keep it in memory. ',
-      highlight: [{ message: 'task' }, { panel: LINEAGE, ids: partitionsOf('file') }],
+        'The workers read a file with the links of six pages, P1 to P6, and keep it in memory. ' +
+        'Which worker holds a page depends only on its position in the file.',
+      highlight: [{ message: 'task' }],
     },
     {
       name: 'unordered',
@@ -63,14 +61,10 @@ export const partitioners: Lesson = {
       windowMs: [0, 400],
       say:
         'Spark does not know which partition of the file has a given page, so each join shuffles ' +
-        'all links again. Crossing arrows are shuffles. With ten rounds, the largest dataset ' +
-        'would cross the network ten times.',
+        'all links again. With ten rounds, the largest dataset would cross the network ten times.',
       highlight: [
-        {
-          panel: LINEAGE,
-          ids: partitionsOf('join1-in0', 'join2-in0'),
-          note: 'the links, shuffled in each round',
-        },
+        { message: 'fetch.reply' },
+        { panel: PAGES, note: 'links and ranks are on different workers' },
       ],
     },
     {
@@ -94,7 +88,7 @@ export const partitioners: Lesson = {
         'one partition of each. Spark derives this by itself, and skips the shuffle.',
       highlight: [
         { message: 'fetch.reply', note: 'votes' },
-        { panel: LINEAGE, ids: partitionsOf('join1', 'join2'), note: 'joins without a shuffle' },
+        { panel: PAGES, note: 'shuffled once, and then always next to their ranks' },
       ],
     },
     {
@@ -119,9 +113,8 @@ export const partitioners: Lesson = {
         'keys, such as mapValues, keep it.',
       highlight: [
         {
-          panel: LINEAGE,
-          ids: partitionsOf('ranks1', 'ranks2'),
-          note: "each misses the other worker's votes",
+          panel: PAGES,
+          note: "each worker misses the other's votes",
         },
       ],
       reason: 'a sequential run returns',

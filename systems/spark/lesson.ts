@@ -136,6 +136,7 @@ export const lineage: Lesson = {
           'Spark keeps no second copy. It keeps the lineage instead.',
       }),
       windowMs: [99, 760],
+      askAtMs: 101,
       say:
         'When w1 stays silent, the driver gives its task to w0. The lineage tells w0 how to ' +
         'rebuild the missing input. Tasks are deterministic, so the result is the same as ' +
@@ -188,6 +189,7 @@ export const lineage: Lesson = {
         },
       ),
       windowMs: [149, 745],
+      askAtMs: 151,
       say:
         'Every partition of ranks1 needs a share of the lost votes, so all of them wait. w0 ' +
         "follows the lineage back to links[1], and computes the votes again. The other workers' " +

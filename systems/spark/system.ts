@@ -25,6 +25,7 @@ import { computePartition } from './functions.ts';
 import { lineage } from './lesson.ts';
 import { partitioners } from './lesson-partitioners.ts';
 import { partitionName } from './messages.ts';
+import type { RevealedPartition } from './pages-panel.ts';
 import { programOf, runProgram, sparkPrograms } from './programs.ts';
 import { sparkLayers } from './reference.ts';
 import {
@@ -85,6 +86,11 @@ function workerConfigOf(
       if (rdd.isPersisted && monitor.nodesByTask.has(name)) t.count('rebuilt objects');
       if (rdd.isWide) t.count(SHUFFLED, inputs[0]?.length ?? 0);
       monitor.record({ name, node: env.id, parents: parentsOf(rdd, partition) }, inputs, records);
+      if ('value' in records) {
+        t.reveal('partition', env.id, (): RevealedPartition => {
+          return { rdd: rdd.id, isShuffled: rdd.isWide, records: records.value };
+        });
+      }
       return records;
     },
   };

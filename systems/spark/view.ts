@@ -8,6 +8,7 @@ import {
   taskGraphPanel,
 } from '../../harness/index.ts';
 import type { Location, Task, TaskResult } from './messages.ts';
+import { pagesPanel } from './pages-panel.ts';
 
 /** Removes the job's ID from the name of an RDD or a partition. */
 const shortName = (name: string): string => name.slice(name.indexOf('/') + 1);
@@ -71,6 +72,7 @@ const cluster = clusterView<{ cached: readonly string[]; lost: Location }>({
           })),
       }),
     },
+    pagesPanel,
   ],
 });
 

@@ -104,6 +104,7 @@ export const preparedMustWait: Lesson = {
         'They stay locked forever': 'The coordinator is running, and tells South the outcome.',
       }),
       windowMs: [99, 104.6],
+      askAtMs: 102.45,
       say:
         'North votes no, so the coordinator aborts the transfer at both workers, and tries again ' +
         'later. Without the vote, South would have paid a dollar that North never received.',
@@ -173,6 +174,7 @@ export const preparedMustWait: Lesson = {
         'Keep its lock and keep asking': CORRECT,
       }),
       windowMs: [99, 320],
+      askAtMs: 111,
       say:
         'South has committed, but North would have seen exactly the same messages if South had ' +
         'voted no. North is blocked: it asks every 100 ms, and the wallet stays locked.',

@@ -97,6 +97,7 @@ export const twoAlive: Lesson = {
         'A different number': CORRECT,
       }),
       windowMs: [99, 290],
+      askAtMs: 141,
       say:
         "h1 continued from a state before Bob's request, and drew a new number. Losing the end " +
         'of the log is harmless only if no client has seen its effects.',
@@ -152,6 +153,7 @@ export const twoAlive: Lesson = {
         'Only h1': 'h1 is still the backup, which takes its inputs only from the log.',
       }),
       windowMs: [99, 160],
+      askAtMs: 100.1,
       say:
         'The guest on h0 keeps running, but h0 holds its first output, a write to the shared ' +
         'disk. Bob has seen nothing, so h1 could still take over unnoticed.',

@@ -60,7 +60,10 @@ export const lockNames: Readonly<Record<string, string>> = {
   'c0.1': 'Ann',
 };
 
-/** Names the value that each of the client's operations appends: web1, web2 and so on. */
+/** The client's first operations that append. The others are reads. */
+const APPENDS = [0, 1, 2, 3, 4, 6, 8, 9, 10, 11, 12, 13, 14, 15, 17, 22];
+
+/** Names the values that the client appends: web1, web2 and so on. */
 export const hostNames: Readonly<Record<string, string>> = Object.fromEntries(
-  Array.from({ length: 30 }, (_, i) => [`c0.${i}`, `web${i + 1}`]),
+  APPENDS.map((operation, i) => [`c0.${operation}`, `web${i + 1}`]),
 );

@@ -83,7 +83,6 @@ export const neverBack: Lesson = {
         's1 crashes, so Ann connects to another server, and happens to pick s0. Try the obvious ' +
         'design, in which a server accepts every client.',
       change: { moves: [cutOffS0, crashS1], bug: 'ZK1' },
-      panels: ['Positions in the log'],
       ask: multipleChoice('Which list of hosts would Ann now read?', {
         'One without her latest additions': CORRECT,
         'The one that she last read':
@@ -92,6 +91,7 @@ export const neverBack: Lesson = {
           's0 does not ask the leader about reads, and could not reach it anyway.',
       }),
       windowMs: [1990, 2830],
+      askAtMs: 2001,
       say:
         'A slightly old list is often acceptable, but here Ann would see her own completed ' +
         'writes vanish.',
@@ -125,6 +125,7 @@ export const neverBack: Lesson = {
         'It turns Ann away for now': CORRECT,
       }),
       windowMs: [1990, 2830],
+      askAtMs: 2001,
       say:
         'Ann must try another server. A client may see old data, but never older data than it ' +
         'has already seen. One number per client is enough to guarantee that.',
@@ -177,6 +178,7 @@ export const neverBack: Lesson = {
           'back.',
       }),
       windowMs: [2190, 3401.7],
+      askAtMs: 2201,
       say:
         "The leader ends Bob's session, which deletes his znode and triggers Ann's watch. The " +
         'servers know nothing about locks: clients build them from znodes, sessions and watches.',

@@ -5,10 +5,10 @@ import type { ColorKey } from '../../harness/define/panels.ts';
 const HUES = 7;
 
 /**
- * The order in which values get their hues. Orange, green and vermilion come last, because they
- * resemble the colours of a warning, a success and a failure.
+ * The order in which values get their hues. The two blues are far apart, and vermilion comes last
+ * because it resembles the colour of a failure.
  */
-const HUE_ORDER = [0, 5, 3, 4, 1, 2, 6];
+const HUE_ORDER = [0, 5, 3, 2, 1, 4, 6];
 
 /** The index of grey in the palette. */
 export const GREY = 7;

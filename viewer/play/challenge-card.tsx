@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { AttemptOutcome, BugDiff } from '../../harness/live/challenge.ts';
 import { useValues } from '../app/hooks.ts';
 import type { ChallengeActivity } from './activity.ts';
@@ -127,8 +127,14 @@ function Verdict({ activity: { lesson, outcome, reached = [], showsSolution } }:
 }
 
 function Diff({ diff: { file, correct, buggy } }: { readonly diff: BugDiff }): VNode {
+  const figure = useRef<HTMLElement>(null);
+  useEffect(() => {
+    // `scrollIntoView` would also scroll a page that embeds the playground.
+    const text = figure.current!.closest('.guide-text')!;
+    text.scrollTop = text.scrollHeight;
+  }, []);
   return (
-    <figure class="diff">
+    <figure class="diff" ref={figure}>
       <figcaption class="fine-print">
         The correct code in <code>{file}</code>
       </figcaption>

@@ -4,6 +4,7 @@ import type { CastEntry, Prediction } from '../../harness/live/lesson.ts';
 import { isSameSpec, specOf, type LessonActivity } from './activity.ts';
 import { followingOf, finishStep, openStep, playStep } from './lessons.ts';
 import { MoveList } from './move-list.tsx';
+import { rewindNotice } from './rewind.ts';
 import type { Session } from './session.ts';
 import { SliderChart } from './slider-chart.tsx';
 
@@ -56,6 +57,7 @@ export function LessonCard({ session, activity }: CardProps): VNode {
 }
 
 function StepBar({ session, activity: { lesson, step } }: CardProps): VNode {
+  const rewind = rewindNotice(lesson, step);
   return (
     <div class="guide-head">
       <p class="fine-print">
@@ -77,6 +79,7 @@ function StepBar({ session, activity: { lesson, step } }: CardProps): VNode {
           />
         ))}
       </div>
+      {rewind !== undefined && <p class="rewind">↺ {rewind}</p>}
     </div>
   );
 }

@@ -21,6 +21,9 @@ import type { Session } from './session.ts';
 /** The maximum playback time of a lesson step, in seconds. Longer steps are sped up to fit. */
 const MAX_STEP_SECONDS = 11;
 
+/** The maximum playback time of the events before a step's question, in seconds. */
+const MAX_SETUP_SECONDS = 4;
+
 /** Starts a lesson, a challenge or an unguided session with `spec`, and clears the undo history. */
 export async function begin(session: Session, spec: RunSpec, activity: Activity): Promise<boolean> {
   if ((await session.show(spec, activity)) === undefined) return false;
@@ -117,19 +120,26 @@ export async function openStep(
 ): Promise<boolean> {
   const activity: LessonActivity = { kind: 'lesson', lesson, step, stop, phase: 'asking' };
   if (!(await begin(session, specOf(activity), activity))) return false;
-  const { ask, nodes, windowMs } = lesson.steps[step]!;
+  const { ask, askAtMs, nodes, windowMs } = lesson.steps[step]!;
   const { player } = session;
   const [fromUs, untilUs] = windowOf(session, activity);
   if (nodes !== undefined) player.app.store.set({ expanded: new Set(nodes) });
   if (windowMs !== undefined) player.app.setWindow({ fromUs, untilUs });
   player.seekTime(fromUs);
   if (ask === undefined) playStep(session, undefined);
+  else if (askAtMs !== undefined) playSituation(player, Math.round(askAtMs * 1000));
   if (step + 1 < lesson.steps.length)
     session.prepare(specOf({ ...activity, step: step + 1, stop: undefined }));
   return true;
 }
 
-/** Plays the current lesson step from its start, and then shows its explanation. */
+/** Plays the events that lead to the situation of a step's question. */
+function playSituation(player: Player, askUs: number): void {
+  if (prefersReducedMotion() || player.state.view === 'timeline') player.seekTime(askUs);
+  else player.play({ until: player.scene.pacing.positionAt(askUs), maxSeconds: MAX_SETUP_SECONDS });
+}
+
+/** Plays the current lesson step, or the rest of it after a question, and then explains it. */
 export function playStep(session: Session, prediction: string | undefined): void {
   const { player, state } = session;
   if (state.activity.kind !== 'lesson') return;
@@ -138,7 +148,9 @@ export function playStep(session: Session, prediction: string | undefined): void
   session.store.set({ activity });
   if (prefersReducedMotion() || player.state.view === 'timeline') return finishStep(session);
   const until = player.scene.pacing.positionAt(untilUs);
-  player.seekTime(fromUs);
+  const { askAtMs } = activity.lesson.steps[activity.step]!;
+  const isContinued = state.activity.phase === 'asking' && askAtMs !== undefined;
+  player.seekTime(isContinued ? Math.round(askAtMs * 1000) : fromUs);
   player.play({
     until,
     maxSeconds: MAX_STEP_SECONDS,

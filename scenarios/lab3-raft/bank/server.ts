@@ -2,10 +2,12 @@
 import {
   applier,
   diskPersister,
+  persisterStorage,
   raftOf,
   type ApplyMessage,
   type MakeRaft,
   type makeRaft,
+  type Persister,
 } from '../../../raft/index.ts';
 import { LaterReply, type Env, type Peer } from '../../../sim/index.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
@@ -33,6 +35,13 @@ export interface Progress {
   readonly matchIndex?: readonly number[];
 }
 
+/** The state that a server has saved. The viewer receives it under the name `disk`. */
+export interface SavedState {
+  readonly term: number;
+  readonly vote: string | undefined;
+  readonly lastIndex: number;
+}
+
 type Run = Tester<ServerParams, BankLayers>;
 
 const EMPTY_SNAPSHOT = JSON.stringify({ balance: 0, latest: {} } satisfies Account);
@@ -40,7 +49,7 @@ const EMPTY_SNAPSHOT = JSON.stringify({ balance: 0, latest: {} } satisfies Accou
 /** Starts one incarnation of the server `env.id`, which is one of `ids`. */
 export function bankServer(t: Run, env: Env, ids: readonly string[], watch: Watch): void {
   const { snapshotEvery, emptySnapshots, serials } = t.params;
-  const persister = diskPersister(env);
+  const persister = revealingPersister(t, env, ids);
   let account = JSON.parse(persister.readSnapshot() ?? EMPTY_SNAPSHOT) as Account;
   /** The payments that this server has appended and not yet replied to, by log index. */
   const waiting = new Map<number, { payment: Payment; reply: LaterReply<PayReply> }>();
@@ -87,6 +96,30 @@ export function bankServer(t: Run, env: Env, ids: readonly string[], watch: Watc
       return reply;
     },
   });
+}
+
+/** Returns a persister that reveals its content, if the Raft saves in the reference's format. */
+function revealingPersister(t: Run, env: Env, ids: readonly string[]): Persister {
+  const persister = diskPersister(env);
+  if (t.layers(env).makeRaft.ports === undefined) return persister;
+  const reveal = (): void =>
+    t.reveal('disk', env.id, (): SavedState => {
+      const saved = persisterStorage(persister).recover();
+      const lastIndex = saved.snapshotIndex + saved.entries.length;
+      return { term: saved.currentTerm, vote: ids[saved.votedFor ?? -1], lastIndex };
+    });
+  reveal();
+  return {
+    ...persister,
+    save(state, snapshot) {
+      persister.save(state, snapshot);
+      reveal();
+    },
+    append(text) {
+      persister.append(text);
+      reveal();
+    },
+  };
 }
 
 /** Returns the run's Raft, with the election timeout that the parameters ask for. */

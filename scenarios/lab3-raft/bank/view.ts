@@ -3,7 +3,9 @@ import {
   clusterView,
   type ClusterState,
   type ClusterView,
+  type DataCell,
   type DataTable,
+  type LogGrid,
   type MessageLabel,
   type MessagesView,
   type NodeLook,
@@ -12,10 +14,11 @@ import {
 } from '../../../harness/index.ts';
 import { electionPanel, logGrid, narrateRaft, raftLook, type RaftFields } from '../cluster-view.ts';
 import { paymentText, type Account, type Payment } from './account.ts';
-import type { PayReply, Progress } from './server.ts';
+import type { PayReply, Progress, SavedState } from './server.ts';
 
 export interface BankFields extends RaftFields {
   readonly balance: number;
+  readonly vote: string;
 }
 
 type State = ClusterState<BankFields>;
@@ -79,6 +82,41 @@ function progress({ servers }: State): DataTable {
   };
 }
 
+function logs({ servers, params }: State): LogGrid {
+  const grid = logGrid(servers, entryText);
+  if (params['emptySnapshots'] !== true) return grid;
+  return { ...grid, rows: grid.rows.map((row) => ({ ...row, snapshotText: 'gone' })) };
+}
+
+/** Compares each server's memory with what it would read from its disk after a restart. */
+function memoryAndDisk({ servers }: State): DataTable {
+  const voteText = (term: number, vote: string | undefined): string =>
+    `${servers.some(({ id }) => id === vote) ? vote : '–'}/T${term}`;
+  const inMemory = (name: string, read: (fields: Partial<BankFields>) => string) => ({
+    id: `memory: ${name}`,
+    cells: servers.map(({ status, fields }): DataCell =>
+      status === 'down' ? { text: 'lost', tone: 'bad' } : read(fields),
+    ),
+  });
+  const onDisk = (name: string, read: (saved: SavedState) => string) => ({
+    id: `disk: ${name}`,
+    cells: servers.map((server): DataCell => {
+      const saved = server.revealed<SavedState>('disk').at(-1);
+      return saved === undefined ? '' : { text: read(saved), tone: 'strong' };
+    }),
+  });
+  return {
+    columns: ['', ...servers.map(({ id }) => id)],
+    rows: [
+      inMemory('vote', ({ term = 0, vote }) => voteText(term, vote)),
+      inMemory('log', ({ lastIndex = 0 }) => String(lastIndex)),
+      inMemory('balance', ({ balance = 0 }) => `$${balance}`),
+      onDisk('vote', ({ term, vote }) => voteText(term, vote)),
+      onDisk('log', ({ lastIndex }) => String(lastIndex)),
+    ],
+  };
+}
+
 export const bankCluster: ClusterView = clusterView<BankFields>({
   scenarios: ['raft/bank', 'kvraft/bank'],
   background: ['heartbeat'],
@@ -89,9 +127,9 @@ export const bankCluster: ClusterView = clusterView<BankFields>({
       kind: 'log',
       title: 'Logs',
       caption:
-        '"T2 +50" is a deposit of $50 from the leader of term 2. A ' +
-        'solid outline means committed.',
-      read: ({ servers }) => logGrid(servers, entryText),
+        '"T1 +50" is a deposit of $50 from the leader of term 1. A dashed entry is not ' +
+        'committed yet.',
+      read: logs,
     },
     {
       kind: 'table',
@@ -106,6 +144,13 @@ export const bankCluster: ClusterView = clusterView<BankFields>({
         'For each follower, the leader keeps the next index to send, and the last index that ' +
         'is known to match.',
       read: progress,
+    },
+    {
+      kind: 'table',
+      title: 'Memory and disk',
+      caption: '"S1/T1" is a vote for S1 in term 1. For a log, the number of entries is shown.',
+      isForLessons: true,
+      read: memoryAndDisk,
     },
     electionPanel,
   ],

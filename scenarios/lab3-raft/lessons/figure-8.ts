@@ -51,11 +51,12 @@ const challenge: Challenge = {
   title: 'Lose a committed entry',
   text:
     'This Raft commits entries of earlier terms by counting copies, so S1 has just committed ' +
-    "Ann's deposit at index 2. Get a server that lacks that deposit elected.",
+    "Ann's deposit at index 2. Get a server that lacks that deposit elected. At " +
+    `${CHALLENGE_MS} ms, the network heals and all crashed servers restart.`,
   run: { ...c, params: { ...c.params, chaosMs: CHALLENGE_MS } },
   bug: 'R13',
   goal: { check: "a leader's log contains all committed entries (Leader Completeness)" },
-  maxMoves: 5,
+  maxMoves: 6,
   startMs: 2180,
   hints: [
     'Voters compare the terms of the last entries. Whose last entry beats term 2?',
@@ -79,7 +80,10 @@ const challenge: Challenge = {
     correct: 'return log.term(n) === currentTerm\n  ? n : commitIndex;',
     buggy: 'return n;',
   },
-  solution: [crash(S1, 2190), restart(S5, 2200), timeOut(S5, 2300), timeOut(S5, 2500)],
+  solution: [
+    ...[crash(S1, 2190), restart(S5, 2190), heal(2190)],
+    ...timeoutsOfS5.map(([server, atMs]) => timeOut(server, atMs)),
+  ],
   debrief:
     "S1 committed Ann's deposit, and yet S5 became the leader without it. An entry from an " +
     "earlier term is safe only once a majority also stores an entry of the leader's own term.",
@@ -151,6 +155,7 @@ export const figure8: Lesson = {
       },
       panels: ['Logs', 'Election'],
       windowMs: [1235, 1740],
+      askAtMs: 1241,
       say:
         "Three votes make S5 the leader of term 3. It puts Bob's deposit at index 2, and is cut " +
         'off before it can copy it. Two entries now compete for index 2.',
@@ -168,7 +173,7 @@ export const figure8: Lesson = {
         "S1 wins term 4, and copies Ann's old entry to S3. It is then cut off again, and " +
         "appends Cy's deposit at index 3.",
       ask: {
-        question: 'Which of the two entries does S1 commit?',
+        question: 'Which of the two entries may S1 commit?',
         options: ["Only Ann's", 'Both', 'Neither'],
         answer: 'Neither',
         whyNot: {
@@ -179,6 +184,7 @@ export const figure8: Lesson = {
       },
       panels: ['Logs'],
       windowMs: [1745, 2180],
+      askAtMs: 2170,
       say:
         "A majority now stores Ann's deposit. Yet S1 does not commit it, because the entry is " +
         'from term 2, and S1 leads term 4. The next steps show the reason for this caution.',
@@ -200,9 +206,11 @@ export const figure8: Lesson = {
     {
       name: 'd',
       formerNumber: 4,
-      act: '(d) Crash S1, and restart S5',
+      act: '(d) Crash S1, restart S5, and time it out twice',
       change: d,
-      setup: 'S5 times out twice, which takes it to term 5. Meanwhile, S1 comes back.',
+      setup:
+        'The network heals. The first timeout of S5 fails, because the others have voted in ' +
+        'term 4. The second takes it to term 5. Meanwhile, S1 comes back.',
       ask: {
         question: 'Which entry ends up at index 2?',
         options: ["Ann's, on three servers", "Bob's, on one server", 'Neither of them'],
@@ -215,6 +223,7 @@ export const figure8: Lesson = {
       },
       panels: ['Logs', 'Election'],
       windowMs: [2185, 2710],
+      askAtMs: 2191,
       say:
         'The log of S5 ends in term 3, so S2, S3 and S4 vote for it. S5 overwrites index 2 ' +
         'everywhere. An entry that was on a majority is gone, but it was never committed.',
@@ -240,7 +249,8 @@ export const figure8: Lesson = {
         "S1 commits Ann's deposit as soon as S3 stores it. That does not change the " +
         'election: S5 still wins, and is about to overwrite index 2.',
       highlight: [
-        { message: 'RequestVote.reply', to: S5 },
+        // The run ends before the vote of S4 arrives.
+        ...[S2, S3].map((from) => ({ message: 'RequestVote.reply', from, to: S5 })),
         { panel: 'Logs', ids: [S1, S5], indexes: [2], note: 'committed on S1, missing on S5' },
       ],
       shows: [{ node: S1, fields: { commitIndex: 2, balance: 70 }, byMs: 2180 }],
@@ -266,6 +276,7 @@ export const figure8: Lesson = {
       },
       panels: ['Logs', 'Election'],
       windowMs: [2185, 2705],
+      askAtMs: 2351,
       say:
         "An entry of the leader's own term on a majority blocks every candidate that lacks it. " +
         'So that is the ' +

@@ -139,7 +139,8 @@ export const logRepair: Lesson = {
         'S1 has the longest log, and wins. But its log is long only because of entries that ' +
         'were never committed. As the leader, it would overwrite index 3 everywhere.',
       highlight: [
-        { message: 'RequestVote.reply', to: S1 },
+        // The run ends before the vote of S5 arrives.
+        ...[S3, S4].map((from) => ({ message: 'RequestVote.reply', from, to: S1 })),
         { panel: 'Logs', ids: [S1], indexes: [3], note: 'not the committed deposit' },
       ],
       reason: 'S1 is the leader of term 4, but its log lacks',
@@ -259,7 +260,7 @@ export const logRepair: Lesson = {
       setup:
         'A heartbeat has no entries, so checking it may seem pointless. Go back to the first ' +
         'heartbeat of S3, and let the followers accept it unchecked.',
-      panels: ['Logs', 'Balances'],
+      panels: ['Logs'],
       windowMs: [2415, 2440],
       say:
         'The heartbeat also says "commitIndex 3". S1 applies that to its own log, which has ' +

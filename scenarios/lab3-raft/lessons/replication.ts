@@ -145,6 +145,7 @@ export const replication: Lesson = {
       },
       panels: ['Logs', 'Balances'],
       windowMs: [390, 700],
+      askAtMs: 401,
       say:
         'Each side commits its own entry at index 2. Two groups of servers that have no member ' +
         "in common cannot know of each other's decisions.",
@@ -171,6 +172,7 @@ export const replication: Lesson = {
       },
       panels: ['Logs', 'Balances'],
       windowMs: [390, 720],
+      askAtMs: 401,
       say:
         "S1 stores Ann's entry, but cannot commit it. Any two majorities share a server, so at " +
         'most one side of a partition can commit. The other side must wait.',

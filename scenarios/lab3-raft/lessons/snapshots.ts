@@ -106,6 +106,7 @@ export const snapshots: Lesson = {
       },
       panels: ['Logs', 'Balances'],
       windowMs: [890, 1000],
+      askAtMs: 901,
       say:
         'S2 starts from the snapshot, with commitIndex 4. After the next heartbeat, it will have ' +
         'only one entry to apply instead of five.',
@@ -132,6 +133,7 @@ export const snapshots: Lesson = {
       },
       panels: ['Logs', 'Balances'],
       windowMs: [990, 1045],
+      askAtMs: 1000.5,
       say:
         'S1 sends an InstallSnapshot request. S3 discards its log, and takes the balance from ' +
         'the snapshot without ever seeing the payments at indexes 2 to 4.',

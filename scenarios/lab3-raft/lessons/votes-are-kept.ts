@@ -4,8 +4,24 @@ import { ANN, crash, names, partition, pay, restart, S1, S2, S3, scripted } from
 
 const run: RunSpec = { scenario: 'raft/quiet', seed: '1', params: { operations: 0 } };
 
-const cut = partition(['s0'], ['s2'], 400);
+const DISK = 'Memory and disk';
+
 const reboot: readonly Move[] = [crash('s1', 500), restart('s1', 520)];
+
+const rebootS2: readonly Move[] = [crash(S2, 500), restart(S2, 520)];
+
+/** S1 and then S3 ask for votes in term 1, and cannot reach each other. */
+function election(moves: readonly Move[]): RunSpec {
+  return scripted({
+    params: { servers: 3 },
+    timeouts: [
+      [S1, 430],
+      [S3, 530],
+    ],
+    payments: [],
+    moves: [partition([S1], [S3], 400), ...moves],
+  });
+}
 
 /** All servers lose power between two deposits. */
 const powerFailure = scripted({
@@ -49,7 +65,7 @@ export const votesAreKept: Lesson = {
         { nodes: [S1, S2, S3], text: 'Servers, each with a memory and a disk. S1 is the leader.' },
         { nodes: [ANN], text: 'A customer.' },
       ],
-      panels: ['Logs', 'Balances'],
+      panels: [DISK],
       windowMs: [134, 245],
       say:
         'The deposit is committed, and Ann has her confirmation. Each server has the entry in ' +
@@ -64,14 +80,14 @@ export const votesAreKept: Lesson = {
       setup:
         'Three copies may seem safe enough without a disk. But now the power fails, and all ' +
         'three servers restart.',
-      panels: ['Logs', 'Balances'],
+      panels: [DISK],
       windowMs: [290, 630],
       say:
         'Every copy is gone, and S2 is elected with an empty log. A server must write an entry ' +
         'to its disk before it tells the leader that it has stored it.',
       highlight: [
         { node: S2, note: 'empty log' },
-        { panel: 'Balances', ids: ['balance'] },
+        { panel: DISK, ids: ['disk: log'], note: 'the entry was never saved' },
       ],
       reason: 'S2 is the leader of term 2, but its log lacks',
       violation: "Ann's confirmed deposit of $50 no longer exists on any server.",
@@ -91,18 +107,19 @@ export const votesAreKept: Lesson = {
           'No entry, but $50': 'It is the log that is on disk. The balance was only in memory.',
         },
       },
-      panels: ['Logs', 'Balances'],
+      panels: [DISK],
       windowMs: [290, 450],
+      askAtMs: 301,
       say:
         'The logs are back, but commitIndex and the balance start from zero. Neither needs to ' +
         'be saved, because both can be worked out again.',
-      highlight: [{ panel: 'Logs', indexes: [1], note: 'read from disk' }],
+      highlight: [{ panel: DISK, ids: ['memory: log', 'disk: log'], note: 'read from disk' }],
     },
     {
       name: 'replay',
       act: 'Elect a leader, and deposit $20',
       change: powerFailure,
-      panels: ['Logs', 'Balances'],
+      panels: [DISK],
       windowMs: [590, 840],
       say:
         'S2 commits the new entry, and with it the one before. Every server applies its log ' +
@@ -110,7 +127,7 @@ export const votesAreKept: Lesson = {
       highlight: [
         { message: 'Pay' },
         { message: 'Pay.reply' },
-        { panel: 'Balances', ids: ['balance'], note: 'rebuilt from the log' },
+        { panel: DISK, ids: ['memory: balance'], note: 'rebuilt from the log' },
       ],
       shows: [{ node: S3, fields: { balance: 70 }, byMs: 840 }],
     },
@@ -118,24 +135,24 @@ export const votesAreKept: Lesson = {
       name: 'cut',
       formerNumber: 1,
       act: 'Cut the link between S1 and S3',
-      change: { moves: [cut] },
+      change: election([]),
       setup: 'Start again with three new servers. S1 will time out first, but cannot reach S3.',
-      panels: ['Election'],
+      panels: [DISK, 'Election'],
       windowMs: [420, 480],
       say:
         'S1 has its own vote and the vote of S2, which is a majority, so S1 leads term 1. S3 ' +
         'knows nothing of this, and its timer keeps running.',
       highlight: [
-        { message: 'RequestVote.reply', from: 's1' },
-        { node: 's2', note: 'missed the election' },
+        { message: 'RequestVote.reply', from: S2 },
+        { node: S3, note: 'missed the election' },
       ],
-      shows: [{ node: 's0', fields: { role: 'leader' }, byMs: 480 }],
+      shows: [{ node: S1, fields: { role: 'leader' }, byMs: 480 }],
     },
     {
       name: 'vote-in-memory',
       formerNumber: 3,
       act: 'Keep the vote only in memory',
-      change: { bug: 'R2', moves: [cut, ...reboot] },
+      change: { ...election(rebootS2), bug: 'R2' },
       setup:
         'This Raft does not save votes. S2 crashes and restarts. Then S3 times out, and asks S2 ' +
         'for its vote, also in term 1.',
@@ -148,34 +165,37 @@ export const votesAreKept: Lesson = {
           'Only S3': 'Only a higher term deposes a leader, and S3 is in the same term.',
         },
       },
-      panels: ['Election'],
+      panels: [DISK, 'Election'],
       windowMs: [490, 600],
+      askAtMs: 501,
       say:
         'S2 votes a second time, so S1 and S3 each have a majority. They could now commit ' +
         'different payments with the same index and term.',
       highlight: [
-        { node: 's1', note: 'voted twice' },
-        { message: 'RequestVote.reply', from: 's1' },
+        { node: S2, note: 'voted twice' },
+        { panel: DISK, ids: ['disk: vote'], note: 'no vote was saved' },
+        { message: 'RequestVote.reply', from: S2 },
       ],
-      reason: 'two leaders in term 1: s0 and s2',
+      reason: 'two leaders in term 1: S1 and S3',
       violation: 'S1 and S3 are both leaders of term 1.',
     },
     {
       name: 'vote-on-disk',
       formerNumber: 2,
       act: 'Save the vote before replying',
-      change: { moves: [cut, ...reboot] },
+      change: election(rebootS2),
       setup: 'The crash is the same, but S2 wrote its term and its vote to disk before it replied.',
-      panels: ['Election'],
+      panels: [DISK, 'Election'],
       windowMs: [490, 600],
       say:
         'S2 reads "term 1, voted for S1" from its disk, and denies S3. The rule for votes is ' +
         'the rule for entries: save a promise before you make it.',
       highlight: [
-        { message: 'RequestVote.reply', from: 's1', note: 'no, I voted for S1' },
-        { node: 's1', note: 'restarted' },
+        { message: 'RequestVote.reply', from: S2, note: 'no, I voted for S1' },
+        { node: S2, note: 'restarted' },
+        { panel: DISK, ids: ['disk: vote'] },
       ],
-      shows: [{ node: 's2', fields: { role: 'candidate', term: 1 }, byMs: 600 }],
+      shows: [{ node: S3, fields: { role: 'candidate', term: 1 }, byMs: 600 }],
     },
   ],
   challenge: {

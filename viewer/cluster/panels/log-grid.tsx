@@ -127,15 +127,16 @@ interface CellProps {
 }
 
 function Cell({ grid: { step, rowStep, fontPx, xOf }, row, index }: CellProps): VNode {
-  const { cells, snapshot = 0 } = row;
+  const { cells, snapshot = 0, snapshotText } = row;
   const cell = cells.find((each) => each.index === index);
   const isCompacted = cell === undefined && snapshot > 0 && index <= snapshot;
   const kind = cell === undefined ? (isCompacted ? 'compacted' : 'vacant') : styleClass(cell);
   const [width, height] = [step - GAP, rowStep - GAP];
-  const compactedText = ['snapshot', 'snap'].find((text) => textWidth(text, fontPx) < width) ?? '▪';
+  const labels = snapshotText === undefined ? ['snapshot', 'snap'] : [snapshotText];
+  const compactedText = labels.find((text) => textWidth(text, fontPx) < width) ?? '▪';
   return (
     <g class={`cell ${kind}${cell?.isFinal ? ' final' : ''}`}>
-      <title>{isCompacted ? 'in the snapshot' : cell?.detail}</title>
+      <title>{isCompacted ? (snapshotText ?? 'in the snapshot') : cell?.detail}</title>
       <rect x={xOf(index)} width={width} height={height} rx={6} />
       <text
         class="middle"

@@ -41,7 +41,9 @@ export function Panels({ player }: { readonly player: Player }): VNode {
     'names',
   );
   const { cluster } = player.scene;
-  const panels = cluster.panels.filter(({ title }) => panelTitles?.includes(title) !== false);
+  const panels = cluster.panels.filter(
+    ({ title, isForLessons }) => panelTitles?.includes(title) ?? isForLessons !== true,
+  );
   useValues(player.store, () => [player.record]);
   const frame = useRef<HTMLDivElement>(null);
   const { zoom, width, isCompact } = useFittingZoom(frame, player.state.revision);
