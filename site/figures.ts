@@ -6,6 +6,7 @@ import { figureChart, pointsTable, sourceSentence } from '../report/figure/page.
 import { percent, signed } from '../report/figure/text.ts';
 import { html, type Markup } from '../report/page/document.ts';
 import { byTopic } from '../report/page/playground-config.ts';
+import { counted } from '../report/text/run.ts';
 import { bugLink, layout } from './layout.ts';
 
 /** A figure with its saved measurements. */
@@ -56,10 +57,16 @@ export function figuresPage(figures: readonly MeasuredFigure[]): string {
       These charts show that the code costs what its design says that it should. They say nothing
       about the speed of the original systems.
     </p>
-    <div class="figure-grid">
-      ${others.flatMap(({ systems }) => systems).map((one) => figureCard(one, ''))}
-    </div>`;
+    ${others.map(({ topic, systems }) => collapsedTopic(topic, systems))}`;
   return layout({ title: 'The systems, measured · Faultlab', body, up: '', current: 'Figures' });
+}
+
+/** Renders the charts of a topic collapsed. A link to one of them opens the topic. */
+function collapsedTopic(topic: string, figures: readonly MeasuredFigure[]): Markup {
+  return html`<details>
+    <summary>${topic}: ${counted(figures.length, 'chart')}</summary>
+    <div class="figure-grid">${figures.map((one) => figureCard(one, ''))}</div>
+  </details>`;
 }
 
 function inTopics(figures: readonly MeasuredFigure[]) {

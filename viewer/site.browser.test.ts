@@ -44,6 +44,9 @@ describePages('the site', (pages) => {
 
   test.each([1440, 390])('draws every figure at a readable size at %i px', async (width) => {
     const page = await pages.open(join(folder, 'figures.html'), { width });
+    await page
+      .locator('main > details')
+      .evaluateAll((topics) => topics.forEach((topic) => topic.setAttribute('open', '')));
     const charts = await page.locator('svg.chart:visible').evaluateAll((all) =>
       all.map((chart) => ({
         right: chart.getBoundingClientRect().right,
