@@ -10,7 +10,12 @@ import type { Tester } from '../define/tester.ts';
 import { assumptionsBrokenBy, type BrokenAssumption } from './assumptions.ts';
 import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
 import { type ResolvedSystem, SystemCluster } from './cluster.ts';
-import type { Cluster, SystemDefinition, SystemScenario } from './definition.ts';
+import type {
+  Cluster,
+  StandardScenarioName,
+  SystemDefinition,
+  SystemScenario,
+} from './definition.ts';
 import { checkFields, checksEvents, type SystemEvent } from './events.ts';
 import { outageHint, outagesProblem } from './outages.ts';
 import type { Check } from '../judge/check.ts';
@@ -121,10 +126,16 @@ function toleranceProblem(system: AnyDefinition, params: Phases): string | undef
 function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[] {
   const { prefix = system.name, without = {} } = system;
   const specs = new Map<string, ScenarioSpec>();
-  for (const [kind, { suits, loadFor, ...standard }] of Object.entries(standardScenarios)) {
+  const has = (kind: StandardScenarioName): boolean =>
+    !(kind in without) && standardScenarios[kind].suits?.(system) !== false;
+  for (const kind of (Object.keys(standardScenarios) as StandardScenarioName[]).filter(has)) {
+    const { suits: _, loadFor, coveredBy: _covering, ...standard } = standardScenarios[kind];
     const name = `${prefix}/${kind}`;
-    if (kind in without || suits?.(system) === false) continue;
-    specs.set(name, { ...standard, name, defaults: (loadFor?.(defaults) ?? {}) as object });
+    specs.set(name, {
+      ...standard,
+      name,
+      defaults: (loadFor?.(defaults) ?? {}) as object,
+    });
   }
   const unmodified = new Set(specs.keys());
   for (const own of (system.scenarios ?? []) as readonly ScenarioSpec[]) {
@@ -135,6 +146,11 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[
     const unknownBase = `scenario ${name}: "basedOn": no earlier scenario is called "${basedOn}"`;
     rejectIf(system, basedOn !== undefined && base === undefined && unknownBase);
     specs.set(name, { ...base, ...own, defaults: { ...base?.defaults, ...own.defaults } });
+  }
+  for (const [kind, { coveredBy }] of Object.entries(standardScenarios)) {
+    const spec = specs.get(`${prefix}/${kind}`);
+    if (spec === undefined || coveredBy === undefined || !has(coveredBy)) continue;
+    specs.set(spec.name, { isGraded: false, ...spec });
   }
   return [...specs.values()];
 }

@@ -36,6 +36,8 @@ const depositionSchema = z.strictObject({
   victim: z.enum(['first', 'busiest', 'read']),
   /** The servers that stay with the victim. `idle` means those that it has sent nothing to. */
   allies: z.union([names, z.literal('idle')]),
+  /** True if the writers can still reach the victim, which may then accept their writes. */
+  keepsWriters: z.boolean().default(false),
   /** The delay of the other servers' messages to the victim before the cut. */
   lateMs: z.int().min(0).max(3_600_000),
   /** The time from the start of a change, if the system has changes, to the cut. */
@@ -81,6 +83,7 @@ export function drawDepositions(
       candidates: random.shuffle(nodes),
       victim: random.pick(['first', 'busiest', 'busiest', 'read'] as const),
       allies: random.pick<Deposition['allies']>([[], [], 'idle', 'idle', some, others, [...nodes]]),
+      keepsWriters: turn % 5 === 4,
       lateMs: Math.floor((timeoutMs * latePercent) / 100),
       leadMs: random.between(0, random.pick([10, timeoutMs >> 1, timeoutMs])),
       clockStepMs: stepsClocks && random.chance(1, 3) ? MAX_CLOCK_STEP_MS : 0,
@@ -125,7 +128,8 @@ export async function deposeServers(
         : deposition.allies.includes(id);
     const peers = servers.filter((id) => id !== victim);
     const allies = peers.every(isAlly) ? [] : peers.filter(isAlly);
-    const sides = { victim, allies, reader, writers: existing(settings.writers) };
+    const writers = deposition.keepsWriters ? [] : existing(settings.writers);
+    const sides = { victim, allies, reader, writers };
     const rivals = peers.filter((id) => !allies.includes(id));
     await depose(t, deposition, { ...sides, rivals }, () => startChange?.({ victim, allies }));
   }
@@ -147,6 +151,7 @@ interface Sides extends DeposedSide {
   readonly rivals: readonly string[];
   /** The reading client, or no client if shrinking has removed it. */
   readonly reader: readonly string[];
+  /** The clients that are cut off from the victim. */
   readonly writers: readonly string[];
 }
 

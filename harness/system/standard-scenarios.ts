@@ -22,6 +22,8 @@ export interface StandardScenario extends Omit<
 > {
   /** Returns false if the scenario makes no sense for a system. Default: it suits every system. */
   suits?(system: ResolvedSystem): boolean;
+  /** A standard scenario that includes these faults. If a system has it, `grade` skips this one. */
+  readonly coveredBy?: StandardScenarioName;
   /** Returns the scenario's default load, given the system's. Default: the system's load. */
   loadFor?(load: Partial<ClientLoad>): Partial<ClientLoad>;
   /**
@@ -86,6 +88,7 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   'delay-then-cut': {
     description: 'messages to a server are delayed, and the server is cut off when they arrive',
     atLeast: { 'under faults': 10 },
+    coveredBy: 'deposed-server',
     ...scheduled(schedules.delaysThenCuts),
   },
   'deposed-server': {

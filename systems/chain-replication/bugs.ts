@@ -54,7 +54,7 @@ export const bugs: readonly Bug<ChainLayers>[] = [
       'A partitioned tail keeps running, and the master cannot tell it that it has been ' +
       'replaced. To avoid serving stale data, the tail must stop replying when its lease ' +
       'expires.',
-    scenarios: ['chain/cut-off', 'chain/isolate-role'],
+    scenarios: ['chain/cut-off', 'chain/isolate-role', 'chain/deposed-server'],
     layers: { rules: { mayAnswer: ({ isReady }) => isReady } },
   },
   {

@@ -44,7 +44,7 @@ export const bugs: readonly Bug<GroveLayers>[] = [
     lesson:
       'A replica that is cut off keeps replying to reads, and no message can stop it. The ' +
       'configuration service must wait until the lease of that replica has expired.',
-    scenarios: ['grove/cut-off'],
+    scenarios: ['grove/cut-off', 'grove/deposed-server'],
     layers: { rules: { isOver: () => true } },
   },
   {

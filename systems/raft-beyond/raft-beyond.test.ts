@@ -121,3 +121,10 @@ test('a leader keeps leading through a joint change without learners', async () 
 
   expect(result.activity).toMatchObject({ elections: 1, 'joint changes': 1 });
 });
+
+test('deposed-server is graded in place of delay-then-cut', () => {
+  const graded = raftBeyond.scenarios.filter(({ isGraded }) => isGraded).map(({ name }) => name);
+
+  expect(graded).toContain('raft-beyond/deposed-server');
+  expect(graded).not.toContain('raft-beyond/delay-then-cut');
+});
