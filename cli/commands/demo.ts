@@ -12,6 +12,7 @@ import { MAX_RUNS } from '../../harness/shrink/shrink-plan.ts';
 import { seconds, sweepBlock, verdictText, wrap } from '../../report/text/run.ts';
 import type { SweepSummary } from '../../report/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
+import { printExplanation } from '../terminal/explanation.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { printOutcome } from '../terminal/outcome.ts';
 import { print, StatusLine, textWidth } from '../terminal/output.ts';
@@ -212,7 +213,7 @@ function printTotals(
   );
 }
 
-/** Shrinks the failure of a seed, saves it and prints it. Returns false if interrupted. */
+/** Shrinks a seed's failure, and saves, prints and explains it. Returns false if interrupted. */
 async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): Promise<boolean> {
   const found = await runs.run({ from: { seed }, isTraced: false });
   if (found?.plan === undefined) return false;
@@ -230,6 +231,7 @@ async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): 
     `Shrinking seed ${seed} reduces the run from ${before.events} events to ${after.events}:\n`,
   );
   printOutcome(report, { maxFaultLines: Infinity });
+  await printExplanation(runs, report);
   return true;
 }
 
