@@ -6,6 +6,7 @@
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import { ESSENTIAL_ONLY, ESSENTIAL_COUNTER } from '../../../harness/run/scenario-tester.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
+import { packs } from '../../packs.ts';
 import { MAX_FAILURES } from './limits.ts';
 import { hintFor } from './shrink-failures.ts';
 import type { TestResults, TestRunner } from './test-runner.ts';
@@ -25,6 +26,13 @@ export function failsEssentialCheck(result: RunResult): boolean {
   return !isAsExpected(result) && hintFor(result)?.isEssential === true;
 }
 
+/** Returns true if `defineSystem` made a scenario. Only such a scenario has essential checks. */
+export function isOfSystem(name: string): boolean {
+  return packs.some(({ scenarios }) =>
+    scenarios.some((one) => one.name === name && one.essentialChecks !== undefined),
+  );
+}
+
 /** Repeats the first failed seeds of a test with only the essential checks, if that is needed. */
 export async function decideEssentialChecks(
   runner: TestRunner,
@@ -33,7 +41,8 @@ export async function decideEssentialChecks(
   // A run without a digest was killed, and would only hang again.
   const failed = results.filter((result) => !isAsExpected(result) && result.digest !== '');
   const [first] = failed;
-  if (first === undefined || results.some(failsEssentialCheck)) return undefined;
+  if (first === undefined || !isOfSystem(first.scenario)) return undefined;
+  if (results.some(failsEssentialCheck)) return undefined;
   const options = { ...given, set: [...(given.set ?? []), `${ESSENTIAL_ONLY}=true`] };
   const repeat = async (target: TargetOptions, count: number): Promise<RunResult[]> => {
     const runs = await runner.open(first.scenario, target);

@@ -150,8 +150,7 @@ export class ScenarioRunner {
         this.costlyRuns.delete(test);
         outcome = await runner.run(spec);
       }
-      const isScoredSystem = test.lab === undefined && this.job.quick === undefined;
-      const essential = isScoredSystem ? await decideEssentialChecks(runner, outcome) : undefined;
+      const essential = await decideEssentialChecks(runner, outcome);
       return { outcome, essential, isTimed: allowance.hasTime !== undefined };
     } catch (error) {
       if (!isGoCode(file) || !isAboutSolution(error)) throw error;

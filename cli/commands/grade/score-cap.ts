@@ -5,6 +5,7 @@ import {
   type ScoreCap,
 } from '../../../report/grade/grade-rows.ts';
 import { packs } from '../../packs.ts';
+import { isOfSystem } from './essential-checks.ts';
 
 /**
  * Returns the limit on the score of a system's solution that no essential check accounts for.
@@ -15,7 +16,7 @@ export function capOf(
   rows: readonly GradeRow[],
   undecided: readonly string[],
 ): ScoreCap | undefined {
-  const ofSystems = rows.filter(({ lab }) => lab === undefined);
+  const ofSystems = rows.filter(({ scenario }) => isOfSystem(scenario));
   // Code that does nothing passes the tests that only forbid something, and must earn no points.
   const quiet = ofSystems.find(({ scenario }) => scenario.endsWith('/quiet'));
   if (quiet !== undefined && quiet.ran > 0 && quiet.passed === 0) {
