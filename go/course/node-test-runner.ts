@@ -129,6 +129,7 @@ export async function* runCourseTests(
       }
       if (!next.isLast) continue;
       yield { test, runs, compileErrors };
+      if (interrupted.aborted) return;
       compileErrors = undefined;
     }
   } finally {

@@ -96,7 +96,13 @@ function bestOf(lines: readonly Line[], count: number): Set<Line> {
 /** Returns the lines that an event ran, in the order of their first step. */
 function linesOf(index: RunIndex, owner: Candidate): Line[] {
   const scoreOf = (step: Step): number => interestOf(index, step) + (owner.bonus?.(step) ?? 0);
-  const byPlace = groupBy(owner.event.steps, (step) => placeOf(index.siteOf(step)));
+  // A wait that ends at once, such as one for a free lock, is not worth a line.
+  const isInstant = (step: Step, i: number, all: readonly Step[]): boolean =>
+    index.siteOf(step).kind === 'wait' &&
+    all[i + 1]?.[0] === step[0] + 1 &&
+    index.siteOf(all[i + 1]!).kind === 'resume';
+  const shown = owner.event.steps.filter((...step) => !isInstant(...step));
+  const byPlace = groupBy(shown, (step) => placeOf(index.siteOf(step)));
   const lines = [...byPlace].map(([place, steps]): Line => {
     // `codeLine` shows the last step of each site, so the most interesting one goes last.
     const sites = [...groupBy(steps, ([site]) => site).values()];

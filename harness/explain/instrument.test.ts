@@ -48,7 +48,7 @@ describe('instrumented code computes the same result', () => {
         o.add(); o?.add(1, ...[2, 3]); o.none?.(o.add(1)); const result = o.n;`,
       'the names of functions': `const f = () => 1, C = class {}; let g; g = function () {};
         const result = [f.name, C.name, g.name];`,
-      'strict mode': `function f() { 'use strict'; return this === undefined; } const result = f();`,
+      'strict mode': `function f() { 'use strict'; return this === void 0; } const result = f();`,
       'patterns and shorthands': `let a, b; ({ a = 1, b } = { b: 2 }); [a, b] = [b, a];
         const f = ({ x = a > b, y: [z] }, ...r) => ({ x, z, r });
         const result = f({ y: [1] }, 2);`,

@@ -10,6 +10,9 @@ const WINDOW_US = 5_000_000;
 /** A path counts as a loop if it was taken at least this often. */
 const REPEATS_MIN = 3;
 
+/** A client's retry ranks like a path that is taken about 50 times as often. */
+const RETRY_WORTH = 4;
+
 /** Returns the events at the end of the run, after the last operation that completed. */
 export function stuckEvents({ events }: RunIndex): RunEvent[] {
   const endUs = events.at(-1)?.record.timeUs ?? 0;
@@ -29,13 +32,18 @@ export function loopStory(
     hasCode ? steps.length > 0 : record.kind === 'message' || record.kind === 'answer',
   );
   const novelty = noveltyOf(index);
+  const clients = new Set(
+    index.events.filter((event) => hasNote(event, 'invocation')).map(({ node }) => node),
+  );
   const loops = [...groupBy(shown, (event) => index.pathOf(event)).values()]
     .filter((same) => same.length >= REPEATS_MIN)
     .map((same) => {
       const event = same.at(-1)!;
       // A timer that sends nothing ticks in a healthy run too.
       const isTimer = event.record.from === undefined && !hasNote(event, 'send');
-      const worth = Math.log(same.length) + 3 * Math.max(0, ...event.steps.map(novelty));
+      // What a client does with a reply decides whether it retries.
+      const retry = event.record.kind === 'answer' && clients.has(event.node) ? RETRY_WORTH : 0;
+      const worth = Math.log(same.length) + 3 * Math.max(0, ...event.steps.map(novelty)) + retry;
       return {
         same,
         event,

@@ -190,7 +190,7 @@ export class FailureRecorder {
     const { broken, isChecked, remarks } = traced;
     const step = broken === undefined ? [] : describeWrongStep(broken, this.suite.module.name);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
-    const lines = [shortReason(outcome), ...step.slice(0, 2).map((line) => line.trim())];
+    const lines = [shortReason(outcome), ...step.slice(0, 1).map((line) => line.trim())];
     const run = saveTrace(folder, { test, outcome, traced, lines, repro });
     const unbroken = isChecked ? ["None of Raft's invariants was violated."] : remarks;
     return [

@@ -129,6 +129,9 @@ class Converter {
       const { function: method } = own;
       builder.startEvent(actor, { kind: 'invoke', label: method });
       builder.note({ kind: 'invocation', label: method });
+      // The goroutine continues from this event, and no longer from the reply to its last RPC.
+      const last = this.rpcs.lastOf(record);
+      if (last?.caller === actor) last.callerEvent = builder.event;
       calls.set(record.invocation, { node: actor.node, method, startNs: record.ns, rpcs: [] });
       return;
     }

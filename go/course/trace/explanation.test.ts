@@ -98,6 +98,10 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     expect(text).toContain(`${at(SERVER, 'start')} (StartServerShardGrp)`);
   });
 
+  test('gives a negated condition the result of its whole text', () => {
+    expect(explanations.get('TestWrongErr5A')).toMatch(/if !isSent \{ +\/\/ false/);
+  });
+
   test('keeps a 64-bit number exact', () => {
     expect(explanations.get('TestLargeNumber5A')).toMatch(
       /num="?4611686018427387905[^]*0 -> 4611686018427387905/,

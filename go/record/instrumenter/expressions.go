@@ -61,7 +61,8 @@ func (f *file) condition(expression ast.Expr) {
 		f.condition(e.X)
 		return
 	case *ast.UnaryExpr:
-		if e.Op == token.NOT {
+		// A negated variable or call is one condition, so that its result is that of the whole text.
+		if _, isGroup := e.X.(*ast.ParenExpr); isGroup && e.Op == token.NOT {
 			f.condition(e.X)
 			return
 		}

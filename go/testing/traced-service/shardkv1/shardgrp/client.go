@@ -26,6 +26,9 @@ func (ck *Clerk) Put(key, value string) Err {
 }
 
 func (ck *Clerk) Send(method string, args Args) (reply Reply) {
-	ck.End.Call("KVServer."+method, &args, &reply)
+	isSent := ck.End.Call("KVServer."+method, &args, &reply)
+	if !isSent {
+		reply.Err = ErrWrongGroup
+	}
 	return
 }
