@@ -89,7 +89,11 @@ test('the commands of docs/tutorial.md print what it shows, and its fix works', 
     // Each command needs its own process, because a process loads a pack only once.
     const { code, out, err } = await start(command[1]!, { cwd: folder }).done;
     exitCodes.push(code);
-    current += `${command[0]}\n${err}${out}\`\`\``.replaceAll(folder, '/path/to/faultlab');
+    // Three commands explain the same failure, and the tutorial shows that only once.
+    const shown = command[1]!.startsWith('shrink')
+      ? out
+      : out.replace(/^ {3}What happened[^]*/m, '   ...\n');
+    current += `${command[0]}\n${err}${shown}\`\`\``.replaceAll(folder, '/path/to/faultlab');
   }
   // The commands are init, sweep, shrink, replay and view, and after the fix, replay and sweep.
   expect(exitCodes).toEqual([0, 1, 1, 1, 0, 0, 0]);

@@ -12,7 +12,7 @@ import type { Runs } from '../runs.ts';
 import { print, textWidth } from './output.ts';
 
 /** Only this many events before the failure are recorded, because recording slows a run down. */
-const RECORDED_EVENTS = 60_000;
+const RECORDED_EVENTS = 200_000;
 
 /** A run that can be repeated, from its plan or else from its seed. */
 interface Repeatable {

@@ -21,7 +21,8 @@ export function causesStory(
   let depth = 0;
   for (const event of index.causesOf(failing)) {
     if (candidates.length === count || depth++ === DEPTH_MAX) break;
-    const path = index.pathOf(event);
+    const { kind, label } = event.record;
+    const path = kind === 'timer' ? `${event.node} ${label}` : index.pathOf(event);
     // A timer that renews itself would otherwise fill the story.
     if (paths.has(path) || (hasCode && event.steps.length === 0)) continue;
     if (event.node === TESTER && candidates.length > 0) continue;

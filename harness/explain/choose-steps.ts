@@ -1,5 +1,6 @@
 /** Chooses the lines of code that a short story has room for. */
 import { groupBy } from '../group-by.ts';
+import { TESTER } from '../run/scenario-tester.ts';
 import { codeLine, placeOf } from './code-lines.ts';
 import type { Moment, Story, StoryKind } from './explanation.ts';
 import type { SiteKind, Step } from './recording.ts';
@@ -26,7 +27,7 @@ const INTEREST: Readonly<Record<SiteKind, number>> = {
   call: 1.5,
   variable: 1.5,
   return: 1.5,
-  function: 0,
+  function: -3,
   wait: -3,
   resume: -Infinity,
 };
@@ -40,8 +41,11 @@ const REPETITION = 2;
 /** A line gets this share of the lead of its function's best line, to keep that line in context. */
 const CONTEXT = 0.4;
 
-/** Matches a statement that only copies a variable or a field, such as `{ log } = this`. */
-const COPY = /^(return|[^=]+ =) [\w$.#]+$|^console\./;
+/** A line with a lower score is left out even if there is room. */
+const SCORE_MIN = 1.5;
+
+/** Matches a statement that only copies, imports or prints something, such as `{ log } = this`. */
+const COPY = /^(return|[^=]+ =) ([\w$.#]+|"[^"]*"|require\(.*)$|^console\.|^[\w.]+\.on\(/;
 
 /** One source line in one event. */
 interface Line {
@@ -54,7 +58,8 @@ interface Line {
 /** Fills the drafts with the most interesting code, so that they take about `room` lines. */
 export function chooseSteps(index: RunIndex, drafts: readonly Draft[], room: number): Story[] {
   const candidates = drafts.flatMap((draft) => draft.candidates);
-  const lines = candidates.flatMap((one) => linesOf(index, one));
+  const scenario = scenarioFile(index);
+  const lines = candidates.flatMap((one) => linesOf(index, one, scenario));
   const count = Math.max(room - drafts.length - candidates.length, candidates.length);
   const chosen = bestOf(lines, count);
   const hasNoCode = chosen.size === 0;
@@ -72,6 +77,13 @@ export function chooseSteps(index: RunIndex, drafts: readonly Draft[], room: num
   return stories.filter(({ moments }) => moments.length > 0);
 }
 
+/** Returns the file of the test, if the code under test is in other files. */
+function scenarioFile(index: RunIndex): number | undefined {
+  const step = index.events.find(({ node, steps }) => node === TESTER && steps.length > 0)
+    ?.steps[0];
+  return step && index.recording.files.length > 1 ? index.siteOf(step).file : undefined;
+}
+
 /** An event without code is kept only if it says something by itself. */
 function isTelling({ event, notes, code, state }: Moment): boolean {
   const isNotable = notes.some(({ kind }) => kind === 'crash' || kind === 'completion');
@@ -79,7 +91,7 @@ function isTelling({ event, notes, code, state }: Moment): boolean {
 }
 
 function bestOf(lines: readonly Line[], count: number): Set<Line> {
-  const left = new Set(lines.filter(({ score }) => score > -Infinity));
+  const left = new Set(lines.filter(({ score }) => score >= SCORE_MIN));
   const chosen = new Set<Line>();
   while (chosen.size < count && left.size > 0) {
     const best = [...left].reduce((a, b) => (b.score > a.score ? b : a));
@@ -94,8 +106,11 @@ function bestOf(lines: readonly Line[], count: number): Set<Line> {
 }
 
 /** Returns the lines that an event ran, in the order of their first step. */
-function linesOf(index: RunIndex, owner: Candidate): Line[] {
-  const scoreOf = (step: Step): number => interestOf(index, step) + (owner.bonus?.(step) ?? 0);
+function linesOf(index: RunIndex, owner: Candidate, scenario: number | undefined): Line[] {
+  const scoreOf = (step: Step): number =>
+    interestOf(index, step) +
+    (owner.bonus?.(step) ?? 0) -
+    3 * Number(index.siteOf(step).file === scenario);
   // A wait that ends at once, such as one for a free lock, is not worth a line.
   const isInstant = (step: Step, i: number, all: readonly Step[]): boolean =>
     index.siteOf(step).kind === 'wait' &&

@@ -26,7 +26,7 @@ export function codeLine({ files, sites }: Recording, steps: readonly Step[]): C
   const text = sourceLines(files[file]!)[line - 1]?.trim() ?? '';
   // If the statement continues on the next line, the text of a site is more complete.
   const [longest] = results.map(({ site }) => site.text).toSorted((a, b) => b.length - a.length);
-  const isPartial = longest!.length > text.length;
+  const isPartial = longest!.length > text.length && !/[;{}]$/.test(text);
   const { path } = files[file]!;
   return { path, line, within, text: isPartial ? longest! : text, results, times };
 }

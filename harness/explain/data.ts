@@ -8,9 +8,6 @@ import { payloadText, type Datum } from './subjects.ts';
 /** A story follows at most this many data, those that the fewest events mention. */
 const DATA_MAX = 2;
 
-/** Matches a call that changes a collection or a file. */
-const WRITE = /\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|write|save)\w*\(/i;
-
 /** Returns the events that did most with the data, or undefined if none mentions them. */
 export function dataStory(
   index: RunIndex,
@@ -40,13 +37,30 @@ export function dataStory(
     .slice(0, count)
     .map(({ one }): Candidate => Object.assign(one, { bonus: (s: Step) => Number(isAbout(s)) }));
   if (chosen.length === 0) return undefined;
-  const involved = chosen.map(({ event }) => event);
-  const candidates = [...chosen, ...restartsBetween(index, inOrder(involved))];
+  const own = chosen.map(({ event }) => event);
+  const involved = [...own, ...shown];
+  const between = restartsBetween(index, inOrder(own));
+  const candidates = [
+    ...chosen,
+    ...senderOf(index, chosen[0]!.event, involved),
+    ...(between.length > 0 ? between : restartsBetween(index, inOrder(involved))),
+  ];
   return {
     kind: 'data',
     title: `What happened to ${followed.map(({ datum }) => datum.name).join(' and ')}`,
     candidates: candidates.toSorted((a, b) => a.event.record.event - b.event.record.event),
   };
+}
+
+/** Returns the event on another node whose code sent the message that an event received. */
+function senderOf(index: RunIndex, receiver: RunEvent, known: readonly RunEvent[]): Candidate[] {
+  const { from } = receiver.record;
+  if (from === undefined) return [];
+  for (const event of index.causesOf(receiver)) {
+    if (event.node !== from || event.steps.length === 0) continue;
+    return known.includes(event) ? [] : [{ event, bonus: () => -0.5 }];
+  }
+  return [];
 }
 
 function inOrder(events: readonly RunEvent[]): RunEvent[] {
@@ -82,11 +96,7 @@ function distinct(index: RunIndex, events: readonly RunEvent[]): Candidate[] {
 
 /** An event is worth more if it wrote the data, and if its path through the code is rare. */
 function worthOf(index: RunIndex, event: RunEvent, isAbout: (step: Step) => boolean): number {
-  const isWrite = (step: Step): boolean => {
-    const { kind, text } = index.siteOf(step);
-    return index.isChange(step) || (kind === 'call' && WRITE.test(text));
-  };
-  const writes = event.steps.filter((step) => isWrite(step) && isAbout(step)).length;
+  const writes = event.steps.filter((step) => index.fieldWritten(step) && isAbout(step)).length;
   const rarest = Math.min(index.events.length, ...event.steps.map((step) => index.countOf(step)));
   const rarity = 1 - Math.log(rarest) / Math.log(index.events.length + 1);
   return Math.min(writes, 2) + 3 * rarity;

@@ -11,6 +11,7 @@ import { NO_RECORDING, type Recording } from './recording.ts';
 import { hasNote, RunIndex, type RunEvent } from './run-index.ts';
 import { dataOf } from './subjects.ts';
 import { unsavedStory } from './unsaved.ts';
+import { writesStory } from './writes.ts';
 
 /** The default length of an explanation, in lines. */
 const LINES = 36;
@@ -36,7 +37,7 @@ export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
   );
   const stage = result.class === 'liveness' ? raftStage(index) : undefined;
   const { droppedUntil, problems = [] } = recording;
-  const dropped = `to limit memory, the code of events 1 to ${droppedUntil} was not kept`;
+  const dropped = `to limit memory, the code of many events up to ${droppedUntil} was not kept`;
   return {
     findings: [...(recording.findings ?? []), ...(stage === undefined ? [] : [stage])],
     stories,
@@ -45,24 +46,28 @@ export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
 }
 
 function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
-  const stuck = stuckEvents(index);
-  const loop = loopStory(index, stuck, 3);
-  return [
-    relatedStory(index),
-    stoppedStory(index, stuck, loop === undefined ? 4 : 2),
-    loop,
-    waitsStory(index, 2),
-  ];
+  const last = stuckEvents(index);
+  const loop = loopStory(index, last, 3);
+  const stuck = loop === undefined ? [] : last;
+  const stopped = stoppedStory(index, stuck, 3);
+  const writes = writesStory(index, eventsOf(loop), 2, new Set(eventsOf(stopped)));
+  return [relatedStory(index), writes, stopped, loop, waitsStory(index, stuck, 2)];
 }
 
 function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] {
   const causes = causesStory(index, failingEvent(index, result), 3);
   const unsaved = unsavedStory(index);
   const related = relatedStory(index, causes);
-  const shown = [causes, unsaved, related].flatMap((draft) => draft?.candidates ?? []);
-  const events = new Set(shown.map(({ event }) => event));
-  const data = dataStory(index, dataOf(result, index), (unsaved ?? related) ? 2 : 4, events);
-  return [unsaved, related, data, causes];
+  const shown = new Set([causes, unsaved, related].flatMap(eventsOf));
+  const other = unsaved ?? related;
+  const data = dataStory(index, dataOf(result, index), other ? 2 : 4, shown);
+  const all = new Set([...shown, ...eventsOf(data)]);
+  const writes = writesStory(index, eventsOf(causes), (data ?? other) ? 1 : 3, all);
+  return [unsaved, related, data, writes, causes];
+}
+
+function eventsOf(draft: Draft | undefined): RunEvent[] {
+  return draft?.candidates.map(({ event }) => event) ?? [];
 }
 
 /** Returns the events that the recording's findings are about, unless another story shows them. */

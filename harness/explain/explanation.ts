@@ -35,7 +35,7 @@ export interface Moment {
   readonly others?: readonly string[] | undefined;
 }
 
-export type StoryKind = 'data' | 'unsaved' | 'causes' | 'stopped' | 'loop' | 'waits';
+export type StoryKind = 'data' | 'writes' | 'unsaved' | 'causes' | 'stopped' | 'loop' | 'waits';
 
 export interface Story {
   readonly kind: StoryKind;

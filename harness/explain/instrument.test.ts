@@ -100,6 +100,18 @@ test('calls no getter, trap or toString', async () => {
   expect(steps).toContain('5 f a.x = 1 | ? | 1');
 });
 
+test('a long run drops repeated events before a rare one', () => {
+  const log = new StepLog(100);
+  for (let event = 1; event <= 1000; event++) {
+    log.begin(event, 'n');
+    log.add([event === 20 ? 1 : 0]);
+  }
+  const kept = log.finish().events.map(({ event }) => event);
+
+  expect(kept).toEqual(expect.arrayContaining([20, 1000]));
+  expect(kept.length).toBeLessThanOrEqual(100);
+});
+
 test('a long run keeps its last events, and both ends of a long event', () => {
   const log = new StepLog(1000);
   for (let event = 1; event <= 10; event++) {

@@ -37,6 +37,8 @@ class Rewriter {
   private readonly table: SiteTable;
   /** The name of the function that is being rewritten. */
   private within = '';
+  /** The variables that this function declares. */
+  private locals = new Set<string>();
   /** Expressions whose truth decides a branch. */
   private readonly tests = new Set<Js.Node>();
   /** Calls whose result is not used. */
@@ -119,10 +121,11 @@ class Rewriter {
     if (first === undefined || this.table.isForeign(first)) {
       return this.code.slice(node.start, node.end);
     }
-    const outer = this.within;
+    const [outer, outerLocals] = [this.within, this.locals];
     const name = nameOf(node, parent);
     this.within = name ?? outer;
     const names = node.params.flatMap(boundNames);
+    this.locals = new Set([...(name ? [] : outerLocals), ...names.map((id) => id.name)]);
     const text = `${name ?? ''}(${names.map((id) => this.table.textOf(id)).join(', ')})`;
     // Short callbacks such as `(entry) => entry.term` would bury the steps that matter.
     const isShown = body.type === 'BlockStatement' || name !== undefined;
@@ -139,7 +142,7 @@ class Rewriter {
       const value = this.wrapped('value', 'return', body, this.emit(body, node));
       result = `${this.spliced(node, node.start, body.start)}(${enter},${value})`;
     }
-    this.within = outer;
+    [this.within, this.locals] = [outer, outerLocals];
     return result;
   }
 
@@ -163,7 +166,8 @@ class Rewriter {
     const change = isLate ? `,${node.operator === '++' ? 1 : -1}` : '';
     if (this.code.startsWith('module.exports = __', node.start)) return undefined;
     if (target.type !== 'MemberExpression' || target.object.type === 'Super') {
-      const site = this.site('variable', node);
+      const isState = target.type === 'Identifier' && !this.locals.has(target.name);
+      const site = this.site('variable', node, isState ? target : undefined);
       return site === undefined ? site : `${R}.value(${site},(${this.spliced(node)})${change})`;
     }
     const site = this.site('assignment', node, target);
@@ -184,6 +188,7 @@ class Rewriter {
 
   private declaration(node: Js.VariableDeclarator): string | undefined {
     const { init } = node;
+    if (this.within !== '') for (const id of boundNames(node.id)) this.locals.add(id.name);
     // A wrapped function or class would lose the name of its variable.
     if (!init || isFunction(init) || init.type === 'ClassExpression') return undefined;
     if (this.within === '' && BUNDLER_VARIABLE.test(this.code.slice(node.start, init.end))) {

@@ -1,5 +1,6 @@
 /** The stories of a run that makes no progress: what repeats, what has stopped, and what waits. */
 import { groupBy } from '../group-by.ts';
+import { TESTER } from '../run/scenario-tester.ts';
 import type { Candidate, Draft } from './choose-steps.ts';
 import type { Step } from './recording.ts';
 import { hasNote, type RunEvent, type RunIndex } from './run-index.ts';
@@ -84,17 +85,17 @@ function noveltyOf(index: RunIndex): (step: Step) => number {
   return (step) => 1 - (before.get(index.outcomeOf(step)) ?? 0) / index.countOf(step);
 }
 
-/** Returns the last events that changed a field which no event changes any more. */
+/** Returns the last events that ran a function, or a branch of one, that no event runs any more. */
 export function stoppedStory(
   index: RunIndex,
   stuck: readonly RunEvent[],
   count: number,
 ): Draft | undefined {
-  const changes = ({ steps }: RunEvent): number[] =>
-    steps.filter((step) => index.isChange(step)).map(([site]) => site);
+  const changes = ({ steps, node }: RunEvent): number[] =>
+    node === TESTER ? [] : steps.map(([site]) => site);
   const seen = new Set(stuck.flatMap(changes));
   const candidates: Candidate[] = [];
-  for (const event of index.events.slice(0, -stuck.length).toReversed()) {
+  for (const event of index.events.slice(0, index.events.length - stuck.length).toReversed()) {
     const last = new Set(changes(event).filter((site) => !seen.has(site)));
     if (last.size === 0) continue;
     for (const site of last) seen.add(site);
@@ -102,12 +103,22 @@ export function stoppedStory(
     if (candidates.length === count) break;
   }
   if (candidates.length === 0) return undefined;
-  return { kind: 'stopped', title: 'The last changes before the run got stuck', candidates };
+  return { kind: 'stopped', title: 'The last events whose code no longer runs', candidates };
 }
 
-/** Returns the waits that have not ended, one for each line, the longest first. */
-export function waitsStory(index: RunIndex, count: number): Draft | undefined {
-  const open = new Map<string | undefined, { event: RunEvent; step: Step }[]>();
+interface Wait {
+  readonly event: RunEvent;
+  readonly step: Step;
+}
+
+/** Returns the waits that have not ended, one for each line, the latest first. */
+export function waitsStory(
+  index: RunIndex,
+  stuck: readonly RunEvent[],
+  count: number,
+): Draft | undefined {
+  const { droppedUntil = 0 } = index.recording;
+  const open = new Map<string | undefined, Wait[]>();
   for (const event of index.events) {
     for (const { kind, node } of event.notes) if (kind === 'crash') open.delete(node);
     const waits = open.get(event.node) ?? [];
@@ -116,16 +127,25 @@ export function waitsStory(index: RunIndex, count: number): Draft | undefined {
       const { kind, file, line } = index.siteOf(step);
       if (kind === 'wait') waits.push({ event, step });
       if (kind !== 'resume') continue;
-      const ended = waits.findIndex((wait) => {
+      const isEnded = (wait: Wait): boolean => {
         const site = index.siteOf(wait.step);
         return site.file === file && site.line === line;
-      });
-      if (ended >= 0) waits.splice(ended, 1);
+      };
+      // Where events were dropped, the ends of earlier waits may be among them.
+      const ended = waits.filter(isEnded);
+      const doubtful = ended.filter((wait) => wait.event.record.event <= droppedUntil);
+      for (const wait of doubtful.length > 0 ? doubtful : ended.slice(0, 1))
+        waits.splice(waits.indexOf(wait), 1);
     }
   }
-  const endUs = index.events.at(-1)?.record.timeUs ?? 0;
-  const long = [...open.values()].flat().filter(({ event }) => event.record.timeUs <= endUs * 0.9);
-  const candidates = [...groupBy(long, ({ step }) => step[0]).values()]
+  // In a deadlock nothing repeats, and the waits may have begun in the last event.
+  const fromUs = stuck.length === 0 ? Infinity : stuck[0]!.record.timeUs;
+  const bySite = groupBy([...open.values()].flat(), ({ step }) => step[0]);
+  const candidates = [...bySite.values()]
+    // A wait that ends with an exception is not recorded, so a line that is retried looks blocked.
+    .filter((same) =>
+      same.every(({ event }) => event.record.timeUs <= fromUs && event.node !== TESTER),
+    )
     .map((same): Candidate => {
       const { event, step } = same[0]!;
       const others = new Set(same.flatMap((one) => one.event.node ?? []));
@@ -133,6 +153,7 @@ export function waitsStory(index: RunIndex, count: number): Draft | undefined {
       return { event, others: [...others], bonus: (one) => (one === step ? 9 : -1) };
     })
     .toSorted((a, b) => b.event.record.event - a.event.record.event)
+    .filter(({ event }, i, all) => all[i - 1]?.event !== event)
     .slice(0, count);
   if (candidates.length === 0) return undefined;
   return { kind: 'waits', title: 'Code that has been waiting since', candidates };

@@ -91,5 +91,5 @@ function classOf(prototype: object): string {
   const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
   if (typeof maker !== 'function' || types.isProxy(maker)) return 'object';
   const name: unknown = Object.getOwnPropertyDescriptor(maker, 'name')?.value;
-  return typeof name === 'string' && name !== '' ? name.replace(/^_/, '') : 'object';
+  return typeof name === 'string' && name !== '' ? name.replace(/^_|(?<=[a-z])\d$/g, '') : 'object';
 }

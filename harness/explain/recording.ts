@@ -35,7 +35,7 @@ export interface Site {
   readonly within: string;
   /** The code on one line, such as `args.term < this.currentTerm` or `this.votedFor = id`. */
   readonly text: string;
-  /** For an assignment, the field that it sets, such as `this.nextIndex[peer]`. */
+  /** The field that an assignment sets, such as `this.next[peer]`, or a non-local variable. */
   readonly target?: string | undefined;
 }
 
@@ -61,7 +61,7 @@ export interface Recording {
   readonly sites: readonly Site[];
   /** In the order in which they ran. Events without steps are left out. */
   readonly events: readonly RecordedEvent[];
-  /** If set, the steps of this event and all earlier ones were dropped to limit memory. */
+  /** If set, the steps of many events up to this one were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
   /** Why some of the code could not be recorded. */
   readonly problems?: readonly string[] | undefined;

@@ -11,6 +11,10 @@ export interface RunEvent {
   readonly steps: readonly Step[];
 }
 
+/** Matches a call that changes a collection or a file, and captures its name. */
+const MUTATION =
+  /([\w$#]+)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
+
 /** The start of a node lasts until its first message, but no longer than this. */
 const START_US = 50_000;
 const START_EVENTS_MAX = 30;
@@ -23,12 +27,15 @@ export class RunIndex {
   /** For each outcome of a site, the number of events in which it occurred. */
   private readonly counts = new Map<number, number>();
 
+  private readonly fields = new Map<Site, string | undefined>();
+
   /** @param last the number of the last event to include */
   constructor(trace: Iterable<TraceRecord>, recording: Recording, last: number = Infinity) {
     this.recording = recording;
+    const recorded = new Set(recording.events.map(({ event }) => event));
     for (const record of trace) {
       if (record.event > last) break;
-      if (isEvent(record)) this.dropIfQuiet(record.event - 1);
+      if (isEvent(record) && !recorded.has(record.event - 1)) this.dropIfQuiet(record.event - 1);
       const known = this.byNumber.get(record.event);
       if (known !== undefined) {
         known.notes.push(record);
@@ -72,6 +79,16 @@ export class RunIndex {
 
   isChange(step: Step): boolean {
     return this.siteOf(step).kind === 'assignment' && step[1] !== step[2];
+  }
+
+  /** Returns the field, collection or non-local variable that a step changes, if any. */
+  fieldWritten(step: Step): string | undefined {
+    const site = this.siteOf(step);
+    if (site.kind === 'assignment' && !this.isChange(step)) return undefined;
+    if (!this.fields.has(site)) {
+      this.fields.set(site, site.kind === 'call' ? MUTATION.exec(site.text)?.[1] : fieldOf(site));
+    }
+    return this.fields.get(site);
   }
 
   /** Returns the number of events in which the step's site had the same outcome. */

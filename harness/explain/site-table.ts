@@ -50,7 +50,8 @@ export class SiteTable {
     const code = this.code.slice(start, Math.min(end, start + 6 * TEXT_MAX));
     return this.withOriginalNames(code, loc!.start)
       .replace(/\/\*.*?\*\/ ?|^\s*\/\/.*$/gm, '')
-      .replace(/\(0, import_\w+\.(\w+)\)|\bimport_\w+\.|\b__\w*[gG]lobals?\w*\./g, '$1')
+      .replace(/\bimport_\w+\.|\b__\w*[gG]lobals?\w*\./g, '')
+      .replace(/\(0, ([\w.]+)\)/g, '$1')
       .replaceAll('void 0', 'undefined')
       .replace(/\s+/g, ' ')
       .replace(/;$/, '');

@@ -1,11 +1,15 @@
 /** Collects the steps of a replay, event by event, within a limit on memory. */
 import { isEvent, type TraceSink } from '../../sim/index.ts';
+import { groupBy } from '../group-by.ts';
 import type { RecordedEvent, Step } from './recording.ts';
 
 /** A long event keeps this many of its first steps, and as many of its last. */
 const END_STEPS = 150;
 
-/** When there are more steps than this, the older half is dropped. */
+/** Of the events that took one path on one node, this many at each end are dropped last. */
+const KEPT = 3;
+
+/** When there are more steps than this, half of them are dropped. */
 const STEPS_MAX = 600_000;
 
 export class StepLog {
@@ -87,9 +91,25 @@ export class StepLog {
     this.omitted = 0;
     this.total += steps.length;
     if (this.total <= this.stepsMax) return;
-    let dropped = 0;
-    while (this.total > this.stepsMax / 2) this.total -= this.events[dropped++]!.steps.length;
-    this.droppedUntil = this.events[dropped - 1]!.event;
-    this.events = this.events.slice(dropped);
+    this.thin();
+  }
+
+  /** Drops older events until half of the room is free: first those that repeat, then any. */
+  private thin(): void {
+    const repeated = new Set<RecordedEvent>();
+    const paths = groupBy(
+      this.events,
+      ({ node, steps }) => `${node} ${steps.map(([s]) => s).join()}`,
+    );
+    for (const same of paths.values()) for (const one of same.slice(KEPT, -KEPT)) repeated.add(one);
+    const dropped = new Set<RecordedEvent>();
+    for (const event of [...this.events.filter((one) => repeated.has(one)), ...this.events]) {
+      if (this.total <= this.stepsMax / 2) break;
+      if (dropped.has(event)) continue;
+      dropped.add(event);
+      this.total -= event.steps.length;
+      this.droppedUntil = Math.max(this.droppedUntil ?? 0, event.event);
+    }
+    this.events = this.events.filter((event) => !dropped.has(event));
   }
 }

@@ -15,20 +15,28 @@ export interface Datum {
 /** Matches a quoted string, a word followed by a number, or a word such as `ann-14`. */
 const IDENTIFIER = /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|\b([a-z][\w:/-]*\d\w*)/gi;
 
+/** A longer quotation is usually a whole result, which contains the identifier that matters. */
+const NAME_MAX = 24;
+
 /** Returns the data that the check has named, or else the identifiers in its message. */
 export function dataOf(result: RunResult, index: RunIndex): Datum[] {
   const { subject, reason = '', story = [] } = result;
-  if (subject !== undefined) return named(subject);
+  if (subject !== undefined) return dataNamed(subject);
   const nodes = new Set(index.events.map(({ node }) => node));
   const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
   const data = [...text.matchAll(IDENTIFIER)].flatMap(([, quoted, word, number, bare]) => {
     if (word !== undefined) return numberDatum(word, number!);
     return nodes.has(quoted ?? bare) ? [] : textDatum(quoted ?? bare!);
   });
-  return [...new Map(data.map((datum) => [datum.name, datum])).values()];
+  const distinct = new Map(data.map((datum) => [datum.name, datum]));
+  const short = [...distinct.values()].filter(({ name }) => name.length <= NAME_MAX);
+  if (short.length > 0) return short;
+  // In "ann has 100 instead of 150", the only identifier is a client's name.
+  const named = reason.split(/[^\w.-]+/).filter((word) => nodes.has(word));
+  return [...distinct.values(), ...(named.length === 1 ? [textDatum(named[0]!)] : [])];
 }
 
-function named(subject: Subject): Datum[] {
+function dataNamed(subject: Subject): Datum[] {
   return Object.entries(subject).map(([name, value]) =>
     typeof value === 'number' ? numberDatum(name, String(value)) : textDatum(escaped(value)),
   );

@@ -30,15 +30,14 @@ export function eventLines(
 
 function code(recording: Recording, event: number, width: number): string[] {
   const indent = ' '.repeat(8);
-  if (event <= (recording.droppedUntil ?? 0)) {
+  const own = recording.events.filter((recorded) => recorded.event === event);
+  if (own.length === 0 && event <= (recording.droppedUntil ?? 0)) {
     return [pc.yellow(`${indent}To limit memory, the code of this event was not kept.`)];
   }
-  return recording.events
-    .filter((recorded) => recorded.event === event)
-    .flatMap(({ steps, omitted }) => [
-      ...codeText(codeLines(recording, steps), indent, width),
-      ...(omitted ? [pc.yellow(`${indent}${omitted} steps in the middle were not kept.`)] : []),
-    ]);
+  return own.flatMap(({ steps, omitted }) => [
+    ...codeText(codeLines(recording, steps), indent, width),
+    ...(omitted ? [pc.yellow(`${indent}${omitted} steps in the middle were not kept.`)] : []),
+  ]);
 }
 
 /** Returns the records of a range of events. */

@@ -11,7 +11,9 @@ const PAYLOAD_ROOM = 110;
 /** Describes an event of a story, without its time and node: `receives put from c1 {key: "x"}`. */
 export function momentWords({ event, notes }: Pick<Moment, 'event' | 'notes'>): string {
   const own = notes.filter(({ node }) => node === event.node);
-  if (own.some(({ kind }) => kind === 'crash')) return 'crashes';
+  if (own.some(({ kind }) => kind === 'crash')) {
+    return event.from === undefined ? 'crashes' : `${eventWords(event)}, and crashes`;
+  }
   const operations = own.filter(({ kind }) => kind === 'invocation' || kind === 'completion');
   return [eventWords(event), ...operations.map((note) => wordsOf(note))].join(', ');
 }
@@ -19,7 +21,7 @@ export function momentWords({ event, notes }: Pick<Moment, 'event' | 'notes'>): 
 function eventWords(event: TraceRecord): string {
   const { kind, label, from, payload, incarnation = 1 } = event;
   if (isNodeStart(event)) return incarnation > 1 ? 'restarts' : 'starts';
-  if (kind === 'start') return `runs ${label}`;
+  if (kind === 'start') return `starts the task "${label}"`;
   if (from === undefined || (kind !== 'message' && kind !== 'answer')) return wordsOf(event);
   // The label of an HTTP message already has its method and path, or its status.
   const content = httpOf(payload)?.body ?? segmentData(payload) ?? payload ?? '';

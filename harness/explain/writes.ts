@@ -1,0 +1,60 @@
+/** The story of the last writes to the state that the failing or repeating code has read. */
+import type { Candidate, Draft } from './choose-steps.ts';
+import type { Step } from './recording.ts';
+import type { RunEvent, RunIndex } from './run-index.ts';
+
+/**
+ * @param readers the events whose decisions are in question
+ * @param shown events that other stories show
+ */
+export function writesStory(
+  index: RunIndex,
+  readers: readonly RunEvent[],
+  count: number,
+  shown: ReadonlySet<RunEvent>,
+): Draft | undefined {
+  const found = readers.flatMap((reader) => lastWrites(index, reader));
+  const candidates: Candidate[] = [];
+  const fields = new Set<string>();
+  const sites = new Set<number>();
+  // A field that is rarely written says more than a counter does.
+  for (const { event, step } of found.toSorted((a, b) => a.count - b.count)) {
+    const isKnown = shown.has(event) || candidates.some((one) => one.event === event);
+    if (isKnown || sites.has(step[0]) || candidates.length === count) continue;
+    sites.add(step[0]);
+    fields.add(index.fieldWritten(step)!);
+    candidates.push({ event, bonus: (one) => (one === step ? 2 : -0.5) });
+  }
+  if (candidates.length === 0) return undefined;
+  return {
+    kind: 'writes',
+    title: `The last writes to ${[...fields].join(', ')}`,
+    candidates: candidates.toSorted((a, b) => a.event.record.event - b.event.record.event),
+  };
+}
+
+interface Write {
+  readonly event: RunEvent;
+  readonly step: Step;
+  readonly count: number;
+}
+
+/** Returns the last step of each site that wrote a field which the reader's code mentions. */
+function lastWrites(index: RunIndex, reader: RunEvent): Write[] {
+  const reads = reader.steps
+    .map((step) => index.siteOf(step))
+    .filter(({ kind }) => kind === 'condition' || kind === 'variable' || kind === 'return');
+  const names = new Set(reads.flatMap(({ text }) => text.match(/[\w$#]+/g) ?? []));
+  const own = new Set(reader.steps.map(([site]) => site));
+  const last = new Map<number, Write>();
+  for (const event of index.events) {
+    if (event.record.event >= reader.record.event) break;
+    // What a node sets when it starts is only the initial state.
+    if (event.node !== reader.node || event.record.label === 'start') continue;
+    for (const step of event.steps) {
+      if (own.has(step[0]) || !names.has(index.fieldWritten(step) ?? '')) continue;
+      last.set(step[0], { event, step, count: index.countOf(step) });
+    }
+  }
+  return [...last.values()];
+}
