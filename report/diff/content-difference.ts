@@ -34,7 +34,10 @@ export function isSame(a: TraceRecord, b: TraceRecord): boolean {
     a.to === b.to &&
     a.incarnation === b.incarnation &&
     a.text === b.text &&
-    (a.payload === b.payload || toJson(a.payload) === toJson(b.payload))
+    // A fault's text describes its payload, which traces before version 0.5.0 lack.
+    ((a.kind === 'fault' && a.text !== undefined) ||
+      a.payload === b.payload ||
+      toJson(a.payload) === toJson(b.payload))
   );
 }
 

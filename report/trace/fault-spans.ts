@@ -1,9 +1,13 @@
+import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 import type { TraceRecord } from '../../sim/index.ts';
+import { actionOfText } from './fault-of-text.ts';
+import type { StartedAction } from './started-action.ts';
 
 /** The interval during which a fault was active. */
 export interface FaultSpan {
   readonly id: string;
   readonly text: string;
+  readonly action: StartedAction;
   readonly fromUs: number;
   /** Infinity if the fault was still active when the trace ended. */
   untilUs: number;
@@ -11,32 +15,39 @@ export interface FaultSpan {
   readonly nodes: ReadonlySet<string>;
 }
 
-/** The word in a fault's description that stands for every node. */
-const ALL = 'all';
-
-/** The separators between node names in a fault's description. */
-const SEPARATORS = /[\s,|>:]+/;
-
-/** Returns true if a fault's description says that its target matched no node. */
-export function hasNoTarget(text: string = ''): boolean {
-  return text.split(SEPARATORS).includes('nobody');
-}
+/** The kinds of fault that have no targets. */
+const UNTARGETED: ReadonlySet<string> = new Set(['buggify', 'late-wakes']);
 
 /** Returns the faults of a trace that targeted at least one node, ordered by start time. */
 export function faultSpans(trace: Iterable<TraceRecord>): FaultSpan[] {
-  const nodes = new Set<string>();
-  for (const { node } of trace) if (node !== undefined) nodes.add(node);
+  const all = new Set<string>();
+  for (const { node } of trace) if (node !== undefined) all.add(node);
   const spans: FaultSpan[] = [];
-  for (const { kind, label: id, text = '', timeUs: fromUs } of trace) {
+  for (const { kind, label: id, text = '', payload, timeUs: fromUs } of trace) {
     // A change of network profile is also a `fault` record. It has no text and is skipped.
-    if (kind === 'fault' && text !== '' && !hasNoTarget(text)) {
-      const words = text.split(SEPARATORS);
-      const named = words.includes(ALL) ? nodes : words.filter((word) => nodes.has(word));
-      spans.push({ id, text, fromUs, untilUs: Infinity, nodes: new Set(named) });
+    if (kind === 'fault' && text !== '') {
+      const action = isStartedAction(payload) ? payload : actionOfText(text, all);
+      const targets = targetsOf(action).map(({ target }) => nodesOf(target));
+      // One side of a partition may be empty.
+      if (action.groups === undefined && targets.some(({ length }) => length === 0)) continue;
+      const nodes = reachesAll(action) ? all : targets.flat().filter((node) => all.has(node));
+      spans.push({ id, text, action, fromUs, untilUs: Infinity, nodes: new Set(nodes) });
     } else if (kind === 'heal') {
       const last = spans.findLast((span) => span.id === id);
       if (last !== undefined) last.untilUs = fromUs;
     }
   }
   return spans;
+}
+
+function isStartedAction(payload: unknown): payload is StartedAction {
+  const { kind } = (payload ?? {}) as { kind?: unknown };
+  if (typeof kind !== 'string') return false;
+  return targetsOf(payload as object).every(({ target }) => isConcrete(target));
+}
+
+/** Returns true if an action affects messages from or to any node. */
+function reachesAll({ kind, node, groups, between, from, to }: StartedAction): boolean {
+  if (UNTARGETED.has(kind) || (node ?? groups ?? between) !== undefined) return false;
+  return from === undefined || to === undefined;
 }

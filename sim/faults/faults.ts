@@ -197,7 +197,12 @@ export class Faults {
   private start(planned: FaultAction): void {
     const action = withTargets(planned, (target) => this.world.resolve(target));
     const kind = kindOf(action);
-    this.kernel.tell({ kind: 'fault', label: action.id, text: describeFault(action) });
+    this.kernel.tell({
+      kind: 'fault',
+      label: action.id,
+      text: describeFault(action),
+      payload: action,
+    });
     this.started.push(action);
     const hasNoTarget = targetsOf(action).some(({ target }) => nodesOf(target).length === 0);
     if (hasNoTarget || kind.isAwaited === true) this.idle.add(action.id);

@@ -9,6 +9,7 @@ import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { clusterData } from '../../report/cluster/cluster-data.ts';
 import { PageFile } from '../../report/page/page-file.ts';
+import { faultSpans, type FaultSpan } from '../../report/trace/fault-spans.ts';
 import { runPage } from '../../report/page/run-page.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { cutsOf, sidesOf } from '../model/cuts.ts';
@@ -21,6 +22,13 @@ import { arrange } from './layout.ts';
 import { placeGraph, placeTree } from './panels/graph-layout.ts';
 import { Scene } from './scene.ts';
 import { wallsOf, type Site } from './walls.ts';
+
+function spansOf(fields: object, hasAction: boolean = true): FaultSpan[] {
+  const action = { id: 'f', atMs: 0, ...fields } as FaultAction;
+  const text = describeFault(action);
+  const payload = hasAction ? action : undefined;
+  return faultSpans([{ event: 1, cause: 0, timeUs: 0, kind: 'fault', label: 'f', text, payload }]);
+}
 
 const registry = new Registry(packs);
 
@@ -64,8 +72,7 @@ test.each<[object, string]>([
   [{ kind: 'cut', from: 'a' }, 'a b c'],
   [{ kind: 'cut', between: ['b'], types: ['get'] }, 'a b c'],
 ])('the sides of %j are %s', (fields, expected) => {
-  const text = describeFault({ id: 'f', atMs: 0, ...fields } as FaultAction);
-  const cuts = cutsOf([{ id: 'f', text, fromUs: 0, untilUs: 1, nodes: new Set() }]);
+  const cuts = cutsOf(spansOf(fields));
   expect(
     sidesOf(['a', 'b', 'c'], cuts)
       .map((side) => side.join(' '))
@@ -200,7 +207,9 @@ test.each<[object, string]>([
   [{ kind: 'cut', between: ['a', 'b'] }, 'drop messages between a and b'],
   [{ kind: 'crash', node: 'a' }, 'crash a'],
 ])('the fault %j reads "%s"', (fields, expected) => {
-  expect(faultText(describeFault({ id: 'f', atMs: 0, ...fields } as FaultAction))).toBe(expected);
+  expect(spansOf(fields).map(faultText)).toEqual([expected]);
+  // A trace of version 0.4.0 has only the description.
+  expect(spansOf(fields, false).map(faultText)).toEqual([expected]);
 });
 
 test('a failure lists the partition, but no message that was only far away', async () => {

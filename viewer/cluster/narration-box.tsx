@@ -6,7 +6,6 @@ import type { Cause } from '../model/failure.ts';
 import { roundNumbers } from '../model/operations.ts';
 import { clockText } from '../time/clock-text.ts';
 import { isAtFailure } from './emphasis.ts';
-import { faultText } from '../model/fault-text.ts';
 import type { Player } from './player.ts';
 
 /**
@@ -64,7 +63,7 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
 function rowsOf(causes: readonly Cause[]): Cause[] {
   const groups = groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
   return [...groups.values()].map((same) => {
-    const texts = same.map(({ kind, text }) => (kind === 'fault' ? faultText(text) : text));
+    const texts = same.map(({ text }) => text);
     return { ...same[0]!, text: texts.join('; ') };
   });
 }

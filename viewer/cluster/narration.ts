@@ -3,7 +3,8 @@ import { groupBy } from '../../harness/group-by.ts';
 import { operationPhrase, resultText } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../model/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
-import { faultText } from '../model/fault-text.ts';
+import { describeTarget } from '../../sim/faults/target.ts';
+import { faultText, isForcedTimeout, OUTAGES } from '../model/fault-text.ts';
 import type { DrawnMessage } from './messages.ts';
 
 /** A sentence about one event. */
@@ -79,11 +80,12 @@ function faultSentences(
     const id = data.string(data.label[i]!);
     const fault = faults.findLast((span) => span.id === id && span.fromUs <= us);
     // The node's own sentence describes a crash, a pause and a forced timeout.
-    if (fault === undefined || /^(crash|pause|clock of \S+ skips) /.test(fault.text)) continue;
+    if (fault === undefined || OUTAGES.has(fault.action.kind) || isForcedTimeout(fault.action))
+      continue;
     const active = cuts.filter((cut) => cut.fault.fromUs <= us && us < cut.fault.untilUs);
     const text = cuts.some((cut) => cut.fault === fault)
       ? networkSentence(servers, active)
-      : `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${faultText(fault.text)}.`;
+      : `A fault ${kind === 'fault' ? 'started' : 'ended'}: ${faultText(fault)}.`;
     sentences.push([event, text]);
   }
   return sentences;
@@ -95,8 +97,12 @@ function networkSentence(servers: readonly string[], cuts: readonly Cut[]): stri
   if (sides.length > 1) {
     return `The network is split: ${sides.map((side) => side.join(', ')).join(' | ')}.`;
   }
-  const links = cuts.map(({ fault }) => fault.text.replace(/^\w+ /, '').replace(/ [-|] /, ' and '));
-  return `The network drops messages between ${links.join('; ').replaceAll(' > ', ' → ')}.`;
+  const links = cuts.map(({ fault: { action } }) => {
+    const { groups, between, from, to } = action;
+    const ends = (groups ?? between ?? [from, to]).map(describeTarget);
+    return ends.join((groups ?? between) ? ' and ' : ' → ');
+  });
+  return `The network drops messages between ${links.join('; ')}.`;
 }
 
 /** Returns the narration for messages and role changes, in the wording that the system defines. */

@@ -52,9 +52,7 @@ function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): 
   // A planned fault that matched no node never started, so it may be missing from the trace.
   const traced = session.player.app.model.faults.find(({ id }) => id === fault.id);
   const text =
-    traced === undefined
-      ? `${fault.kind} (no effect)`
-      : session.player.named(faultText(traced.text));
+    traced === undefined ? `${fault.kind} (no effect)` : session.player.named(faultText(traced));
   const { spec, id } = editable(session.state.spec, session.state.faults, fault.id);
   const timeInput = (name: 'atMs' | 'untilMs', label: string): VNode => (
     <input

@@ -1,4 +1,6 @@
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
+import type { StartedAction } from '../../report/trace/started-action.ts';
+import { nodesOf } from '../../sim/faults/target.ts';
 
 /** A fault that blocks all messages on some links. */
 export interface Cut {
@@ -7,34 +9,41 @@ export interface Cut {
   blocks(from: string, to: string): boolean;
 }
 
-/**
- * Returns the partitions and cut links among a run's faults. They are parsed from the descriptions
- * in the trace, because the fault plan lacks the faults that a scenario's own code injects.
- */
+/** Returns the partitions and cut links among a run's faults. */
 export function cutsOf(faults: readonly FaultSpan[]): Cut[] {
   return faults.flatMap((fault) => {
-    const blocks = parseCut(fault.text);
+    const blocks = blocksOf(fault.action);
     return blocks === undefined ? [] : [{ fault, blocks }];
   });
 }
 
-function parseCut(text: string): Cut['blocks'] | undefined {
-  const [, kind, rest = ''] = /^(partition|cut) (.*)$/.exec(text) ?? [];
+function blocksOf(action: StartedAction): Cut['blocks'] | undefined {
+  const { kind, groups = [], types, between } = action;
   if (kind === 'partition') {
-    const groups = rest.split(' | ').map((group) => group.split(' '));
     return (from, to) =>
       [from, to].every((id) => groups.some((group) => group.includes(id))) &&
       !groups.some((group) => group.includes(from) && group.includes(to));
   }
   // Ignore a fault that drops only some message types, because other messages still get through.
-  if (kind === undefined || rest.includes(' of ')) return undefined;
-  const [one = '', other = 'all'] = rest.split(/ [->] /);
+  if (kind !== 'cut' || types !== undefined) return undefined;
+  const [one, other] = between ?? [action.from, action.to];
   const leads = (from: string, to: string): boolean => has(one, from) && has(other, to);
-  return rest.includes(' > ') ? leads : (from, to) => leads(from, to) || leads(to, from);
+  return between === undefined ? leads : (from, to) => leads(from, to) || leads(to, from);
 }
 
-function has(target: string, id: string): boolean {
-  return target === 'all' || target.split(' ').includes(id);
+function has(target: StartedAction['node'], id: string): boolean {
+  return target === undefined || nodesOf(target).includes(id);
+}
+
+/** Returns the sides of a partition or of a cut in both directions. Other faults have none. */
+export function namedSides({
+  kind,
+  groups = [],
+  between = [[]],
+}: StartedAction): (readonly string[])[] {
+  if (kind === 'partition') return [...groups];
+  const [one, other] = between;
+  return kind === 'cut' && other !== undefined ? [nodesOf(one), nodesOf(other)] : [];
 }
 
 /** Groups nodes that can reach each other, directly or indirectly. The largest group is first. */

@@ -2,6 +2,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';
+import { faultText } from './fault-text.ts';
 import type { Flights } from './flights.ts';
 import { operationText, resultText, type Operation, type Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';
@@ -40,6 +41,18 @@ interface Run {
 /** The maximum number of faults to list for a failure. A minimized run rarely has more. */
 const MAX_FAULTS = 8;
 const MAX_OPERATIONS = 4;
+
+const CRASHES: ReadonlySet<string> = new Set(['crash', 'crash-point']);
+/** The kinds of fault that make messages late. */
+const SLOWDOWNS: ReadonlySet<string> = new Set([
+  'pause',
+  'delay',
+  'clog',
+  'slow',
+  'limp',
+  'bandwidth',
+  'capacity',
+]);
 
 const FATE_VERBS: Readonly<Record<string, string>> = {
   lost: 'was lost',
@@ -125,14 +138,13 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
   const untilUs = data.timeUs[record] ?? 0;
   const causes = faults
     .filter(({ fromUs }) => fromUs <= untilUs)
-    .map(({ fromUs: timeUs, text }): Cause => {
-      return { kind: 'fault', timeUs, record: data.firstAt(timeUs), text };
+    .map((fault): Cause => {
+      const { fromUs: timeUs } = fault;
+      return { kind: 'fault', timeUs, record: data.firstAt(timeUs), text: faultText(fault) };
     });
   const cuts = cutsOf(faults);
-  const crashes = faults.filter(({ text }) => text.startsWith('crash'));
-  const slowdowns = faults.filter(({ text }) =>
-    /^(pause|delay|hold up|slow|limp|limit) /.test(text),
-  );
+  const crashes = faults.filter(({ action }) => CRASHES.has(action.kind));
+  const slowdowns = faults.filter(({ action }) => SLOWDOWNS.has(action.kind));
   const isLate = lateMessages(data, flights);
   const repeats = new Map<string, Cause[]>();
   for (let i = 0; i < flights.length && flights.sent[i]! <= record; i++) {
@@ -148,8 +160,8 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     // already in the list.
     if (cuts.some((cut) => overlaps(cut.fault) && cut.blocks(from, to))) continue;
     const type = data.string(data.label[sent]!);
-    const cutsType = ({ text }: FaultSpan): boolean =>
-      /^cut (.+) of /.exec(text)?.[1]?.split(/[ ,]+/).includes(type) === true;
+    const cutsType = ({ action }: FaultSpan): boolean =>
+      action.kind === 'cut' && action.types?.includes(type) === true;
     if (fate === 'lost' && faults.some((fault) => cutsType(fault) && overlaps(fault))) continue;
     if (verb === 'was delayed' && slowdowns.some((fault) => overlaps(fault) && touches(fault)))
       continue;

@@ -1,31 +1,54 @@
 import type { TraceRecord } from '../../sim/index.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
+import type { StartedAction } from '../../report/trace/started-action.ts';
+import { describeTypeShare } from '../../sim/faults/message-rule.ts';
+import { nodesOf } from '../../sim/faults/target.ts';
 import { wordsOf } from '../../report/trace/words.ts';
 
-/**
- * Converts the trace's short notation for a fault to plain words, such as `drop ... from a to b`.
- */
-export function faultText(text: string): string {
-  return text
-    .replace(
-      /^cut (?:(.+) of )?(.+) > (.+)$/,
-      (_, types = 'messages', from: string, to: string) => {
-        return `drop ${types} from ${listOf(from)} to ${listOf(to)}`;
-      },
-    )
-    .replace(/^cut (?:(.+) of )?(.+) - (.+)$/, (_, types = 'messages', a: string, b: string) => {
-      return `drop ${types} between ${listOf(a)} and ${listOf(b)}`;
-    })
-    .replace(/^delay (.+) > (.+) by /, (_, from: string, to: string) => {
-      return `delay messages from ${listOf(from)} to ${listOf(to)} by `;
-    })
-    .replace(/^clock of (.+) skips [\d.]+ ms$/, 'make $1 time out')
-    .replace(/ (\d+)-\1 ms$/, ' $1 ms')
-    .replace(/ (\d{5,}) ppm /, (_, ppm: string) => ` ${Number(ppm) / 10_000}% `);
+/** The kinds of fault that stop a node. The node's own trace records describe their effect. */
+export const OUTAGES: ReadonlySet<string> = new Set(['crash', 'crash-point', 'pause']);
+
+/** Describes a fault in plain words, such as `drop messages from a to b`. */
+export function faultText({ action, text }: FaultSpan): string {
+  const { kind, node, types, extraMs, typePpm, offsetMs = 0, driftPpm = 0, skipMs = 0 } = action;
+  const messages = (): string => `${types?.join(', ') ?? 'messages'} ${linkText(action)}`;
+  if (kind === 'cut') return `drop ${messages()}`;
+  if (kind === 'delay' && extraMs !== undefined) {
+    const share = describeTypeShare(typePpm);
+    return `delay ${messages()} by ${[...new Set(extraMs)].join('-')} ms${share}`;
+  }
+  if (isForcedTimeout(action)) return `make ${listOf(node)} time out`;
+  if (kind === 'clock' && Math.abs(driftPpm) >= 10_000 && offsetMs === 0 && skipMs === 0) {
+    const drift = `${Math.abs(driftPpm) / 10_000}% too ${driftPpm < 0 ? 'slow' : 'fast'}`;
+    return `clock of ${listOf(node)} ${drift}`;
+  }
+  return text;
 }
 
-function listOf(nodes: string): string {
-  return nodes === 'all' ? 'any node' : nodes.replaceAll(' ', ', ');
+/** Returns true if a fault only makes a node's timers fire early. */
+export function isForcedTimeout({
+  skipMs = 0,
+  offsetMs = 0,
+  driftPpm = 0,
+}: StartedAction): boolean {
+  return skipMs > 0 && offsetMs === 0 && driftPpm === 0;
+}
+
+function linkText({ from, to, between }: StartedAction): string {
+  if (between === undefined) return `from ${listOf(from)} to ${listOf(to)}`;
+  return `between ${listOf(between[0])} and ${listOf(between[1])}`;
+}
+
+function listOf(target: StartedAction['node']): string {
+  return target === undefined ? 'any node' : nodesOf(target).join(', ');
+}
+
+/** Returns the fault that a `fault` record starts, or undefined if the fault had no target. */
+export function faultStartedBy(
+  faults: readonly FaultSpan[],
+  { label, timeUs }: TraceRecord,
+): FaultSpan | undefined {
+  return faults.find(({ id, fromUs }) => id === label && fromUs === timeUs);
 }
 
 /**
@@ -34,7 +57,10 @@ function listOf(nodes: string): string {
  */
 export function recordText(faults: readonly FaultSpan[], record: TraceRecord): string {
   const { kind, label, text = '', timeUs, from, to, n } = record;
-  if (kind === 'fault' && text !== '') return faultText(text);
+  if (kind === 'fault' && text !== '') {
+    const started = faultStartedBy(faults, record);
+    return started === undefined ? text : faultText(started);
+  }
   if (kind === 'action') return 'a fault starts or ends';
   if (kind === 'crash') return label.startsWith('exit') ? `crashes (${label})` : 'crashes';
   if (kind === 'restart' || kind === 'pause' || kind === 'resume') return `${kind}s`;
@@ -44,5 +70,5 @@ export function recordText(faults: readonly FaultSpan[], record: TraceRecord): s
   }
   if (kind !== 'heal') return wordsOf(record);
   const fault = faults.findLast(({ id, fromUs }) => id === label && fromUs <= timeUs);
-  return `end of ${fault === undefined ? 'a fault' : `“${faultText(fault.text)}”`}`;
+  return `end of ${fault === undefined ? 'a fault' : `“${faultText(fault)}”`}`;
 }

@@ -175,7 +175,7 @@ export class RunData {
     };
   }
 
-  /** Yields all trace records, without their payloads and message fields. */
+  /** Yields all trace records, without message fields. Only faults have their payload. */
   *bare(): Generator<TraceRecord, undefined> {
     for (let i = 0; i < this.length; i++) {
       const node = this.node[i] as number;
@@ -187,6 +187,7 @@ export class RunData {
         node: node === 0 ? undefined : this.string(node),
         label: this.string(this.label[i] as number),
         text: this.string(this.text[i] as number),
+        payload: this.kindAt(i) === 'fault' ? this.payloadAt(i) : undefined,
       };
     }
   }

@@ -3,6 +3,7 @@ import { faultSpans, type FaultSpan } from '../../report/trace/fault-spans.ts';
 import { REPLY } from '../../report/trace/messages.ts';
 import { Causality } from './causality.ts';
 import { hueOfMessage } from './colors.ts';
+import { namedSides } from './cuts.ts';
 import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
@@ -140,12 +141,9 @@ export function runModel(data: RunData): RunModel {
  * Returns true if a fault affects a node. For a partition or a cut link, only the nodes on the
  * smaller side count as affected.
  */
-function affects({ text, nodes }: FaultSpan, id: string): boolean {
-  const sides = /^(?:cut|partition) (.* [-|] .*)$/
-    .exec(text)?.[1]
-    ?.split(/ [-|] /)
-    .map((side) => side.split(' '));
-  if (sides === undefined || !nodes.has(id)) return nodes.has(id);
+function affects({ action, nodes }: FaultSpan, id: string): boolean {
+  const sides = namedSides(action);
+  if (!nodes.has(id)) return false;
   const sizes = sides.map((side) => side.length);
   const isMajority = (side: readonly string[]): boolean =>
     side.length === Math.max(...sizes) && side.length > Math.min(...sizes);

@@ -1,8 +1,8 @@
 import { failureLine } from '../../report/failed-check.ts';
 import type { View } from '../../harness/define/view.ts';
-import { hasNoTarget, type FaultSpan } from '../../report/trace/fault-spans.ts';
+import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import type { Failure } from './failure.ts';
-import { recordText } from './fault-text.ts';
+import { faultStartedBy, OUTAGES, recordText } from './fault-text.ts';
 import type { Flights } from './flights.ts';
 import type { NodeHistory } from './states.ts';
 import type { Operations } from './operations.ts';
@@ -93,11 +93,11 @@ function recorded(data: RunData, flights: Flights, faults: readonly FaultSpan[])
     if (kind === undefined) continue;
     const record = data.record(i);
     const { label, timeUs, node: who = '', text = '' } = record;
-    if (kind === 'fault' && hasNoTarget(text)) continue;
+    if (kind === 'fault' && text !== '' && faultStartedBy(faults, record) === undefined) continue;
     if (kind === 'repair') {
       const ended = faults.find(({ id, untilUs }) => id === label && untilUs === timeUs);
       // The end of a crash or a pause has its own line, in which the node restarts or resumes.
-      if (ended === undefined || /^(crash|pause) /.test(ended.text)) continue;
+      if (ended === undefined || OUTAGES.has(ended.action.kind)) continue;
     }
     // A change of the network's profile is recorded as a fault without a description.
     const shownAs = kind === 'fault' && text === '' ? 'network' : kind;

@@ -28,12 +28,12 @@ function eachBar<T>(
 
 export function drawFaultRow(diagram: DiagramFrame, row: Extract<Row, { kind: 'faults' }>): void {
   const { shade, shadeEdge } = diagram.palette;
-  eachBar(diagram, row.tracks, topOf(diagram, row) + 3, ({ text }, box) =>
+  eachBar(diagram, row.tracks, topOf(diagram, row) + 3, (fault, box) =>
     drawBar(diagram, box, {
       hue: shade,
       alpha: 1,
       edgeHue: shadeEdge,
-      text: () => faultText(text),
+      text: () => faultText(fault),
     }),
   );
 }

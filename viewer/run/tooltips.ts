@@ -44,9 +44,9 @@ export function tooltipOf(model: RunModel, hit: Hit): string[] {
       ];
     }
     case 'fault': {
-      const { text, fromUs, untilUs } = hit.fault;
+      const { fromUs, untilUs } = hit.fault;
       const until = Number.isFinite(untilUs) ? clockText(untilUs) : 'the end';
-      return [faultText(text), `from ${clockText(fromUs)} to ${until}`];
+      return [faultText(hit.fault), `from ${clockText(fromUs)} to ${until}`];
     }
     case 'fact':
       return factLines(hit.fact, hit.at);

@@ -44,23 +44,28 @@ export class NetworkFaults {
     const servers = [...this.peers.keys()].filter(({ isUp }) => isUp);
     for (const group of new Set([...this.peers.keys()].map(({ node }) => groupOf(node)))) {
       const sides = this.sidesOf(servers.filter(({ node }) => groupOf(node) === group));
-      const text = sides.length > 1 ? `partition ${sides.join(' | ')}` : undefined;
-      this.setFault(`partition ${group}`, 'partition', text);
+      const text =
+        sides.length > 1
+          ? `partition ${sides.map((side) => side.join(', ')).join(' | ')}`
+          : undefined;
+      this.setFault(`partition ${group}`, 'partition', text, sides);
     }
   }
 
   /** Groups servers by the set of servers that they can reach. */
-  private sidesOf(servers: readonly Actor[]): string[] {
+  private sidesOf(servers: readonly Actor[]): string[][] {
     const nodes = servers.map(({ node }) => node).toSorted();
     const sides = servers.map((server) => {
       const ends = this.peers.get(server)!.filter((end) => this.enabled.has(end));
       const reached = [server.node, ...ends.map((end) => this.targets.get(end))];
-      return nodes.filter((node) => reached.includes(node)).join(', ');
+      const side = nodes.filter((node) => reached.includes(node));
+      return [side.join(', '), side] as const;
     });
-    return [...new Set(sides)].toSorted();
+    const distinct = new Map(sides);
+    return [...distinct.keys()].toSorted().map((key) => distinct.get(key)!);
   }
 
-  private setFault(key: string, kind: string, text: string | undefined): void {
+  private setFault(key: string, kind: string, text: string | undefined, groups?: string[][]): void {
     const { builder, active } = this;
     const before = active.get(key);
     if (before?.text === text) return;
@@ -70,6 +75,6 @@ export class NetworkFaults {
     if (text === undefined) return;
     const id = `${kind}${this.count++}`;
     active.set(key, { id, text });
-    builder.note({ kind: 'fault', label: id, text, node: undefined });
+    builder.note({ kind: 'fault', label: id, text, node: undefined, payload: { kind, groups } });
   }
 }
