@@ -43,6 +43,11 @@ function listOf(target: StartedAction['node']): string {
   return target === undefined ? 'any node' : nodesOf(target).join(', ');
 }
 
+/** Describes the start of a fault. A crash point starts long before the crash that it causes. */
+function startText(fault: FaultSpan): string {
+  return `${fault.action.kind === 'crash-point' ? 'from now on, wait to ' : ''}${faultText(fault)}`;
+}
+
 /** Returns the fault that a `fault` record starts, or undefined if the fault had no target. */
 export function faultStartedBy(
   faults: readonly FaultSpan[],
@@ -59,7 +64,7 @@ export function recordText(faults: readonly FaultSpan[], record: TraceRecord): s
   const { kind, label, text = '', timeUs, from, to, n } = record;
   if (kind === 'fault' && text !== '') {
     const started = faultStartedBy(faults, record);
-    return started === undefined ? text : faultText(started);
+    return started === undefined ? text : startText(started);
   }
   if (kind === 'action') return 'a fault starts or ends';
   if (kind === 'crash') return label.startsWith('exit') ? `crashes (${label})` : 'crashes';
