@@ -74,7 +74,9 @@ void run({
     log((await exchange(options, () => {}, 'GET / HTTP/1.1\r\n')).split('\r\n')[0]);
   },
   async 'a DELETE with a body'(log) {
-    const server = http.createServer((request, response) => request.pipe(response)).listen(0, '127.0.0.1');
+    const server = http
+      .createServer((request, response) => request.pipe(response))
+      .listen(0, '127.0.0.1');
     await event(server, 'listening');
     const url = `http://127.0.0.1:${server.address().port}`;
     log(await (await fetch(url, { method: 'DELETE', body: 'abc' })).text());
@@ -113,7 +115,10 @@ void run({
   async 'tracing channels'(log) {
     const tracing = require('node:diagnostics_channel').tracingChannel('traced');
     const store = new (require('node:async_hooks').AsyncLocalStorage)();
-    log(tracing.hasSubscribers, tracing.traceSync(() => 'untraced'));
+    log(
+      tracing.hasSubscribers,
+      tracing.traceSync(() => 'untraced'),
+    );
     const stages = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'];
     const logger = (stage) => (context) => log(`${stage} ${context.result ?? context.error}`);
     const subscribers = Object.fromEntries(stages.map((stage) => [stage, logger(stage)]));
