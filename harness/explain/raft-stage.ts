@@ -48,9 +48,14 @@ function stageOf(group: readonly Server[], endUs: number): string | undefined {
   }
   // A Go Raft whose fields were not understood publishes them under its own names.
   if (!group.every((server) => FIELDS.every((field) => field in server))) return undefined;
-  const term = Math.max(...group.map((server) => server.term));
-  const leader = group.find((server) => server.role === 'leader' && server.term === term);
-  if (leader === undefined) return `Raft stopped at the election: term ${term} has no leader.`;
+  // A server that is cut off raises its term, but the majority may still follow the leader.
+  const terms = group.map((server) => server.term).toSorted((a, b) => a - b);
+  const leader = group
+    .filter(({ role, term }) => role === 'leader' && term >= terms[Math.floor(terms.length / 2)]!)
+    .toSorted((a, b) => b.term - a.term)[0];
+  if (leader === undefined)
+    return `Raft stopped at the election: term ${terms.at(-1)} has no leader.`;
+  const { term } = leader;
   if (!isStuck(leader, 'role'))
     return `Raft's leader is new: ${leader.name} leads term ${term} ${since(leader, 'role')}.`;
   if (!isStuck(leader, 'commitIndex')) return undefined;
