@@ -62,7 +62,9 @@ function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined
   const other = unsaved ?? related;
   const data = dataStory(index, dataOf(result, index), other ? 2 : 4, shown);
   const all = new Set([...shown, ...eventsOf(data)]);
-  const writes = writesStory(index, eventsOf(causes), (data ?? other) ? 1 : 3, all);
+  // Where the data's story shows a line's write, that line's last write concerns other data.
+  const told = new Set(eventsOf(data).flatMap(({ steps }) => steps.map(([site]) => site)));
+  const writes = writesStory(index, eventsOf(causes), (data ?? other) ? 1 : 3, all, told);
   return [unsaved, related, data, writes, causes];
 }
 

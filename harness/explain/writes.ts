@@ -6,17 +6,19 @@ import type { RunEvent, RunIndex } from './run-index.ts';
 /**
  * @param readers the events whose decisions are in question
  * @param shown events that other stories show
+ * @param told sites whose writes other stories show
  */
 export function writesStory(
   index: RunIndex,
   readers: readonly RunEvent[],
   count: number,
   shown: ReadonlySet<RunEvent>,
+  told: ReadonlySet<number> = new Set(),
 ): Draft | undefined {
   const found = readers.flatMap((reader) => lastWrites(index, reader));
   const candidates: Candidate[] = [];
   const fields = new Set<string>();
-  const sites = new Set<number>();
+  const sites = new Set(told);
   // A field that is rarely written says more than a counter does.
   for (const { event, step } of found.toSorted((a, b) => a.count - b.count)) {
     const isKnown = shown.has(event) || candidates.some((one) => one.event === event);
