@@ -33,7 +33,7 @@ async function bundle(input, output) {
       rolldownOptions: {
         input,
         output,
-        // Vite's helper for dynamic imports mentions this, but never uses it without preloading.
+        // Vite passes this to its helper for dynamic imports, which does not use it here.
         transform: { define: { 'import.meta': '{}' } },
         preserveEntrySignatures: 'allow-extension',
         onLog(_level, log, handler) {
@@ -74,6 +74,8 @@ const omitUnusedCode = {
       return `export { default as en } from './en.js';`;
     // Leave out the labs' hints, because only the `grade` command prints them.
     if (/scenarios[\\/][^\\/]+[\\/]hints\.ts$/.test(id)) return 'export const hints = [];';
+    // Vite wraps each dynamic import in a helper that preloads files, and these pages have none.
+    if (id.endsWith('vite/preload-helper.js')) return 'export const __vitePreload = (f) => f();';
     return undefined;
   },
   // Removes the parts of Zod that no page uses: string formats such as email addresses, the export
@@ -85,6 +87,9 @@ const omitUnusedCode = {
       return code
         .replace(/^\s*beyond: \[$.*?^ {2}\],$/ms, '')
         .replace(/^ {2}(courseCatches|figures: \[\w+\]),$/gm, '');
+    // A page has only the catalogue's packs, which were checked when this script imported them.
+    if (/define[\\/](define-pack|registry)\.ts$/.test(id))
+      return code.replace(/^ *checkPacks\(.*\);$/m, '');
     if (!/zod[\\/]v4[\\/]classic[\\/]schemas\.js$/.test(id)) return undefined;
     return code
       .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')

@@ -124,6 +124,9 @@ function linesOf(index: RunIndex, owner: Candidate, scenario: number | undefined
     const ranked = sites.flatMap((own) => own.toSorted((a, b) => scoreOf(a) - scoreOf(b) || 0));
     return { owner, place, steps: ranked, score: Math.max(...steps.map(scoreOf)) };
   });
+  // An empty function has no other line that could name it.
+  if (shown.length === 1 && index.siteOf(shown[0]!).kind === 'function')
+    lines[0]!.score = SCORE_MIN;
   for (const own of groupBy(lines, ({ steps }) => index.siteOf(steps[0]!).within).values()) {
     const best = Math.max(...own.map(({ score }) => score));
     for (const line of own) if (line.score > -Infinity) line.score += CONTEXT * (best - line.score);
