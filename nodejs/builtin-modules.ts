@@ -1,6 +1,7 @@
 /** The table of Node's built-in modules, as simulated code sees them. */
+import { EventEmitter } from 'node:events';
 import { createRequire, isBuiltin } from 'node:module';
-import { streamFunctions } from './disk/file-handle.ts';
+import { FileHandle, streamFunctions } from './disk/file-handle.ts';
 import { watchShared } from './isolation/patches.ts';
 import { asyncHooks } from './modules/async-hooks.ts';
 import { buffer } from './modules/buffer.ts';
@@ -64,11 +65,21 @@ const unsupportedModules = new Map<string, object>();
 
 /** Returns a module that can be imported, but whose functions throw when they are called. */
 function unsupportedModule(name: string): object {
+  if (!unsupportedModules.has(name)) unsupportedModules.set(name, createUnsupported(name));
+  return unsupportedModules.get(name)!;
+}
+
+function createUnsupported(name: string): object {
   const { simulated = {}, pure } = PARTIAL[name] ?? {};
   // Loading one of the other modules, such as `domain`, would change the host process.
   const isHarmless = name in PARTIAL || /^(child_process|http2|vm|module)$/.test(name);
   const host = isHarmless ? requireFromHost(`node:${name}`) : undefined;
-  return host ? simulateModule(name, host, simulated, pure) : unknownExports(name);
+  if (host === undefined) return unknownExports(name);
+  const module = simulateModule(name, host, simulated, pure);
+  // Loggers and metrics listen for the messages of workers, of which there are none.
+  return name === 'cluster'
+    ? (Object.setPrototypeOf(module, EventEmitter.prototype) as object)
+    : module;
 }
 
 function unknownExports(name: string): object {
@@ -92,12 +103,11 @@ export function builtinModule(specifier: string): object | undefined {
 }
 
 function moduleFor(name: string): object {
-  const module = PURE.has(name) ? requireFromHost(`node:${name}`) : SIMULATED[name];
-  if (module === undefined) {
-    if (!unsupportedModules.has(name)) unsupportedModules.set(name, unsupportedModule(name));
-    return copyOf(unsupportedModules.get(name)!);
-  }
+  const module = PURE.has(name)
+    ? requireFromHost(`node:${name}`)
+    : (SIMULATED[name] ?? unsupportedModule(name));
   watchShared(name, module, 1);
+  if (name.startsWith('fs')) watchShared('FileHandle', FileHandle, 0);
   if (PURE.has(name)) return module;
   const copy = copyOf(module);
   if (name === 'fs') streamFunctions().fs = copy;
@@ -117,5 +127,5 @@ function copyOf(module: object): object {
 // Load the host's modules now. During a run, they would capture the guards instead of the globals.
 for (const name of PURE) if (name !== 'punycode') requireFromHost(`node:${name}`);
 for (const name of ['child_process', 'http2', 'vm', 'worker_threads', 'tty', 'v8']) {
-  unsupportedModules.set(name, unsupportedModule(name));
+  unsupportedModule(name);
 }

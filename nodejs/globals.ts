@@ -12,7 +12,7 @@ import { bodyClasses } from './modules/form-bodies.ts';
 import { performance, PerformanceObserver } from './modules/perf-hooks.ts';
 import { nextTick, processObject } from './modules/process.ts';
 import { createConsole } from './modules/stdio.ts';
-import { timeoutSignal, timers } from './modules/timers.ts';
+import { Timeout, timeoutSignal, timers } from './modules/timers.ts';
 import { compressionStreams } from './modules/zlib.ts';
 import { currentProcess, perProcess } from './runtime/current.ts';
 import { requireFunction } from './runtime/errors.ts';
@@ -145,9 +145,24 @@ function hostGlobal(name: string): unknown {
 }
 
 for (const name of LANGUAGE_BUILTINS) watchShared(name, Reflect.get(globalThis, name), 0);
-for (const name of ['Buffer', 'Date', 'Intl', 'WebAssembly', 'crypto', 'performance']) {
-  watchShared(name, simulated[name], 0);
+for (const [name, value] of Object.entries(simulated)) {
+  watchShared(name, value, name === 'Intl' ? 1 : 0);
 }
+/** The shared objects that have no global name, but that code can reach through a value. */
+const UNNAMED = {
+  // `Function('return this')()` returns the host's global object.
+  globalThis,
+  global: base,
+  Timeout,
+  ArrayIterator: [].values(),
+  MapIterator: new Map().values(),
+  SetIterator: new Set().values(),
+  StringIterator: ''[Symbol.iterator](),
+  *Generator() {},
+  async *AsyncGenerator() {},
+  async AsyncFunction() {},
+};
+for (const [name, value] of Object.entries(UNNAMED)) watchShared(name, value, 0);
 for (const name of ['defaultOptions', 'styles', 'colors'] as const) {
   watchShared(`util.inspect.${name}`, inspect[name], 0);
 }

@@ -13,8 +13,8 @@ import { inSomeProcess } from './runtime/current.ts';
 /** The other globals that only compute, or that cannot be instantiated without a refused one. */
 const PURE_GLOBALS: readonly string[] = (
   'Infinity NaN undefined parseFloat parseInt isFinite isNaN eval escape unescape decodeURI ' +
-  'decodeURIComponent encodeURI encodeURIComponent atob btoa structuredClone Proxy EvalError ' +
-  'ReferenceError URIError SuppressedError DOMException QuotaExceededError Uint8ClampedArray ' +
+  'decodeURIComponent encodeURI encodeURIComponent atob btoa structuredClone Proxy ' +
+  'SuppressedError QuotaExceededError Uint8ClampedArray ' +
   'BigInt64Array BigUint64Array Float16Array DisposableStack AsyncDisposableStack URLPattern ' +
   'TransformStreamDefaultController WritableStreamDefaultController WritableStreamDefaultWriter ' +
   'ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest ' +

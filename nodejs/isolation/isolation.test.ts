@@ -9,14 +9,17 @@ const http = require('http'), net = require('net'), stream = require('stream');
 const targets = [
   http.Agent.prototype, net.Socket.prototype, require('events').prototype, require('util'),
   Array.prototype, Promise, JSON, URL.prototype, Buffer.prototype, Headers.prototype,
+  setTimeout, require('fs').readFile, require('cluster').workers, Function('return this')(),
+  ...[[].values(), function* () {}, setTimeout(() => {})].map(Object.getPrototypeOf),
 ];
 const patch = () => {
   for (const target of targets) Object.defineProperty(target, 'patched', { value: true });
   stream.setDefaultHighWaterMark(false, 7);
+  Object.setPrototypeOf(Math, { inherited: true });
 };
 const report = () => console.log(
   process.env.HOSTNAME,
-  targets.filter((target) => target.patched).length,
+  targets.filter((target) => Object.hasOwn(target, 'patched')).length + ('inherited' in Math),
   stream.getDefaultHighWaterMark(false) === 7,
 );
 const parts = {
@@ -49,13 +52,15 @@ const highWaterMark = stream.getDefaultHighWaterMark(false);
 
 async function expectNoPatches(): Promise<void> {
   expect((await simulate(['none'])).lines).toEqual(['server 0 false']);
-  expect([http.Agent.prototype, [], JSON].filter((object) => 'patched' in object)).toEqual([]);
+  expect(
+    [http.Agent.prototype, [], JSON, globalThis].filter((object) => 'patched' in object),
+  ).toEqual([]);
   expect(stream.getDefaultHighWaterMark(false)).toBe(highWaterMark);
 }
 
 test('a patch during start-up stays on its node', async () => {
   const { lines, result } = await simulate(['early', 'none']);
-  expect(lines).toEqual(['server 10 true', 'client 0 false']);
+  expect(lines).toEqual(['server 18 true', 'client 0 false']);
   expect(result.warnings).toBeUndefined();
   await expectNoPatches();
 });

@@ -23,6 +23,8 @@ const STACK_SETTINGS = new Set<PropertyKey>(['prepareStackTrace', 'stackTraceLim
 const shared = new Snapshot(({ object, key, before, after }) => {
   if (object === Error && STACK_SETTINGS.has(key)) return true;
   if (isHostHook(object, key)) return true;
+  // Node.js redefines its globals when it loads them. Only a new global comes from a program.
+  if (object === globalThis && before !== undefined) return true;
   // The guards and the stand-ins replace functions, and put them back themselves.
   const isOurs = (property: PropertyDescriptor | undefined): boolean =>
     isGuardProxy(property?.value) || isStandIn(property?.value);

@@ -12,22 +12,38 @@ export interface Change {
 
 interface Watched {
   readonly path: string;
-  readonly object: Record<PropertyKey, unknown>;
-  keys: PropertyKey[];
-  properties: PropertyDescriptor[];
-  isExtensible: boolean;
+  readonly object: object;
+  readonly keys: PropertyKey[];
+  readonly properties: PropertyDescriptor[];
+  readonly isExtensible: boolean;
 }
 
 // Programs may replace builtins, so this file uses only saved functions and indexed loops.
 const { ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty } = Reflect;
-const { getPrototypeOf, isExtensible } = Reflect;
+const { getPrototypeOf, setPrototypeOf, isExtensible } = Reflect;
 const { is } = Object;
+
+/** The key under which an object's prototype is recorded, as if it were the last property. */
+const PROTOTYPE = '[[Prototype]]';
+
+function keysOf(object: object): PropertyKey[] {
+  const keys = ownKeys(object);
+  keys[keys.length] = PROTOTYPE;
+  return keys;
+}
+
+function propertyOf(object: object, key: PropertyKey): PropertyDescriptor | undefined {
+  return key === PROTOTYPE
+    ? { value: getPrototypeOf(object) }
+    : getOwnPropertyDescriptor(object, key);
+}
 
 /** Sets or removes a property. Returns false if the object does not allow that. */
 export function setProperty(
   { object, key }: Change,
   property: PropertyDescriptor | undefined,
 ): boolean {
+  if (key === PROTOTYPE) return setPrototypeOf(object, property!.value as object | null);
   return property === undefined
     ? deleteProperty(object, key)
     : defineProperty(object, key, property);
@@ -52,27 +68,20 @@ export class Snapshot {
   }
 
   /**
-   * Adds an object, its prototypes and its classes.
-   * @param depth the number of levels of other members to add
+   * Adds an object and its prototypes.
+   * @param depth the number of levels of members to add
    */
   watch(path: string, object: unknown, depth: number): void {
     if (!isObject(object) || this.known.has(object)) return;
     this.known.add(object);
-    const entry = {
-      path,
-      object,
-      keys: [],
-      properties: [],
-      isExtensible: true,
-    } as unknown as Watched;
-    record(entry);
-    this.watched.push(entry);
-    for (const [i, key] of entry.keys.entries()) {
-      const value: unknown = entry.properties[i]!.value;
-      const isClass = typeof value === 'function' && /^[A-Z]/.test(String(key));
-      const isWanted = depth > 0 && (isClass || typeof value === 'object');
+    const keys = keysOf(object);
+    const properties = keys.map((key) => propertyOf(object, key)!);
+    this.watched.push({ path, object, keys, properties, isExtensible: isExtensible(object) });
+    for (const [i, key] of keys.entries()) {
+      const value: unknown = properties[i]!.value;
       if (key === 'prototype') this.watch(`${path}.prototype`, value, 0);
-      else if (isWanted) this.watch(`${path}.${String(key)}`, value, depth - 1);
+      else if (depth > 0 && key !== PROTOTYPE)
+        this.watch(`${path}.${String(key)}`, value, depth - 1);
     }
     const parent = getPrototypeOf(object);
     const name: unknown = parent?.constructor?.name;
@@ -87,15 +96,19 @@ export class Snapshot {
       const entry = this.watched[i]!;
       const { object, keys, properties } = entry;
       if (entry.isExtensible && !isExtensible(object)) frozen[frozen.length] = entry.path;
-      const now = ownKeys(object);
+      const now = keysOf(object);
       let hasSameKeys = now.length === keys.length;
       for (let k = 0; k < keys.length; k++) {
         const key = keys[k]!;
         const before = properties[k]!;
         hasSameKeys &&= now[k] === key;
-        const after = getOwnPropertyDescriptor(object, key);
+        const after = propertyOf(object, key);
         const isSame =
-          after !== undefined && is(after.value, before.value) && after.get === before.get;
+          after !== undefined &&
+          is(after.value, before.value) &&
+          after.get === before.get &&
+          after.set === before.set &&
+          after.writable === before.writable;
         if (!isSame) this.add(changes, entry, key, before);
       }
       if (hasSameKeys) continue;
@@ -122,15 +135,8 @@ export class Snapshot {
     key: PropertyKey,
     before: PropertyDescriptor | undefined,
   ): void {
-    const after = getOwnPropertyDescriptor(object, key);
+    const after = propertyOf(object, key);
     const change = { path: `${path}.${String(key)}`, object, key, before, after };
     if (!this.isExpected(change)) changes[changes.length] = change;
   }
-}
-
-function record(entry: Watched): void {
-  const { object } = entry;
-  entry.keys = ownKeys(object);
-  entry.properties = entry.keys.map((key) => getOwnPropertyDescriptor(object, key)!);
-  entry.isExtensible = isExtensible(object);
 }

@@ -272,11 +272,21 @@ function specialModule(specifier: string, provided: ProvidedModules, table: Modu
     return {
       ...exported,
       syncBuiltinESMExports() {},
+      register: ignoreHooks,
+      registerHooks: ignoreHooks,
       findSourceMap() {},
       enableCompileCache: () => ({}),
     };
   }
   return ADDON_LOADERS.includes(name) ? rejectAddon : undefined;
+}
+
+/** Tracing agents register such hooks when they start, and work without them. */
+function ignoreHooks(): { deregister(): void } {
+  currentProcess().run.warn(
+    'the hooks of node:module have no effect, because the code is bundled before it runs',
+  );
+  return { deregister() {} };
 }
 
 function rejectAddon(): never {

@@ -39,7 +39,7 @@ export const LANGUAGE_BUILTINS: readonly string[] = (
   'WeakSet ArrayBuffer SharedArrayBuffer DataView Uint8Array Int8Array Uint16Array Int16Array ' +
   'Uint32Array Int32Array Float32Array Float64Array Error TypeError RangeError SyntaxError ' +
   'AggregateError Math JSON Reflect Iterator URL URLSearchParams TextEncoder TextDecoder ' +
-  'EventTarget AbortController Blob'
+  'EventTarget AbortController Blob DOMException EvalError ReferenceError URIError'
 ).split(' ');
 
 /** Returns esbuild's `define` entries that turn the given globals into those of the process. */

@@ -3,10 +3,11 @@
  * random stream. Functions that draw from the host's generator internally are not supported.
  */
 import host from 'node:crypto';
-import { withCallback, withPromise, type AnyFunction } from '../runtime/callbacks.ts';
+import { withCallback, type AnyFunction } from '../runtime/callbacks.ts';
 import { perProcess } from '../runtime/current.ts';
 import { argumentError, codedError } from '../runtime/errors.ts';
-import { rejectUse, simulateModule, unsupported } from '../runtime/unsupported.ts';
+import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
+import { bytesOf, subtle } from './web-crypto.ts';
 
 const stream = perProcess((owner) => owner.randomStream('random'));
 
@@ -14,12 +15,6 @@ const stream = perProcess((owner) => owner.randomStream('random'));
 export function random(): number {
   const source = stream();
   return ((source.uint32() >>> 5) * 2 ** 26 + (source.uint32() >>> 6)) / 2 ** 53;
-}
-
-function bytesOf(data: ArrayBufferView | ArrayBuffer): Buffer {
-  return ArrayBuffer.isView(data)
-    ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
-    : Buffer.from(data);
 }
 
 function randomFillSync<T extends ArrayBufferView>(target: T, offset = 0, size?: number): T {
@@ -81,14 +76,6 @@ function createSign(algorithm: string): host.Sign {
   });
 }
 
-const subtleNames = Object.getOwnPropertyNames(Object.getPrototypeOf(host.webcrypto.subtle));
-const subtle = {
-  ...Object.fromEntries(subtleNames.map((name) => [name, unsupported(`crypto.subtle.${name}`)])),
-  digest: withPromise((algorithm: string | { name: string }, data: ArrayBufferView) => {
-    const name = typeof algorithm === 'string' ? algorithm : algorithm.name;
-    return new Uint8Array(host.createHash(name).update(bytesOf(data)).digest()).buffer;
-  }),
-};
 const getRandomValues = (target: ArrayBufferView): ArrayBufferView => randomFillSync(target);
 
 /** The global `crypto`. */

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { LOOPBACK, resolveHost } from '../network/addresses.ts';
 import { mapValues, withCallback, withPromise, type Callback } from '../runtime/callbacks.ts';
 import { currentProcess } from '../runtime/current.ts';
-import { lookupError } from '../runtime/errors.ts';
+import { codedError, lookupError } from '../runtime/errors.ts';
 import { rejectUse, simulateModule } from '../runtime/unsupported.ts';
 
 function addressFor(hostname: string, syscall?: string): string {
@@ -28,27 +28,55 @@ function lookup(hostname: string, ...rest: unknown[]): void {
   });
 }
 
-const resolve4 = (hostname: string): string[] => [addressFor(hostname, 'queryA')];
+/** Returns a name's records of one type. A node has only an IPv4 address. */
+function resolve(hostname: string, type: unknown = 'A'): string[] {
+  if (typeof type !== 'string' || type === 'A') return [addressFor(hostname, 'queryA')];
+  if (type !== 'AAAA' && type !== 'CNAME') rejectUse(`DNS records of type ${type}`);
+  const syscall = `query${type[0]}${type.slice(1).toLowerCase()}`;
+  addressFor(hostname, syscall);
+  const error = codedError('ENODATA', `${syscall} ENODATA ${hostname}`);
+  throw Object.assign(error, { syscall, hostname });
+}
+
 const resolvers = {
-  resolve: (hostname: string, type: string = 'A') =>
-    type === 'A' ? resolve4(hostname) : rejectUse(`DNS records of type ${type}`),
-  resolve4,
+  resolve,
+  resolve4: (hostname: string, options?: { ttl?: boolean }) =>
+    resolve(hostname).map((address) => (options?.ttl === true ? { address, ttl: 0 } : address)),
+  resolve6: (hostname: string) => resolve(hostname, 'AAAA'),
+  resolveCname: (hostname: string) => resolve(hostname, 'CNAME'),
 };
 const settings = {
   getServers: (): string[] => [],
+  setServers(): void {},
   getDefaultResultOrder: (): string => 'verbatim',
   setDefaultResultOrder(): void {},
 };
 
-export const dnsPromises: object = simulateModule('dns.promises', host.promises, {
-  ...settings,
-  ...mapValues(resolvers, withPromise),
-  lookup: withPromise(lookupNow),
-});
+/** Adds the class `Resolver`, whose methods are the functions of the module. */
+function withResolver(module: Record<string, unknown>): object {
+  class Resolver {
+    cancel(): void {}
+  }
+  const methods = Object.entries(module).filter(([name]) =>
+    /^(resolve|reverse|[gs]etServers)/.test(name),
+  );
+  Object.assign(Resolver.prototype, Object.fromEntries(methods));
+  return Object.assign(module, { Resolver });
+}
 
-export const dns: object = simulateModule('dns', host, {
-  ...settings,
-  ...mapValues(resolvers, withCallback),
-  lookup: Object.assign(lookup, { [promisify.custom]: withPromise(lookupNow) }),
-  promises: dnsPromises,
-});
+export const dnsPromises: object = withResolver(
+  simulateModule('dns.promises', host.promises, {
+    ...settings,
+    ...mapValues(resolvers, withPromise),
+    lookup: withPromise(lookupNow),
+  }),
+);
+
+export const dns: object = withResolver(
+  simulateModule('dns', host, {
+    ...settings,
+    ...mapValues(resolvers, withCallback),
+    lookup: Object.assign(lookup, { [promisify.custom]: withPromise(lookupNow) }),
+    promises: dnsPromises,
+  }),
+);

@@ -1,5 +1,6 @@
 /** Simulates `process`. Each node sees a Linux machine with fixed properties. */
 import { posix } from 'node:path';
+import { watchShared } from '../isolation/patches.ts';
 import { currentProcess, perProcess } from '../runtime/current.ts';
 import { fileError, requireFunction } from '../runtime/errors.ts';
 import { addHostHook } from '../runtime/host-hooks.ts';
@@ -126,6 +127,8 @@ export function deliverSignal(owner: SimulatedProcess, signal: string): void {
 /** Returns the `process` object of the current process. */
 export const processObject: () => object = perProcess((owner) => {
   const { launch } = owner;
+  for (const name of ['hrtime', 'report'])
+    watchShared(`process.${name}`, Reflect.get(shared, name), 0);
   const streams = Object.entries({ stdin, stdout, stderr });
   for (const [name, stream] of streams) {
     const get = (): unknown => stream(owner);

@@ -3,6 +3,7 @@ import { Console } from 'node:console';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { format, inspect } from 'node:util';
+import { watchShared } from '../isolation/patches.ts';
 import { isScenarioCallback } from '../running-node.ts';
 import { mapValues } from '../runtime/callbacks.ts';
 import { currentProcess, perProcess } from '../runtime/current.ts';
@@ -83,6 +84,7 @@ export const stdin: (owner?: SimulatedProcess) => Readable = perProcess((owner) 
 /** Returns a new `console` object for the current process. */
 export function createConsole(): object {
   const owner = currentProcess();
+  watchShared('console.Console', Console, 0);
   const printer =
     (name: OutputName) =>
     (...args: unknown[]): void =>

@@ -119,8 +119,24 @@ export function warnOfOverflow(ms: number, effect: string): void {
   process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
 }
 
-function delayOf(ms: unknown): number {
+const WARNS_OF_BAD_DELAYS = parseInt(process.versions.node) > 20;
+const badDelayWarnings = perProcess(() => new Set<string>());
+
+/** Emits Node's warning for a delay that is negative or NaN, once per process. */
+function warnOfBadDelay(ms: number): void {
+  const [name, problem] =
+    ms < 0
+      ? ['TimeoutNegativeWarning', 'a negative number']
+      : ['TimeoutNaNWarning', 'not a number'];
+  if (!WARNS_OF_BAD_DELAYS || badDelayWarnings().has(name)) return;
+  badDelayWarnings().add(name);
+  const text = `${ms} is ${problem}.\nTimeout duration was set to 1.`;
+  process.emitWarning(Object.assign(new Error(text), { name }));
+}
+
+function delayOf(ms: unknown = 1): number {
   const number = Number(ms);
+  if (!(number >= 0)) warnOfBadDelay(number);
   if (number > MAX_DELAY_MS) warnOfOverflow(number, 'Timeout duration was set to 1.');
   return number >= 1 && number <= MAX_DELAY_MS ? Math.trunc(number) : 1;
 }

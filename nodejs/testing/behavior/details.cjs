@@ -136,6 +136,34 @@ void run({
     log(process.getBuiltinModule('process') === process, process.getBuiltinModule('none'));
     log(process.getBuiltinModule('module').createRequire(__filename)('node:net') === net);
   },
+  async 'signatures of Web Crypto'(log) {
+    const { subtle } = globalThis.crypto;
+    const data = Buffer.from('data');
+    // This is the PKCS #8 header of an Ed25519 key, followed by the key's 32 bytes.
+    const pkcs8 = Buffer.from(`302e020100300506032b657004220420${'01'.repeat(32)}`, 'hex');
+    const signing = await subtle.importKey('pkcs8', pkcs8, 'Ed25519', true, ['sign']);
+    const { d: _private, key_ops: _usages, ...jwk } = await subtle.exportKey('jwk', signing);
+    const verifying = await subtle.importKey('jwk', jwk, 'Ed25519', false, ['verify']);
+    const hmac = { name: 'HMAC', hash: 'SHA-256' };
+    const secret = await subtle.importKey('raw', data, hmac, false, ['sign', 'verify']);
+    for (const [name, key, other] of [['HMAC', secret, secret], ['Ed25519', signing, verifying]]) {
+      const signature = await subtle.sign(name, key, data);
+      log(Buffer.from(signature).toString('hex'));
+      for (const signed of [data, pkcs8]) log(await subtle.verify(name, other, signature, signed));
+    }
+    await subtle.sign('Ed25519', verifying, data).catch((error) => log(error.name));
+  },
+  'listeners of the cluster'(log) {
+    const cluster = require('node:cluster');
+    log(cluster.listenerCount('message'), cluster.on('message', log).listenerCount('message'));
+  },
+  async 'warnings about delays'(log) {
+    const listener = ({ name, message }) => log(name, message);
+    process.on('warning', listener);
+    for (const ms of [NaN, NaN, -1, -2, 0, undefined, 'text']) clearTimeout(setTimeout(log, ms));
+    await sleep(5);
+    process.off('warning', listener);
+  },
   'colors without a terminal'(log) {
     log(util.styleText('red', 'a'), util.styleText('red', 'a', { validateStream: false }));
   },
