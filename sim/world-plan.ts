@@ -25,6 +25,11 @@ export interface WorldPlan {
   readonly ties: Ties;
   readonly faults: readonly FaultAction[];
   readonly overrides: readonly MessageOverride[];
+  /**
+   * If true, healing also ends the delays of messages in flight, which then arrive within the
+   * profile's latency. Default: false, so that a delayed message can arrive long after healing.
+   */
+  readonly flushOnHeal?: boolean | undefined;
 }
 
 /** Returns a plan with no faults and the default profiles. */

@@ -11,6 +11,7 @@ import { Kernel } from './kernel/kernel.ts';
 import { runSteps, type Watch } from './kernel/step-loop.ts';
 import { formatUs, msToUs, usToMs } from './kernel/time.ts';
 import { describeThrown, isA } from './kernel/thrown.ts';
+import { InTransit } from './network/in-transit.ts';
 import { Network } from './network/network.ts';
 import { profileWith } from './network/profile.ts';
 import { Rpc } from './network/rpc.ts';
@@ -77,6 +78,7 @@ export class World implements FaultWorld {
     const profile = profileWith(this.plan.profile, this.plan.network);
     this.network = new Network(this.kernel, this.streams, profile, this.plan.overrides);
     if (options.recordFates === true) this.network.fates = [];
+    if (this.plan.flushOnHeal === true) this.network.inTransit = new InTransit(this.kernel);
     this.rpc = new Rpc(this.network);
     this.parts = new MachineParts(this.plan, this.streams, metrics);
     this.board = new StateBoard(this.kernel);
@@ -316,6 +318,7 @@ export class World implements FaultWorld {
   heal(core?: readonly string[]): void {
     this.healedMs ??= this.now();
     this.faults.heal();
+    this.network.inTransit?.flush(this.kernel.now + this.network.profile.latencyUs[1]);
     if (core === undefined) return;
     for (const id of this.targets()) {
       if (!core.includes(id)) this.machine(id).pause();

@@ -62,6 +62,7 @@ const plan = z.strictObject({
     }),
   ),
   overrides: z.array(messageOverride),
+  flushOnHeal: z.boolean().optional(),
   code: z
     .strictObject({
       scenarioFile: z.string().optional(),

@@ -227,7 +227,9 @@ export function withAimedFault(
     });
     if (added === undefined) continue;
     const faults = plan.faults.concat(added);
-    if (areTolerated(faults, settings, nodes, budget)) return { ...plan, faults };
+    if (!areTolerated(faults, settings, nodes, budget)) continue;
+    // A scenario that waits after healing cannot know for how long its messages were delayed.
+    return { ...plan, faults, flushOnHeal: true };
   }
   return undefined;
 }

@@ -74,3 +74,52 @@ test.each([
   expect(tried).toBeGreaterThan(50);
   expect(isSeen).toBe(expected);
 });
+
+/** Sends a message and a call at the start, heals at 10 ms, and expects both to end soon after. */
+const healing = defineScenario({
+  name: 'healing',
+  description: 'nothing is in flight soon after healing',
+  setup(t) {
+    const ended = new Set<string>();
+    t.addNode('a', (env) => env.serve({ ping: () => 'pong' }));
+    t.addNode('b', (env) => env.receive({ note: () => void ended.add('note') }));
+    t.addClient('c', async (env) => {
+      await env.sleep(1);
+      env.send('b', 'note', null);
+      await env.call('a', 'ping', null);
+      ended.add('ping');
+    });
+    return ended;
+  },
+  async run(t, ended) {
+    await t.sleep(10);
+    t.heal();
+    await t.sleep(10);
+    t.expect('all have ended', ended.size === 2, () => `${ended.size} of 2`);
+  },
+});
+
+const runHealing = (plan: Plan, options: Partial<RunOptions> = {}): Promise<Run> =>
+  runPlan(healing, plan, { ...options, host: nodeHost() });
+
+test('no aimed delay outlasts healing', async () => {
+  const settings = { ...crashesOnly, crash: false, delay: true };
+  const verdicts = new Set<string>();
+  for (let seed = 0; seed < 20; seed++) {
+    const runs = aimedRuns(healing, makePlan(healing, String(seed)), settings, runHealing);
+    for await (const one of runs) verdicts.add(one.run.result.verdict);
+  }
+
+  expect(verdicts).toEqual(new Set(['pass']));
+});
+
+test.for([0, 1_000_000])('a delay outlasts healing without flushOnHeal (loss %i)', async (ppm) => {
+  const faults: FaultAction[] = [
+    { id: 'd', kind: 'delay', atMs: 0, extraMs: [500, 500] },
+    { id: 'l', kind: 'loss', atMs: 0, to: 'a', ppm },
+  ];
+  const plan = makePlan(healing, '1', { faults });
+
+  expect((await runHealing(plan)).result.reason).toBe('0 of 2');
+  expect((await runHealing({ ...plan, flushOnHeal: true })).result.verdict).toBe('pass');
+});

@@ -142,6 +142,15 @@ export class Kernel {
     this.queue.push(at, this.tieBreak === undefined ? undefined : this.drawTie(event), event);
   }
 
+  /** Moves a pending event to another time. The event keeps its cause. */
+  reschedule(event: SimEvent, at: number): void {
+    if (!this.isLive(event)) return;
+    const { kind, owner, cause, name, payloadHash, detail, run, subject } = event;
+    this.cancel(event);
+    if (owner !== undefined) owner.queued++;
+    this.enqueue(new SimEvent(kind, owner, cause, name, payloadHash, detail, run!, subject), at);
+  }
+
   /** Cancels an event. Does nothing if the event has already run or was already cancelled. */
   cancel(event: SimEvent): void {
     const { owner } = event;

@@ -8,6 +8,7 @@ import { Counters } from './counters.ts';
 import type { Endpoint, MessageHandler } from './endpoint.ts';
 import type { Fate } from './fate.ts';
 import { Message, type Flight } from './flight.ts';
+import type { InTransit } from './in-transit.ts';
 import { Lane, Link } from './link.ts';
 import { LinkRules, type LinkRule } from './link-rules.ts';
 import { Overrides, toOverride, type MessageOverride } from './override.ts';
@@ -36,6 +37,8 @@ export class Network {
   fates: MessageOverride[] | undefined = undefined;
   /** If set, decides the content of every message. It simulates nodes that lie. */
   rewriter: Rewriter | undefined = undefined;
+  /** Set if the plan has `flushOnHeal`. */
+  inTransit: InTransit | undefined = undefined;
   private taps: readonly Wiretap[] = [];
   /** The taps that need their own copy of a message's content. */
   private readonly keepingTaps = new Set<Wiretap>();
@@ -285,7 +288,9 @@ export class Network {
     // A `message` event belongs to no node, because its receiver is only determined on arrival. An
     // `answer` event belongs to the waiting caller.
     const kind = receiver === undefined ? 'message' : 'answer';
-    kernel.schedule(kind, receiver, at, arrive, lane.label, payload.hash, detail, flight);
+    const { label } = lane;
+    const event = kernel.schedule(kind, receiver, at, arrive, label, payload.hash, detail, flight);
+    this.inTransit?.add(event, at);
   }
 
   /** Delivers a one-way message, or drops it if the node is down or has no handler. */

@@ -367,9 +367,11 @@ export class Rpc implements Landing {
 
   /** Fails the call after `delayUs`. */
   private failIn(call: Call, delayUs: number): void {
-    const { kernel } = this.network;
+    const { kernel, inTransit } = this.network;
+    const { caller, lane } = call;
     const at = kernel.now + delayUs;
-    kernel.schedule('answer', call.caller, at, () => this.giveUp(call), call.lane.label);
+    const event = kernel.schedule('answer', caller, at, () => this.giveUp(call), lane.label);
+    inTransit?.add(event, at);
   }
 
   private giveUp(call: Call): void {
