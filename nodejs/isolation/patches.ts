@@ -165,8 +165,9 @@ class RunPatches {
 
   private reject(path: string): void {
     this.run.refuse(
-      `the code has frozen ${path}, which all nodes and runs share. Remove that change, or use ` +
-        'the option "replace" of nodeProgram to leave out the package that makes it.',
+      `the code of this run or of an earlier one has frozen ${path}, which all nodes and runs ` +
+        'share. Remove that change, or use the option "replace" of nodeProgram to leave out the ' +
+        'package that makes it.',
     );
   }
 }

@@ -119,7 +119,7 @@ export function warnOfOverflow(ms: number, effect: string): void {
   process.emitWarning(Object.assign(new Error(text), { name: 'TimeoutOverflowWarning' }));
 }
 
-const WARNS_OF_BAD_DELAYS = parseInt(process.versions.node) > 20;
+const WARNS_OF_BAD_DELAYS = parseInt(process.versions.node) > 22;
 const badDelayWarnings = perProcess(() => new Set<string>());
 
 /** Emits Node's warning for a delay that is negative or NaN, once per process. */
