@@ -180,8 +180,13 @@ export async function inspectCode(file: string, interrupted: AbortSignal): Promi
   }
 }
 
-function newWorkers(signal: AbortSignal, count: number): Workers {
-  return new Workers({ catalogue: CATALOGUE, signal, count, ...limits() });
+/** Creates workers with the limits that the environment variables set. */
+export function newWorkers(
+  signal: AbortSignal,
+  count: number,
+  catalogue: URL = CATALOGUE,
+): Workers {
+  return new Workers({ catalogue, signal, count, ...limits() });
 }
 
 /** Reads the limits for the code under test from the environment. */

@@ -9,7 +9,7 @@ import { nodeHost } from '../harness/run/node-host.ts';
 import { workerScript } from '../report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
-import type { WorkerReply, WorkerRequest } from './live/protocol.ts';
+import type { WorkerReply, WorkerRequest } from '../report/live/protocol.ts';
 import { describePages } from './testing/node-pages.ts';
 
 const registry = new Registry(packs);

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { SHIVIZ_REGEXP } from '../../report/export/shiviz-regexp.ts';
 import { topics } from '../../sim/trace/topic.ts';
-import { collect, withTargetOptions } from '../options/target-options.ts';
+import { collect, withPacks, withTargetOptions } from '../options/target-options.ts';
 import { RUN } from './shared.ts';
 
 const SEED = 'seed, if the run is given as a scenario (default: 1)';
@@ -95,15 +95,22 @@ export function addView(root: Command): void {
 }
 
 export function addPlay(root: Command): void {
-  root
+  const command = root
     .command('play')
-    .description('open the playground, with lessons and challenges')
-    .argument('[system]', 'the lab or system to open first, such as raft or spanner', 'raft')
+    .description('open the playground, with lessons and challenges, or with your own code')
+    .argument('[system]', 'a lab or system such as raft, a scenario, or a scenario file')
+    .option('--impl <file>', 'play your own code: a TypeScript or JavaScript file, or a Go folder');
+  withPacks(command)
+    .option('--seed <seed>', 'the seed of the first run')
+    .option('--set <key=value>', 'set a parameter of the first run (repeatable)', collect)
     .option('--out <file>', 'write the page to this file (default: .faultlab/play.html)')
-    .option('--serve', 'serve the page on localhost instead of writing a file')
+    .option(
+      '--serve',
+      'serve the page on localhost instead of writing a file, as with your own code',
+    )
     .option('--no-open', 'do not open a browser')
-    .action(async (system: string, options) => {
-      const { playCommand } = await import('../commands/view/play.ts');
+    .action(async (system: string | undefined, options) => {
+      const { playCommand } = await import('../commands/play/play.ts');
       process.exitCode = await playCommand(system, options);
     });
 }

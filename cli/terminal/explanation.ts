@@ -2,6 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { explain, type ExplainedRun } from '../../harness/explain/explain.ts';
+import { NO_RECORDING } from '../../harness/explain/recording.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
@@ -25,7 +26,7 @@ interface Repeatable {
  * @returns the reason if the code cannot be recorded, or undefined if interrupted
  */
 export async function recordRun(
-  runs: Runs,
+  runs: Pick<Runs, 'run'>,
   { result, plan }: Repeatable,
   more: Pick<Job, 'isPictured' | 'recordsFrom'> = {},
 ): Promise<JobReport | string | undefined> {
@@ -44,6 +45,12 @@ export async function recordRun(
   } catch (error) {
     return describeThrown(error).message;
   }
+}
+
+/** Returns the report for a page that has no source code, with the reason from `recordRun`. */
+export function withoutRecording(report: JobReport, reason: string): JobReport {
+  const problems = [`this page has no source code, because ${reason}`];
+  return { ...report, recording: { ...NO_RECORDING, problems } };
 }
 
 /** Prints how the user's code came to fail. Prints nothing if there is no such failure. */

@@ -101,9 +101,9 @@ export interface ClusterView<F = Fields> {
   /**
    * The run that the playground opens when the user experiments outside of a lesson. The user
    * injects the faults, so the run should have none of its own, and a long fault phase. Default:
-   * the run of the pack's first lesson, or else the pack's first scenario.
+   * the run of the pack's first lesson, or else its scenario `quiet`, or else its first one.
    */
-  readonly playground?: RunSpec;
+  readonly playground?: RunSpec | undefined;
 }
 
 /**

@@ -5,9 +5,11 @@ import { UnknownNameError, type Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { runJob, type JobReport, type Platform } from '../run/job.ts';
-import { makePlan } from '../run/make-plan.ts';
+import { makePlan, type PlanOverrides } from '../run/make-plan.ts';
 import { applyMoves, isMessageMove, MOVE_ID, moveId, withLateClients } from './moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
+
+const NO_LATE_CLIENTS: ReadonlyMap<string, number> = new Map();
 
 /** The outcome of running a {@link RunSpec}. */
 export interface SpecOutcome {
@@ -23,6 +25,23 @@ export interface SpecOutcome {
 /** The requested output of a run: all data for the viewer (`picture`), or only the verdict. */
 export type Wanted = 'picture' | 'verdict';
 
+/** A scenario together with the code that runs in it. */
+export interface LoadedCode {
+  readonly scenario: Scenario;
+  /** Warnings for the user that apply to every run of this code, one sentence each. */
+  readonly remarks: readonly string[];
+  draw(seed: string, overrides: PlanOverrides): Plan;
+  /** @param starts the start times of the clients that the user added; see `withLateClients` */
+  run(
+    plan: Plan,
+    starts: ReadonlyMap<string, number>,
+    wanted: Wanted,
+  ): Promise<SpecOutcome['report']>;
+}
+
+/** A platform, on which the registry's own code runs, or a function that loads a user's code. */
+export type Engine = Platform | ((spec: RunSpec) => Promise<LoadedCode>);
+
 /**
  * Runs a spec on any platform. Edits that no longer apply are skipped with a warning.
  * @throws RunSpecError if the spec describes no valid run
@@ -31,26 +50,19 @@ export async function executeSpec(
   registry: Registry,
   spec: RunSpec,
   wanted: Wanted,
-  platform: Platform,
+  engine: Engine,
 ): Promise<SpecOutcome> {
-  const remarks: string[] = [];
+  const code =
+    typeof engine === 'function' ? await engine(spec) : registeredCode(registry, spec, engine);
+  const { scenario } = code;
+  const remarks = [...code.remarks];
   /** The warnings about moves and faults without an effect, by their IDs. */
   const idle = new Map<string, string>();
   const lastMove = moveId((spec.moves?.length ?? 0) - 1);
-  const scenario = scenarioOf(registry, spec.scenario);
-  const bug = bugOf(registry, spec, remarks);
-  const implementation = withBug(bug);
-  const asDrawn = planOf(scenario, spec);
-  const isSeen = wanted === 'picture';
-  const run = async (drawn: Plan, variant: Scenario = scenario): Promise<SpecOutcome> => {
+  const asDrawn = planOf(code, spec);
+  const run = async (drawn: Plan, starts = NO_LATE_CLIENTS): Promise<SpecOutcome> => {
     const over = overBudget(scenario, drawn);
-    const job = { isTraced: isSeen, isPictured: isSeen };
-    const report = await runJob(
-      { scenario: variant, implementation, hasBudget: false },
-      drawn,
-      job,
-      platform,
-    );
+    const report = await code.run(drawn, starts, wanted);
     if (over !== undefined) remarks.push(over);
     for (const [id, remark] of idleRemarks(drawn, spec, report)) idle.set(id, remark);
     const changesMessages = spec.edits?.messages !== undefined || spec.moves?.some(isMessageMove);
@@ -63,9 +75,8 @@ export async function executeSpec(
           'different faults.',
       );
     }
-    const plan = bug === undefined ? report.plan : { ...report.plan, code: { specimen: bug.id } };
     return {
-      report: { ...report, plan },
+      report,
       drawn,
       remarks: [...remarks, ...idle.values()],
       lastMoveProblem: idle.get(lastMove),
@@ -77,7 +88,7 @@ export async function executeSpec(
   remarks.push(...missing(asDrawn, edits));
   for (const [id, warning] of warnings) idle.set(id, warning);
   try {
-    return await run(plan, withLateClients(scenario, starts));
+    return await run(plan, starts);
   } catch (error) {
     if (!(error instanceof PlanError)) throw error;
     idle.set(
@@ -86,6 +97,29 @@ export async function executeSpec(
     );
     return await run(asDrawn);
   }
+}
+
+function registeredCode(registry: Registry, spec: RunSpec, platform: Platform): LoadedCode {
+  const remarks: string[] = [];
+  const scenario = scenarioOf(registry, spec.scenario);
+  const bug = bugOf(registry, spec, remarks);
+  const implementation = withBug(bug);
+  return {
+    scenario,
+    remarks,
+    draw: (seed, overrides) => makePlan(scenario, seed, overrides),
+    async run(plan, starts, wanted) {
+      const isSeen = wanted === 'picture';
+      const report = await runJob(
+        { scenario: withLateClients(scenario, starts), implementation, hasBudget: false },
+        plan,
+        { isTraced: isSeen, isPictured: isSeen },
+        platform,
+      );
+      if (bug === undefined) return report;
+      return { ...report, plan: { ...report.plan, code: { specimen: bug.id } } };
+    },
+  };
 }
 
 function scenarioOf(registry: Registry, name: string): Scenario {
@@ -133,10 +167,10 @@ function bugOf(registry: Registry, { bug: id }: RunSpec, remarks: string[]): Kno
   return undefined;
 }
 
-function planOf(scenario: Scenario, { plan, seed, params = {}, world = {} }: RunSpec): Plan {
+function planOf(code: LoadedCode, { plan, seed, params = {}, world = {} }: RunSpec): Plan {
   if (plan !== undefined) return plan;
   try {
-    return makePlan(scenario, seed, { ...world, params });
+    return code.draw(seed, { ...world, params });
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -9,6 +9,8 @@ export function isPlayable({ scenarios }: Pack): boolean {
 /** Returns the run that the playground opens for free play with a pack. */
 export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): RunSpec {
   const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));
-  const first = scenarios.find(({ once }) => once !== true) ?? scenarios[0]!;
+  const playable = scenarios.filter(({ once }) => once !== true);
+  const first =
+    playable.find(({ name }) => name.endsWith('/quiet')) ?? playable[0] ?? scenarios[0]!;
   return withCurrentNames(own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' });
 }

@@ -26,7 +26,7 @@ import { completing, withOurRules } from '../user-code/complete-layers.ts';
 import { aimedRuns } from '../search/aimed-plans.ts';
 import { scenarioOf } from '../user-code/node-exported-scenario.ts';
 import { runPlan } from './run-plan.ts';
-import { makePlan } from './make-plan.ts';
+import { makePlan, type PlanOverrides } from './make-plan.ts';
 import { withConsoleIn } from './node-console.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
@@ -68,6 +68,8 @@ export interface JobWatch {
   readonly monitor: Monitor;
   readonly judging: () => void;
 }
+
+type Variation = (scenario: Scenario) => Scenario;
 
 /** A loaded scenario together with the code under test, ready to run seeds. */
 export class Target {
@@ -165,17 +167,25 @@ export class Target {
     return target;
   }
 
-  /** Runs a seed or a plan. */
-  async run(job: Job, watch?: JobWatch): Promise<JobReport & { readonly plan: Plan }> {
+  /**
+   * Runs a seed or a plan.
+   * @param vary returns the scenario to run in place of the target's own
+   */
+  async run(
+    job: Job,
+    watch?: JobWatch,
+    vary: Variation = (scenario) => scenario,
+  ): Promise<JobReport & { readonly plan: Plan }> {
     const { from, sharesModules = false, seeksGlobals = false } = job;
     watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
     const plan = 'plan' in from ? from.plan : await this.planOf(from.seed, watch);
     if (!('plan' in from)) watch?.planned(plan);
-    const { scenario, spec } = this;
+    const { spec } = this;
+    const scenario = vary(this.scenario);
     const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await (job.isRecorded === true
-      ? this.record(run, plan, job)
+      ? this.record(run, plan, job, vary)
       : this.runJob(run, plan, job));
     for (const code of this.code) code.rejectUnsupported?.(report.result);
     // Report faults that had no effect only if the user supplied the faults. It is normal for a
@@ -190,7 +200,12 @@ export class Target {
     };
   }
 
-  private async record(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+  private async record(
+    run: JobRun,
+    plan: Plan,
+    job: Job,
+    vary: Variation,
+  ): ReturnType<typeof runJob> {
     // Import the parser lazily, because only a failure needs it.
     const { CodeRecorder } = await import('../explain/node-code-recorder.ts');
     const recorder = new CodeRecorder(job.recordsFrom);
@@ -202,7 +217,7 @@ export class Target {
     const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
     const report = await recorder
       .during(() =>
-        this.runJob({ ...run, scenario: this.reloadScenario(), steps, judging }, plan, job),
+        this.runJob({ ...run, scenario: vary(this.reloadScenario()), steps, judging }, plan, job),
       )
       .finally(stop);
     return { ...report, recording: recorder.finish() };
@@ -233,9 +248,12 @@ export class Target {
     return last;
   }
 
-  private draw(seed: string): Plan {
+  /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
+  draw(seed: string, more: PlanOverrides = {}): Plan {
+    const { overrides } = this.spec;
+    const params = { ...overrides.params, ...more.params };
     try {
-      return makePlan(this.scenario, seed, this.spec.overrides);
+      return makePlan(this.scenario, seed, { ...overrides, ...more, params });
     } catch (error) {
       if (error instanceof ParamsError || error instanceof PlanError) throw error;
       const { stack, message } = describeThrown(error);

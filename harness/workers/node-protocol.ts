@@ -8,6 +8,8 @@ export type Order =
   /** Loads the code under test without a scenario. */
   | { readonly kind: 'inspect'; readonly impl: string }
   | { readonly kind: 'run'; readonly job: Job }
+  /** Calls the function `handleCall` of the worker's catalogue module. */
+  | { readonly kind: 'call'; readonly input: unknown }
   /**
    * Runs seeds and returns only their results. A sweep does not need the large plans and reports.
    */
@@ -20,6 +22,7 @@ export type Order =
 export type Answer =
   | { readonly kind: 'opened'; readonly info: TargetInfo }
   | { readonly kind: 'inspected'; readonly code: CodeInfo }
+  | { readonly kind: 'returned'; readonly output: unknown }
   /** The plan that is about to run. It is sent early in case the worker dies during the run. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'done'; readonly report: PlanlessReport; readonly settled: Settled }

@@ -36,6 +36,8 @@ export type CatalogueFor = (spec?: TargetSpec) => Promise<Catalogue>;
 /** The exports of the module at {@link WorkerData.catalogue}. */
 export interface CatalogueModule {
   readonly catalogueFor: CatalogueFor;
+  /** Handles `Workers.call`. It must tell the watchdog when it enters the code under test. */
+  readonly handleCall?: (input: unknown, watchdog: WatchdogWriter) => Promise<unknown>;
 }
 
 /** The worker's entry point. Worlds run here, so that the main thread stays responsive. */
@@ -90,6 +92,10 @@ async function handleRequest(order: Order): Promise<Answer> {
       const { userModules, loaders } = await catalogueFor();
       watchdog.loading();
       return { kind: 'inspected', code: await inspectCode(order.impl, userModules, loaders) };
+    }
+    if (order.kind === 'call') {
+      const { handleCall } = (await import(catalogue)) as CatalogueModule;
+      return { kind: 'returned', output: await handleCall!(order.input, watchdog) };
     }
     if (target === undefined)
       throw new Error('the worker was asked to run before a target was opened');

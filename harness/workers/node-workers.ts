@@ -93,6 +93,16 @@ export class Workers {
   }
 
   /**
+   * Calls the function `handleCall` of the catalogue module in the first worker.
+   * @param impl the user's file that most likely is at fault if the worker dies
+   * @throws WorkerError if the function throws, or the code under test kills the worker
+   * @throws WorkersClosed
+   */
+  async call(input: unknown, impl: string | undefined): Promise<unknown> {
+    return expected(await this.load(0, { kind: 'call', input }, impl), 'returned').output;
+  }
+
+  /**
    * Runs one job in the first worker. Returns undefined if the workers were closed.
    * @throws WorkerError if the job cannot be run
    */
@@ -181,7 +191,9 @@ export class Workers {
     if (answer.kind !== 'killed') return answer;
     // The loader for Go first inspects the code in a trial run, which may have killed the worker.
     // The loader does not repeat that trial, so a second attempt can succeed.
-    if (order.kind === 'open' && impl !== undefined && !/\.[cm]?[jt]s$/i.test(impl)) {
+    const isOpening =
+      order.kind === 'open' || (order.kind === 'call' && answer.finding.event === 0);
+    if (isOpening && impl !== undefined && !/\.[cm]?[jt]s$/i.test(impl)) {
       const again = await this.ask(at, order);
       if (again.kind !== 'killed') return again;
     }

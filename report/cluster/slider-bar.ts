@@ -1,8 +1,7 @@
 /** Measures the consequence of one position of a lesson's slider. */
 import type { Registry } from '../../harness/define/registry.ts';
-import { executeSpec } from '../../harness/live/execute-spec.ts';
+import { executeSpec, type Engine } from '../../harness/live/execute-spec.ts';
 import { stepSpec, type Lesson } from '../../harness/live/lesson.ts';
-import type { Platform } from '../../harness/run/job.ts';
 import { finalState } from './cluster-data.ts';
 
 export interface SliderBar {
@@ -16,13 +15,13 @@ export interface SliderBar {
 export async function sliderBar(
   registry: Registry,
   { lesson, step, stop }: { readonly lesson: Lesson; readonly step: number; readonly stop: number },
-  platform: Platform,
+  engine: Engine,
 ): Promise<SliderBar> {
   const spec = stepSpec(lesson, step, stop);
   const { measure, seeds = [spec.seed] } = lesson.steps[step]!.slider!;
   let [sum, failures] = [0, 0];
   for (const seed of seeds) {
-    const { report } = await executeSpec(registry, { ...spec, seed }, 'picture', platform);
+    const { report } = await executeSpec(registry, { ...spec, seed }, 'picture', engine);
     sum += measure.read(finalState(report, registry.viewsOf(spec.scenario)));
     if (report.result.verdict !== 'pass') failures++;
   }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
@@ -65,9 +66,20 @@ export function htmlPage(title: string, data: Uint8Array, { again }: PageExtras 
 /**
  * Returns the playground as one self-contained page with all built-in systems.
  * @param system the name of the pack that opens first
+ * @param start the run that opens first. Default: the system's free play
  */
-export function playgroundPage(title: string, system: string): string {
-  return filled(LIVE_TEMPLATE, title, embedded({ systems: builtSystems(), system }));
+export function playgroundPage(title: string, system: string, start?: RunSpec): string {
+  return filled(LIVE_TEMPLATE, title, embedded({ systems: builtSystems(), system, start }));
+}
+
+/**
+ * Returns a page without a simulator, which asks the process that serves it for its runs.
+ * @param data the run that `config.recorded` describes
+ */
+export function localPage(title: string, config: PlaygroundConfig, data?: Uint8Array): string {
+  const parts = data === undefined ? [] : [holder('faultlab-data', compressed(data))];
+  const page = filled(LIVE_TEMPLATE, title, [...parts, configHolder(config)]);
+  return page.replace('script-src ', `connect-src 'self'; script-src `);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The list of the systems that a page can run, with the location of their code. */
 import type { Pack } from '../../harness/define/pack.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 
 /** The facts about a system that a page needs before it has loaded the system's code. */
@@ -18,12 +19,24 @@ export interface SystemEntry {
   readonly lessons: readonly string[];
 }
 
+/** The user's code that a local process runs for a page. */
+export interface LocalCode {
+  /** The file or folder, as the user typed it. */
+  readonly name: string;
+  /** The number of edits that the process had seen when it served the page. */
+  readonly version: number;
+}
+
 export interface PlaygroundConfig {
   readonly systems: readonly SystemEntry[];
   /** The run whose recording the page contains, if any. */
   readonly recorded?: Repeatable | undefined;
   /** The system that opens if the URL names nothing. Ignored if the page has a recorded run. */
   readonly system?: string | undefined;
+  /** The run that opens if the URL names nothing. Default: the free play of `system`. */
+  readonly start?: RunSpec | undefined;
+  /** Set if the process that serves the page runs a user's code for it. */
+  readonly local?: LocalCode | undefined;
   /**
    * For a page of the site, the URL of each script by name. Other pages embed their scripts. The
    * names are {@link CORE_SCRIPT}, {@link TIMELINE_SCRIPT} and the names of the systems.
@@ -80,10 +93,7 @@ export function prefixOfBug(id: string): string {
   return id.toUpperCase().replace(/\d+$/, '');
 }
 
-/**
- * Describes a pack for a page. `viewer/node-build.mjs` calls it.
- * @public
- */
+/** Describes a pack for a page. */
 export function systemEntry({
   name,
   title,

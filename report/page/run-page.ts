@@ -29,6 +29,9 @@ export const traceColumns: readonly (keyof NumberColumns)[] = [
   'payload',
 ];
 
+/** Maximum number of trace records in a page. More would crash a browser. */
+export const MAX_RECORDS = 3_000_000;
+
 /** Maximum length of a payload in a page, in characters. */
 const MAX_PAYLOAD_LENGTH = 16_384;
 

@@ -1,5 +1,5 @@
 import type { RunSpec } from '../../harness/live/run-spec.ts';
-import type { ErrorReply, RunReply } from './protocol.ts';
+import type { ErrorReply, RunReply } from '../../report/live/protocol.ts';
 import type { Runner } from './runner.ts';
 
 type Reply = Promise<RunReply | ErrorReply | undefined>;

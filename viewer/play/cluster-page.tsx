@@ -125,12 +125,13 @@ function Menu({ player, session, menu: { subject, anchor, wasPlaying }, close }:
     close();
     if (wasPlaying) player.play();
   };
+  const hasUnknownTimers = session?.config.local !== undefined;
   const content = (): VNode => {
     if (subject === 'Partition') return <PartitionMenu {...{ player, apply }} />;
     if (subject === 'Send request') return <RequestMenu {...{ player, apply }} />;
     if (subject === 'Legend') return <Legend />;
     if (subject === 'Settings') return <Settings {...{ player, session }} />;
-    if ('node' in subject) return <NodeMenu {...{ player, apply, ...subject }} />;
+    if ('node' in subject) return <NodeMenu {...{ player, apply, hasUnknownTimers, ...subject }} />;
     return <MessageMenu {...{ player, apply, ...subject }} />;
   };
   return (

@@ -24,7 +24,8 @@ export function Guide({ session }: { readonly session: Session }): VNode {
 }
 
 function Introduction({ session }: { readonly session: Session }): VNode {
-  const { spec, system } = session.state;
+  const { spec, system, notes } = session.state;
+  const { local } = session.config;
   const bug = system?.bugs.find(({ id }) => id === spec.bug);
   const entry = session.config.systems.find(({ name }) => name === system?.name);
   return (
@@ -35,9 +36,16 @@ function Introduction({ session }: { readonly session: Session }): VNode {
         </h2>
         <p>{bug?.lesson ?? entry?.summary}</p>
         <p class="dim">
-          The real implementation is running. Click a node to crash it, or a message to drop it.
+          {local === undefined ? 'The real implementation' : 'Your code'} is running. Click a node
+          to crash it, or a message to drop it.
+          {local !== undefined && ' When you save a file, the run repeats with the same moves.'}
         </p>
         <MoveList session={session} />
+        {notes.map((note) => (
+          <p key={note} class="fine-print code-note">
+            Note: {note}
+          </p>
+        ))}
       </div>
       <LessonList session={session} />
     </div>

@@ -31,10 +31,14 @@ export async function begin(session: Session, spec: RunSpec, activity: Activity)
   return true;
 }
 
-/** Opens the default run of the system `name`, without a lesson or a challenge. */
-export async function openSystem(session: Session, name: string): Promise<boolean> {
+/**
+ * Opens the system `name`, without a lesson or a challenge.
+ * @param spec the run to show. Default: the system's own free play
+ */
+export async function openSystem(session: Session, name: string, spec?: RunSpec): Promise<boolean> {
   const system = await session.loadSystem(name);
-  if (system === undefined || !(await begin(session, system.playground, FREE_PLAY))) return false;
+  if (system === undefined || !(await begin(session, spec ?? system.playground, FREE_PLAY)))
+    return false;
   session.player.seekTime(0);
   if (session.player.state.view === 'cluster' && !prefersReducedMotion()) session.player.play();
   return true;

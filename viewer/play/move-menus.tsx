@@ -36,14 +36,20 @@ const NODE_MOVES: Readonly<Record<Status, readonly (readonly [NodeMove['do'], st
   down: [['restart', 'Restart']],
 };
 
-export function NodeMenu({ player, apply, node }: MenuProps & { readonly node: string }): VNode {
+interface NodeMenuProps extends MenuProps {
+  readonly node: string;
+  /** True if the node may have timers that the view does not draw, as in a user's code. */
+  readonly hasUnknownTimers: boolean;
+}
+
+export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProps): VNode {
   const { scene, record } = player;
   const atMs = moveTime(player);
   const others = scene.cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
   const status = scene.statusAfter(node, record);
   const { looks } = scene.cluster.nodes.find(({ id }) => id === node)!;
   const hasTimer =
-    status === 'up' && scene.valueAfter<NodeLook>(looks, record)?.timer !== undefined;
+    status === 'up' && (hasUnknownTimers || scene.valueAfter<NodeLook>(looks, record)?.timer !== undefined);
   return (
     <>
       <p>

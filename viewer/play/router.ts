@@ -127,8 +127,8 @@ export class Router {
 
   private async openDefault(): Promise<void> {
     const { session } = this;
-    const { recorded, system, systems } = session.config;
-    if (recorded === undefined) await openSystem(session, system ?? systems[0]!.name);
+    const { recorded, system, systems, start } = session.config;
+    if (recorded === undefined) await openSystem(session, system ?? systems[0]!.name, start);
     else await begin(session, recorded.wish, FREE_PLAY);
   }
 

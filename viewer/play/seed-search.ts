@@ -1,6 +1,6 @@
 /** Reruns the current simulation with many seeds, for example to find one that exposes a bug. */
 import { withSeed } from '../live/edits.ts';
-import type { BugInfo } from '../live/protocol.ts';
+import type { BugInfo } from '../../report/live/protocol.ts';
 import { FREE_PLAY } from './activity.ts';
 import type { Session } from './session.ts';
 

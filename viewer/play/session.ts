@@ -24,7 +24,8 @@ import type {
   VerdictReply,
   WorkerReply,
   WorkerRequest,
-} from '../live/protocol.ts';
+} from '../../report/live/protocol.ts';
+import { LocalChannel, WorkerChannel } from '../live/channels.ts';
 import { RunCache } from '../live/run-cache.ts';
 import { Runner } from '../live/runner.ts';
 import { sameUntil } from '../live/same-until.ts';
@@ -32,6 +33,7 @@ import { loadScript } from '../live/scripts.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel, type RunModel } from '../model/run-model.ts';
 import { FREE_PLAY, isSameSpec, namesOf, userMovesOf, type Activity } from './activity.ts';
+import type { EditEffect } from './code-edits.ts';
 import { saveProgress } from './progress.ts';
 
 export interface SessionState {
@@ -52,6 +54,12 @@ export interface SessionState {
    * Undefined if the current run is not an edit of the previous one.
    */
   readonly sameUntilUs: number | undefined;
+  /** Notes on the user's code, such as the checks that are turned off for it. */
+  readonly notes: readonly string[];
+  /** The reason why the user's code could not compute the last requested run. */
+  readonly codeError: string | undefined;
+  /** Set if the run on screen is the first one after an edit of the user's code. */
+  readonly edit: EditEffect | undefined;
   /** The states that Undo returns to, oldest first. */
   readonly undoStack: readonly Snapshot[];
   /** The verdicts of the current simulation when it was rerun with other seeds. */
@@ -121,6 +129,9 @@ export class Session {
       isPresenting: false,
       notices: [],
       sameUntilUs: undefined,
+      notes: [],
+      codeError: undefined,
+      edit: undefined,
       undoStack: [],
       seeds: [],
       isTryingSeeds: false,
@@ -162,14 +173,22 @@ export class Session {
       const scripts = [CORE_SCRIPT, name];
       const load = (): Promise<string[]> =>
         Promise.all(scripts.map((script) => loadScript(script, this.config)));
-      const runner = new Runner(load);
+      const runner = new Runner(
+        this.config.local === undefined ? new WorkerChannel(load) : new LocalChannel(name),
+      );
       this.loaded = { name, runner, cache: new RunCache(runner) };
     }
     const { loaded } = this;
     const reply = loaded.info ?? (await loaded.runner.request({ kind: 'system' }));
-    if (reply?.kind === 'error') this.notify(reply.message);
+    if (reply?.kind === 'error') this.showError(reply);
     else if (reply !== undefined) loaded.info = reply;
     return loaded.info;
+  }
+
+  /** Drops everything that was computed with the user's code before an edit. */
+  forgetSystem(): void {
+    this.loaded?.runner.close();
+    this.loaded = undefined;
   }
 
   /** Loads the system that defines a scenario. */
@@ -203,7 +222,9 @@ export class Session {
     const isBusy = request !== this.requests;
     const problem = reply && problemOf(reply, purpose);
     if (reply?.kind !== 'run' || problem !== undefined) {
-      this.store.set({ isBusy, ...(problem !== undefined && { notices: [problem] }) });
+      const isInCode = reply?.kind === 'error' && 'isInCode' in reply && reply.isInCode === true;
+      const report = isInCode ? { codeError: problem } : { notices: [problem!] };
+      this.store.set({ isBusy, ...(problem !== undefined && report) });
       return undefined;
     }
     const sameUntilUs = this.display(reply, modelOf(reply), purpose === 'preview');
@@ -212,7 +233,7 @@ export class Session {
       names: this.namesFor(activity, spec, system!),
       panelTitles: step?.panels,
     });
-    const { faults, warnings: notices } = reply;
+    const { faults, warnings: notices, notes = [] } = reply;
     const seeds = spec.scenario === this.state.spec.scenario ? this.state.seeds : [];
     this.store.set({
       spec: reply.spec,
@@ -220,6 +241,9 @@ export class Session {
       system,
       activity,
       notices,
+      notes,
+      codeError: undefined,
+      edit: undefined,
       sameUntilUs,
       seeds,
       isBusy,
@@ -332,7 +356,7 @@ export class Session {
   ): Promise<Extract<WorkerReply, { kind: K }> | undefined> {
     const reply: WorkerReply | undefined = await this.loaded!.runner.request<K>(request);
     if (reply?.kind !== 'error') return reply as Extract<WorkerReply, { kind: K }> | undefined;
-    this.notify(reply.message);
+    this.showError(reply);
     return undefined;
   }
 
@@ -359,6 +383,11 @@ export class Session {
     }
     const attempt = attemptSpec(activity.lesson.challenge!, userMovesOf(spec, activity));
     return isSameSpec(spec, attempt) ? { kind: 'challenge', lesson: activity.lesson } : FREE_PLAY;
+  }
+
+  private showError({ message, isInCode }: ErrorReply): void {
+    if (isInCode === true) this.store.set({ codeError: message });
+    else this.notify(message);
   }
 
   /**

@@ -3,6 +3,8 @@ import type { PlaygroundConfig } from '../../report/page/playground-config.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel } from '../model/run-model.ts';
 import { ClusterPage } from './cluster-page.tsx';
+import { followEdits, nextVersion } from './code-edits.ts';
+import { CodeStatus } from './code-status.tsx';
 import { extendFreePlay } from './endless.ts';
 import { LazyTimeline, loadTimeline } from './lazy-timeline.tsx';
 import { Notices } from './notices.tsx';
@@ -23,13 +25,29 @@ export async function showPlayground(
   const session = new Session(config, recording && runModel(new RunData(recording)));
   const router = new Router(session);
   if (location.hash !== '' || recording === undefined) await router.open(location.hash);
-  if (!session.hasRun) throw new PageError(session.state.notices.join(' '));
+  const { local } = config;
+  if (!session.hasRun) {
+    const { notices, codeError } = session.state;
+    if (local !== undefined)
+      nextVersion(local.version).then(
+        () => location.reload(),
+        () => {},
+      );
+    const advice = 'This page tries again when you save your code.';
+    throw new PageError(codeError === undefined ? notices.join(' ') : `${codeError}\n\n${advice}`);
+  }
   const { player } = session;
   router.listen();
   extendFreePlay(session);
+  if (local !== undefined) void followEdits(session, local);
   showShell(root, {
     player,
-    bar: <TopBar player={player} live={{ session, router }} />,
+    bar: (
+      <>
+        <TopBar player={player} live={{ session, router }} />
+        <CodeStatus session={session} />
+      </>
+    ),
     cluster: <ClusterPage player={player} session={session} />,
     timeline:
       config.scripts === undefined ? (

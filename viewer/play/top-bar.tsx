@@ -29,6 +29,7 @@ interface BarProps {
 export function TopBar({ player, live }: BarProps): VNode {
   const { view } = useStore(player.store, 'view', 'revision');
   const { result, bug } = player.app.model.data.about;
+  const local = live?.session.config.local;
   const isSite = live?.session.config.scripts !== undefined;
   return (
     <nav class="top-bar" aria-label="Playground">
@@ -50,6 +51,11 @@ export function TopBar({ player, live }: BarProps): VNode {
           Known bug {bug} is on
         </span>
       )}
+      {local !== undefined && (
+        <span class="badge code-badge" title={`This page runs your code: ${local.name}`}>
+          {local.name}
+        </span>
+      )}
       <span class="spring" />
       {live !== undefined && <UndoButton session={live.session} />}
       <div class="segments" role="group" aria-label="View">
@@ -68,7 +74,7 @@ export function TopBar({ player, live }: BarProps): VNode {
           Timeline
         </button>
       </div>
-      {live !== undefined && <ShareButton router={live.router} />}
+      {live !== undefined && local === undefined && <ShareButton router={live.router} />}
       {live !== undefined && <PresentButton session={live.session} />}
     </nav>
   );

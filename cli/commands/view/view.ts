@@ -9,11 +9,10 @@ import { prepareExport, writeExport } from '../../../report/store/node-export-fi
 import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
 import { specOfPlan } from '../../../harness/live/spec-of-plan.ts';
 import { htmlPage } from '../../../report/page/node-html-page.ts';
-import { runPage } from '../../../report/page/run-page.ts';
+import { MAX_RECORDS, runPage } from '../../../report/page/run-page.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
-import { recordRun } from '../../terminal/explanation.ts';
-import { NO_RECORDING } from '../../../harness/explain/recording.ts';
+import { recordRun, withoutRecording } from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -42,8 +41,6 @@ interface ViewedRun {
   readonly report: JobReport;
 }
 
-/** Maximum number of trace records in a page. More would crash a browser. */
-const MAX_RECORDS = 3_000_000;
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
 const MAX_LIVE_RECORDS = 500_000;
 
@@ -91,8 +88,7 @@ async function withRecording(runs: Runs, report: JobReport): Promise<JobReport |
   const recorded = await recordRun(runs, report, { isPictured: true });
   if (typeof recorded !== 'string') return recorded;
   process.stderr.write(`${pc.yellow(`The page has no source code: ${recorded}.`)}\n`);
-  const problems = [`this page has no source code, because ${recorded}`];
-  return { ...report, recording: { ...NO_RECORDING, problems } };
+  return withoutRecording(report, recorded);
 }
 
 /** Serves a page, or writes it to the file that `outOf` returns. */
@@ -102,7 +98,8 @@ async function showPage(
   options: ViewCommandOptions,
   interrupted: AbortSignal = onInterrupt(),
 ): Promise<number> {
-  if (options.serve === true) return await servePage(html, interrupted, options.open !== false);
+  if (options.serve === true)
+    return await servePage(() => html, interrupted, options.open !== false);
   const out = outOf();
   writeExport(out, [html]);
   const { scenario: name, seed, verdict } = report.result;

@@ -1,9 +1,9 @@
-/** The messages between a page and the web worker that runs its simulations. */
+/** The messages between a page and the worker that runs its simulations. */
 import type { FaultAction } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
-import type { SliderBar } from '../../report/cluster/slider-bar.ts';
+import type { SliderBar } from '../cluster/slider-bar.ts';
 
 /**
  * A request from the page to the worker. `spec` holds the inputs of a run. It may come from a URL,
@@ -29,6 +29,8 @@ export interface RunReply {
   /** The faults that were scheduled for the run. */
   readonly faults: readonly FaultAction[];
   readonly warnings: readonly string[];
+  /** Notes on the user's code, such as the checks that are turned off for it. */
+  readonly notes?: readonly string[] | undefined;
   /** The reason why the run's last move had no effect. Undefined if it had one. */
   readonly lastMoveProblem: string | undefined;
   readonly digest: string;
@@ -83,7 +85,25 @@ interface MilestonesReply {
 export interface ErrorReply {
   readonly kind: 'error';
   readonly message: string;
+  /** True if the user's code is at fault, for example because it does not compile or it hangs. */
+  readonly isInCode?: boolean | undefined;
 }
 
 export type WorkerReply =
   SystemInfo | RunReply | VerdictReply | BarReply | MilestonesReply | ErrorReply;
+
+/** The body of a POST to {@link REQUEST_PATH}. The reply is a {@link WorkerReply} in JSON. */
+export interface LocalRequest {
+  /** The name of the system that the request is about. */
+  readonly system: string;
+  readonly request: WorkerRequest;
+}
+
+/** The path, relative to the page, at which the local process runs a user's code. */
+export const REQUEST_PATH = 'request';
+
+/**
+ * The path, relative to the page, at which the local process reports edits. The body of the POST is
+ * the version of the code that the page knows. The reply is the next version, once there is one.
+ */
+export const EDITS_PATH = 'edits';

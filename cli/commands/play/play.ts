@@ -1,0 +1,86 @@
+import { join } from 'node:path';
+import { playgroundSpec } from '../../../harness/live/playground-spec.ts';
+import type { RunSpec } from '../../../harness/live/run-spec.ts';
+import { isPath } from '../../../harness/run/node-target.ts';
+import { ExitCode } from '../../../report/exit-code.ts';
+import { playgroundPage } from '../../../report/page/node-html-page.ts';
+import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
+import { prepareFolder } from '../../../report/store/node-output-folder.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
+import { targetSpec } from '../../options/target-spec.ts';
+import { packs } from '../../packs.ts';
+import { UsageError } from '../../terminal/errors.ts';
+import { onInterrupt } from '../../terminal/interrupt.ts';
+import { print } from '../../terminal/output.ts';
+import { openInBrowser } from '../view/open-in-browser.ts';
+import { servePage } from '../view/serve-page.ts';
+import { packNamed } from './played-code.ts';
+import { serveCode } from './serve-code.ts';
+
+export interface PlayCommandOptions extends Pick<TargetOptions, 'impl' | 'pack' | 'set'> {
+  readonly seed?: string;
+  /** Path of the page. Default: `.faultlab/play.html`. */
+  readonly out?: string;
+  readonly serve?: boolean;
+  /** False for `--no-open`. By default the page is opened if there is a terminal and a display. */
+  readonly open?: boolean;
+}
+
+const FOLDER = '.faultlab';
+const TITLE = 'Playground · Faultlab';
+
+/**
+ * `play [system]`: opens the playground. The built-in systems run in one self-contained page. A
+ * user's code runs in this process, which serves the page.
+ */
+export async function playCommand(
+  what: string | undefined,
+  options: PlayCommandOptions,
+): Promise<number> {
+  const { impl, pack, out, serve = false, open = true } = options;
+  if (options.seed === '') throw new UsageError('--seed is empty; give a number or a string');
+  const { params = {} } = targetSpec('', options).overrides;
+  const withOptions = (spec: RunSpec): RunSpec => ({
+    ...spec,
+    seed: options.seed ?? spec.seed,
+    ...(options.set && { params: { ...spec.params, ...params } }),
+  });
+  const scenarioFile = what !== undefined && isPath(what) ? what : undefined;
+  if ((impl ?? pack ?? scenarioFile) === undefined)
+    return await playBuiltIn(what ?? 'raft', withOptions, { ...options, serve, open });
+  if (out !== undefined) {
+    throw new UsageError('--out cannot be used with your own code, because a file cannot run it');
+  }
+  return await serveCode(
+    {
+      title: TITLE,
+      code: { impl, packs: pack, scenarioFile },
+      wanted: scenarioFile === undefined ? what : undefined,
+      opening: ({ start }) => ({ start: withOptions(start) }),
+    },
+    onInterrupt(),
+    open,
+  );
+}
+
+async function playBuiltIn(
+  what: string,
+  withOptions: (spec: RunSpec) => RunSpec,
+  options: PlayCommandOptions,
+): Promise<number> {
+  const pack = packNamed(packs, what);
+  const { out = join(FOLDER, 'play.html'), serve = false, open = true } = options;
+  if (serve && options.out !== undefined) {
+    throw new UsageError('--serve cannot be combined with --out, because it writes no file');
+  }
+  const isScenario = pack.scenarios.some(({ name }) => name === what);
+  const start = withOptions(isScenario ? { scenario: what, seed: '1' } : playgroundSpec(pack));
+  const html = playgroundPage(TITLE, pack.name, start);
+  if (serve) return await servePage(() => html, onInterrupt(), open);
+  if (options.out === undefined) prepareFolder(FOLDER);
+  prepareExport(out);
+  writeExport(out, [html]);
+  print(out);
+  if (open) openInBrowser(out);
+  return ExitCode.asExpected;
+}

@@ -1,0 +1,69 @@
+/** Handles a page's requests, in the page's web worker or in the local process. */
+import { bugsOf, type Pack } from '../../harness/define/pack.ts';
+import type { Registry } from '../../harness/define/registry.ts';
+import { executeSpec, isSwitch, type Engine } from '../../harness/live/execute-spec.ts';
+import type { Lesson } from '../../harness/live/lesson.ts';
+import { parseRunSpec } from '../../harness/live/parse-run-spec.ts';
+import { playgroundSpec } from '../../harness/live/playground-spec.ts';
+import { RunSpecError } from '../../harness/live/run-spec.ts';
+import { finalState } from '../cluster/cluster-data.ts';
+import { sliderBar } from '../cluster/slider-bar.ts';
+import { failureTitle } from '../failed-check.ts';
+import { MAX_RECORDS, runPage } from '../page/run-page.ts';
+import type { SystemInfo, WorkerReply, WorkerRequest } from './protocol.ts';
+
+/** @param registry holds only the pack of the system that the page shows */
+export async function handleRequest(
+  registry: Registry,
+  request: WorkerRequest,
+  engine: Engine,
+): Promise<WorkerReply> {
+  if (request.kind === 'system') return describeSystem(registry.packs[0]!);
+  const lessonOf = (name: string): Lesson =>
+    registry.packs[0]!.lessons!.find((one) => one.name === name)!;
+  if (request.kind === 'bar') {
+    const bar = await sliderBar(registry, { ...request, lesson: lessonOf(request.lesson) }, engine);
+    return { kind: 'bar', ...bar };
+  }
+  const spec = parseRunSpec(request.spec);
+  const wanted = request.kind === 'verdict' ? 'verdict' : 'picture';
+  const {
+    report,
+    drawn,
+    remarks: warnings,
+    lastMoveProblem,
+  } = await executeSpec(registry, spec, wanted, engine);
+  if (request.kind === 'milestones') {
+    const state = finalState(report, registry.viewsOf(spec.scenario));
+    const { milestones = [] } = lessonOf(request.lesson).challenge!;
+    return { kind: 'milestones', reached: milestones.map((one) => one.isReached(state)) };
+  }
+  const { seed, verdict, digest } = report.result;
+  const failure = verdict === 'pass' ? undefined : failureTitle(report.result);
+  if (request.kind === 'verdict') return { kind: 'verdict', seed, verdict, failure, digest };
+  const { length } = report.trace.numbers.event;
+  if (length > MAX_RECORDS) {
+    throw new RunSpecError(
+      `This run has ${length} trace records, but a page can show at most ${MAX_RECORDS}.`,
+    );
+  }
+  const page = runPage(report, registry.viewsOf(report.result.scenario), warnings);
+  return { kind: 'run', spec, page, faults: drawn.faults, warnings, lastMoveProblem, digest };
+}
+
+export function describeSystem(pack: Pack): SystemInfo {
+  return {
+    kind: 'system',
+    name: pack.name,
+    title: pack.title,
+    // A message cannot carry functions. The page asks the worker to evaluate those of a lesson.
+    lessons: JSON.parse(JSON.stringify(pack.lessons ?? [])) as Lesson[],
+    playground: playgroundSpec(pack),
+    scenarios: pack.scenarios
+      .filter(({ once }) => once !== true)
+      .map(({ name, description, sizes = [] }) => ({ name, description, sizes })),
+    bugs: bugsOf(pack)
+      .filter(isSwitch)
+      .map(({ id, title, lesson, scenarios }) => ({ id, title, lesson, scenarios })),
+  };
+}

@@ -1,0 +1,49 @@
+/** Repeats the run on screen whenever the user saves their code. */
+import { failureTitle } from '../../report/failed-check.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { EDITS_PATH } from '../../report/live/protocol.ts';
+import type { LocalCode } from '../../report/page/playground-config.ts';
+import { DISCONNECTED, post } from '../live/channels.ts';
+import type { Session } from './session.ts';
+
+/** The effect of the last edit of the user's code on the run. */
+export interface EditEffect {
+  /** The time in µs up to which the run is unchanged. Infinity if all of it is unchanged. */
+  readonly sameUntilUs: number;
+  /** The failure of the run before the edit, in a few words. Undefined if the run passed. */
+  readonly failureBefore: string | undefined;
+  readonly failureAfter: string | undefined;
+}
+
+/** Resolves to the next version of the code. Rejects if the local process has stopped. */
+export async function nextVersion(known: number): Promise<number> {
+  return (await post(EDITS_PATH, known)) as number;
+}
+
+export async function followEdits(session: Session, local: LocalCode): Promise<void> {
+  try {
+    for (let { version } = local; ;) {
+      version = await nextVersion(version);
+      void repeat(session);
+    }
+  } catch {
+    session.notify(DISCONNECTED);
+  }
+}
+
+async function repeat(session: Session): Promise<void> {
+  const { player } = session;
+  const result = (): RunResult => player.app.model.data.about.result;
+  const [before, { spec, activity }] = [result(), session.state];
+  session.forgetSystem();
+  session.store.set({ seeds: [] });
+  if ((await session.show(spec, activity)) === undefined) return;
+  const { sameUntilUs = 0 } = session.state;
+  const [failureBefore, failureAfter] = [failureOf(before), failureOf(result())];
+  session.store.set({ edit: { sameUntilUs, failureBefore, failureAfter }, sameUntilUs: undefined });
+  if (failureAfter !== undefined) session.skipToResult();
+}
+
+function failureOf(result: RunResult): string | undefined {
+  return result.verdict === 'pass' ? undefined : failureTitle(result);
+}
