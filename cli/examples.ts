@@ -32,6 +32,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
   play: [
     ['play', 'crash and partition a Raft cluster in the browser'],
     ['play spanner', 'start with another system'],
+    ['play --impl ~/labs', 'play your own solution; the run repeats when you save a file'],
     ['play --out playground.html', 'save the playground as one file that works offline'],
   ],
   view: [

@@ -84,7 +84,7 @@ export function addView(root: Command): void {
     .argument('[run]', RUN, '.faultlab/latest')
     .option('--seed <seed>', SEED)
     .option('--out <file>', "write the page to this file (default: page.html in the run's folder)")
-    .option('--serve', 'serve the page on localhost instead of writing a file')
+    .option('--serve', 'serve the page on localhost, where you can also change a run of your code')
     .option('--no-source', 'leave your source code and its recorded values out of the page')
     .option('--no-open', 'do not open a browser')
     .option('--json', "print the page's location as one line of JSON");

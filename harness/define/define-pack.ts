@@ -45,7 +45,7 @@ export interface PackDefinition extends Omit<Pack, 'title' | 'specimens'> {
 export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['name', 'title', 'file', 'scenarios', 'bugs', 'views', 'figures', 'lessons'] as const),
   ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
-  ...(['checkTitles', 'topic', 'summary', 'requiredParts', 'isConsensusLab'] as const),
+  ...(['checkTitles', 'topic', 'summary', 'requiredParts', 'isConsensusLab', 'stories'] as const),
 ];
 
 /**

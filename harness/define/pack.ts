@@ -1,4 +1,5 @@
 import type { Lesson } from '../live/lesson.ts';
+import type { Story } from '../live/story.ts';
 import type { Figure } from './figure.ts';
 import type { Scenario } from './scenario.ts';
 import type { KnownBug } from './known-bug.ts';
@@ -113,6 +114,8 @@ export interface Pack {
   readonly figures?: readonly Figure[];
   /** Interactive lessons for the playground. */
   readonly lessons?: readonly Lesson[];
+  /** Situations that the playground sets up against a user's solution. Only labs have them. */
+  readonly stories?: readonly Story[];
   /**
    * The course's measurements, by official test name. Tests without published numbers are omitted.
    */

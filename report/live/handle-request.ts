@@ -38,9 +38,10 @@ export async function handleRequest(
     const { milestones = [] } = lessonOf(request.lesson).challenge!;
     return { kind: 'milestones', reached: milestones.map((one) => one.isReached(state)) };
   }
-  const { seed, verdict, digest } = report.result;
+  const { seed, verdict, digest, probes } = report.result;
   const failure = verdict === 'pass' ? undefined : failureTitle(report.result);
-  if (request.kind === 'verdict') return { kind: 'verdict', seed, verdict, failure, digest };
+  if (request.kind === 'verdict')
+    return { kind: 'verdict', seed, verdict, failure, digest, probes };
   const { length } = report.trace.numbers.event;
   if (length > MAX_RECORDS) {
     throw new RunSpecError(
@@ -51,13 +52,16 @@ export async function handleRequest(
   return { kind: 'run', spec, page, faults: drawn.faults, warnings, lastMoveProblem, digest };
 }
 
-export function describeSystem(pack: Pack): SystemInfo {
+function describeSystem(pack: Pack): SystemInfo {
   return {
     kind: 'system',
     name: pack.name,
     title: pack.title,
     // A message cannot carry functions. The page asks the worker to evaluate those of a lesson.
     lessons: JSON.parse(JSON.stringify(pack.lessons ?? [])) as Lesson[],
+    stories: (pack.stories ?? [])
+      .filter(({ scenario }) => pack.scenarios.includes(scenario))
+      .map((story) => ({ ...story, scenario: story.scenario.name })),
     playground: playgroundSpec(pack),
     scenarios: pack.scenarios
       .filter(({ once }) => once !== true)

@@ -3,6 +3,7 @@ import type { FaultAction } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Lesson } from '../../harness/live/lesson.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
+import type { Story } from '../../harness/live/story.ts';
 import type { SliderBar } from '../cluster/slider-bar.ts';
 
 /**
@@ -36,7 +37,7 @@ export interface RunReply {
   readonly digest: string;
 }
 
-export interface VerdictReply extends Pick<RunResult, 'seed' | 'verdict' | 'digest'> {
+export interface VerdictReply extends Pick<RunResult, 'seed' | 'verdict' | 'digest' | 'probes'> {
   /** The failure in a few words. Undefined if the run passed. */
   readonly failure?: string | undefined;
   readonly kind: 'verdict';
@@ -51,8 +52,14 @@ export interface SystemInfo {
   /** The known bugs that can be enabled in a browser. */
   readonly bugs: readonly BugInfo[];
   readonly lessons: readonly Lesson[];
+  /** The stories that can be played. Only a user's implementation has any. */
+  readonly stories: readonly StoryInfo[];
   /** The run that is shown when the user opens this system without choosing a lesson. */
   readonly playground: RunSpec;
+}
+
+export interface StoryInfo extends Omit<Story, 'scenario'> {
+  readonly scenario: string;
 }
 
 export interface ScenarioInfo {

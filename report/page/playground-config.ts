@@ -21,7 +21,7 @@ export interface SystemEntry {
 
 /** The user's code that a local process runs for a page. */
 export interface LocalCode {
-  /** The file or folder, as the user typed it. */
+  /** The name of the main file or folder. */
   readonly name: string;
   /** The number of edits that the process had seen when it served the page. */
   readonly version: number;

@@ -50,6 +50,7 @@ import { replication } from './lessons/replication.ts';
 import { snapshots } from './lessons/snapshots.ts';
 import { splitVote } from './lessons/split-vote.ts';
 import { votesAreKept } from './lessons/votes-are-kept.ts';
+import { raftStories } from './stories/stories.ts';
 import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
@@ -119,6 +120,7 @@ export const lab3: Pack = definePack({
   bugs: lab3Bugs,
   figures: [figure16],
   lessons: [splitVote, replication, logRepair, figure8, votesAreKept, snapshots],
+  stories: raftStories,
   views: [
     ...raftViews,
     bankWords,

@@ -84,7 +84,14 @@ function FailureBox({ player }: { readonly player: Player }): VNode {
   const causes = rowsOf(failure?.causes ?? []);
   return (
     <section class="narration failure" tabIndex={0} aria-label="Failure">
-      <h2>✗ {heading}</h2>
+      <h2>
+        ✗ {heading}{' '}
+        {data.recording.events.length > 0 && (
+          <button type="button" class="link show-code" onClick={() => player.showExplanation()}>
+            Show it in your code
+          </button>
+        )}
+      </h2>
       <p role="status">
         {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
       </p>

@@ -166,6 +166,12 @@ export class Player {
     else this.seek(this.scene.pacing.positionOf(violation ?? Infinity));
   }
 
+  /** Opens the timeline on the failure's explanation, and on the code that it names. */
+  showExplanation(): void {
+    this.setView('timeline');
+    this.app.replace(this.app.model);
+  }
+
   /** Pauses, and moves to the next or previous event that the narration describes. */
   step(direction: 1 | -1): void {
     this.pause();

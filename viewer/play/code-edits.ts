@@ -6,15 +6,6 @@ import type { LocalCode } from '../../report/page/playground-config.ts';
 import { DISCONNECTED, post } from '../live/channels.ts';
 import type { Session } from './session.ts';
 
-/** The effect of the last edit of the user's code on the run. */
-export interface EditEffect {
-  /** The time in µs up to which the run is unchanged. Infinity if all of it is unchanged. */
-  readonly sameUntilUs: number;
-  /** The failure of the run before the edit, in a few words. Undefined if the run passed. */
-  readonly failureBefore: string | undefined;
-  readonly failureAfter: string | undefined;
-}
-
 /** Resolves to the next version of the code. Rejects if the local process has stopped. */
 export async function nextVersion(known: number): Promise<number> {
   return (await post(EDITS_PATH, known)) as number;
@@ -41,7 +32,9 @@ async function repeat(session: Session): Promise<void> {
   const { sameUntilUs = 0 } = session.state;
   const [failureBefore, failureAfter] = [failureOf(before), failureOf(result())];
   session.store.set({ edit: { sameUntilUs, failureBefore, failureAfter }, sameUntilUs: undefined });
-  if (failureAfter !== undefined) session.skipToResult();
+  if (failureAfter === undefined) return;
+  if (player.state.view === 'timeline') player.showExplanation();
+  else session.skipToResult();
 }
 
 function failureOf(result: RunResult): string | undefined {

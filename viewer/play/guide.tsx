@@ -5,6 +5,7 @@ import { LessonCard } from './lesson-card.tsx';
 import { LessonList } from './lesson-list.tsx';
 import { MoveList } from './move-list.tsx';
 import type { Session } from './session.ts';
+import { StoryCard, StoryList } from './story-list.tsx';
 
 /**
  * The text next to the diagram: the current lesson step or challenge, or else an introduction to
@@ -28,26 +29,34 @@ function Introduction({ session }: { readonly session: Session }): VNode {
   const { local } = session.config;
   const bug = system?.bugs.find(({ id }) => id === spec.bug);
   const entry = session.config.systems.find(({ name }) => name === system?.name);
+  const story = system?.stories.find(({ scenario }) => scenario === spec.scenario);
   return (
     <div class="guide-text" tabIndex={0} role="group" aria-label="Introduction">
       <div class="guide-situation">
-        <h2>
-          {bug === undefined ? (system?.title ?? spec.scenario) : `Bug ${bug.id}: ${bug.title}`}
-        </h2>
-        <p>{bug?.lesson ?? entry?.summary}</p>
-        <p class="dim">
-          {local === undefined ? 'The real implementation' : 'Your code'} is running. Click a node
-          to crash it, or a message to drop it.
-          {local !== undefined && ' When you save a file, the run repeats with the same moves.'}
-        </p>
+        {story === undefined ? (
+          <>
+            <h2>
+              {bug === undefined ? (system?.title ?? spec.scenario) : `Bug ${bug.id}: ${bug.title}`}
+            </h2>
+            <p>{bug?.lesson ?? entry?.summary}</p>
+            <p class="dim">
+              {local === undefined ? 'The real implementation' : 'Your code'} is running. Click a
+              node to crash it, or a message to drop it.
+              {local !== undefined && ' When you save a file, the run repeats with the same moves.'}
+            </p>
+          </>
+        ) : (
+          <StoryCard session={session} story={story} />
+        )}
         <MoveList session={session} />
-        {notes.map((note) => (
-          <p key={note} class="fine-print code-note">
-            Note: {note}
-          </p>
-        ))}
       </div>
       <LessonList session={session} />
+      <StoryList session={session} />
+      {notes.map((note) => (
+        <p key={note} class="fine-print code-note">
+          Note: {note}
+        </p>
+      ))}
     </div>
   );
 }

@@ -49,7 +49,8 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
   const status = scene.statusAfter(node, record);
   const { looks } = scene.cluster.nodes.find(({ id }) => id === node)!;
   const hasTimer =
-    status === 'up' && (hasUnknownTimers || scene.valueAfter<NodeLook>(looks, record)?.timer !== undefined);
+    status === 'up' &&
+    (hasUnknownTimers || scene.valueAfter<NodeLook>(looks, record)?.timer !== undefined);
   return (
     <>
       <p>

@@ -33,7 +33,6 @@ import { loadScript } from '../live/scripts.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel, type RunModel } from '../model/run-model.ts';
 import { FREE_PLAY, isSameSpec, namesOf, userMovesOf, type Activity } from './activity.ts';
-import type { EditEffect } from './code-edits.ts';
 import { saveProgress } from './progress.ts';
 
 export interface SessionState {
@@ -71,6 +70,15 @@ export interface SessionState {
   readonly aim: Aim | undefined;
   /** True if the timeline's menu was opened with the keyboard, so that it takes the focus. */
   readonly isMenuFocused: boolean;
+}
+
+/** The effect of the last edit of the user's code on the run. */
+export interface EditEffect {
+  /** The time in µs up to which the run is unchanged. Infinity if all of it is unchanged. */
+  readonly sameUntilUs: number;
+  /** The failure of the run before the edit, in a few words. Undefined if the run passed. */
+  readonly failureBefore: string | undefined;
+  readonly failureAfter: string | undefined;
 }
 
 interface Snapshot {

@@ -21,7 +21,7 @@ export const TIMEOUT_MS = 120_000;
  * Opens pages from files. All pages share one tab, because each new tab starts a browser process.
  */
 export interface Pages {
-  /** @param html the content of the page, or the path of its file with an optional URL fragment */
+  /** @param html the content of the page, or its path or URL with an optional fragment */
   open(html: string, look?: Look): Promise<Page>;
 }
 
@@ -66,7 +66,8 @@ export function describePages(name: string, body: (pages: Pages) => void): void 
         await page.mouse.move(0, 0);
         // Navigate away first. If only the URL's fragment changed, the browser would not reload.
         await page.goto('about:blank');
-        await page.goto(pathToFileURL(file).href + (fragment === undefined ? '' : `#${fragment}`));
+        const url = file.startsWith('http:') ? file : pathToFileURL(file).href;
+        await page.goto(url + (fragment === undefined ? '' : `#${fragment}`));
         return page;
       },
     });

@@ -38,7 +38,7 @@ export class CodeRunner {
     limitPrinting(MAX_PRINTED_BYTES);
   }
 
-  /** The main file or folder, as the user typed it. */
+  /** The path of the main file or folder. */
   get name(): string {
     const { impl, scenarioFile, packs = [] } = this.code;
     return impl ?? scenarioFile ?? packs[0] ?? '';

@@ -35,7 +35,12 @@ export interface Survey {
   readonly start: RunSpec;
 }
 
-const builtIn = new Registry(packs);
+const builtIn = new Registry(
+  packs.map(({ stories = [], ...pack }) => ({
+    ...pack,
+    scenarios: [...pack.scenarios, ...stories.map(({ scenario }) => scenario)],
+  })),
+);
 let player: Promise<CodePlayer> | undefined;
 
 /** @public */

@@ -79,11 +79,13 @@ export function packNamed(all: readonly Pack[], wanted: string): Pack {
 
 /**
  * Returns the part of a pack that runs an implementation with these exports. It has no lessons and
- * no known bugs, because they depend on the reference implementation.
+ * no known bugs, because they depend on the reference implementation. It has the scenarios of the
+ * pack's stories instead.
  */
 export function packForExports(pack: Pack, exported: readonly string[] | undefined): Pack {
   if (exported === undefined) return pack;
-  const scenarios = pack.scenarios.filter(
+  const stories = packs.includes(pack) ? (pack.stories ?? []) : [];
+  const scenarios = [...pack.scenarios, ...stories.map(({ scenario }) => scenario)].filter(
     ({ layers, onlyOurs, contract }) =>
       onlyOurs === undefined &&
       contract?.isVariant !== true &&
@@ -97,5 +99,15 @@ export function packForExports(pack: Pack, exported: readonly string[] | undefin
       ? { ...view, playground: undefined }
       : view,
   );
-  return { name, title, topic, summary, lab, scenarios, specimens: [], views: fitting } as Pack;
+  return {
+    name,
+    title,
+    topic,
+    summary,
+    lab,
+    scenarios,
+    stories,
+    specimens: [],
+    views: fitting,
+  } as Pack;
 }

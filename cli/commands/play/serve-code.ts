@@ -1,4 +1,5 @@
 /** Serves a page whose runs are computed by this process, with the user's code. */
+import { basename, resolve } from 'node:path';
 import { EDITS_PATH, REQUEST_PATH, type LocalRequest } from '../../../report/live/protocol.ts';
 import { localPage } from '../../../report/page/node-html-page.ts';
 import type { PlaygroundConfig } from '../../../report/page/playground-config.ts';
@@ -32,7 +33,10 @@ export async function serveCode(
     const survey = await runner.start(wanted);
     const page = (): string => {
       // A recorded run comes from the code as it was at the start.
-      const local = { name: runner.name, version: data === undefined ? runner.version : 0 };
+      const local = {
+        name: basename(resolve(runner.name)),
+        version: data === undefined ? runner.version : 0,
+      };
       return localPage(title, { systems: survey.systems, local, ...opening(survey) }, data);
     };
     const endpoints: Endpoints = {

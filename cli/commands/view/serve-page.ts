@@ -21,8 +21,8 @@ export type Endpoints = Readonly<
 /**
  * Serves one page on the loopback interface until interrupted. It checks the Host header, so that
  * other websites cannot read the page through DNS rebinding.
- * @param endpoints if given, the page's URL contains a random token, which keeps out the other users
- *   of this machine, and a POST must come from the page's own origin
+ * @param endpoints if given, the page's URL contains a random token, which keeps out the other
+ *   users of this machine, and a POST must come from the page's own origin
  */
 export async function servePage(
   page: () => string,

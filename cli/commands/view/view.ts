@@ -18,6 +18,8 @@ import { openInBrowser } from './open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { isRecorded, recordedRun } from '../../options/recorded-run.ts';
 import { Runs } from '../../runs.ts';
+import { forkable, hasUserCode } from '../play/forkable.ts';
+import { serveCode } from '../play/serve-code.ts';
 import { servePage } from './serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
@@ -39,11 +41,14 @@ export interface ViewCommandOptions extends SubjectOptions {
 interface ViewedRun {
   readonly html: string;
   readonly report: JobReport;
+  /** The page's title and data, if only this process can repeat the run. */
+  readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
 }
 
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
 const MAX_LIVE_RECORDS = 500_000;
 
+const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
 const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
 
 /** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
@@ -74,6 +79,11 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   } finally {
     await runs.close();
   }
+  if (options.serve === true && page.local !== undefined) {
+    const { strict: isStrict, source, open = true } = options;
+    const played = forkable(page.report.plan!, { isStrict, hidesSource: source === false });
+    return await serveCode({ ...page.local, ...played }, interrupted, open);
+  }
   const outOf = (): string => options.out ?? defaultOut(page.report, file);
   return await showPage(page, outOf, options, interrupted);
 }
@@ -93,7 +103,7 @@ async function withRecording(runs: Runs, report: JobReport): Promise<JobReport |
 
 /** Serves a page, or writes it to the file that `outOf` returns. */
 async function showPage(
-  { html, report }: ViewedRun,
+  { html, report, local }: ViewedRun,
   outOf: () => string,
   options: ViewCommandOptions,
   interrupted: AbortSignal = onInterrupt(),
@@ -110,6 +120,7 @@ async function showPage(
   } else {
     print(out);
     if (hasSource) process.stderr.write(`${SOURCE_NOTE}\n`);
+    if (local !== undefined) process.stderr.write(`${SERVE_NOTE}\n`);
   }
   if (options.open !== false && options.json !== true) openInBrowser(out);
   return ExitCode.asExpected;
@@ -132,7 +143,15 @@ function pageOf(
   // A page cannot rerun a run that was recorded with different code, or one that is too long.
   const isLive = remarks.length === 0 && length <= MAX_LIVE_RECORDS && report.plan !== undefined;
   const again = isLive ? specOfPlan(registry, report.plan) : undefined;
-  return { html: htmlPage(title, runPage(report, views, remarks), { again }), report };
+  const data = runPage(report, views, remarks);
+  // A run without a digest has killed its worker, so it has no trace in which to place a fault.
+  const isLocal =
+    isLive && ownViews === undefined && report.result.digest !== '' && hasUserCode(report.plan);
+  return {
+    html: htmlPage(title, data, { again }),
+    report,
+    local: isLocal ? { title, data } : undefined,
+  };
 }
 
 /**

@@ -1,0 +1,37 @@
+/** Stories: the situations of a system's lessons, set up against a user's implementation. */
+import type { Scenario } from '../define/scenario.ts';
+import type { RunResult } from '../judge/result.ts';
+
+/**
+ * A lesson replays fixed moves, which fit only the reference implementation. A story's scenario
+ * instead reacts to what the code under test does, so it may fail to reach its situation.
+ */
+export interface Story {
+  readonly title: string;
+  /** The section of the paper, and the part of the lab that a solution needs. */
+  readonly source: string;
+  /** What the implementation must do in the situation. */
+  readonly text: string;
+  /**
+   * The steps that lead to the situation, in order. The scenario passes each to `t.probe` once it
+   * has observed that step.
+   */
+  readonly stages: readonly string[];
+  readonly scenario: Scenario;
+}
+
+export interface StoryOutcome {
+  readonly kind: 'held' | 'failed' | 'not set up';
+  /** The number of stages that the run reached. */
+  readonly reached: number;
+}
+
+export function storyOutcome(
+  { stages }: Pick<Story, 'stages'>,
+  { verdict, probes }: Pick<RunResult, 'verdict' | 'probes'>,
+): StoryOutcome {
+  const missed = stages.findIndex((stage) => (probes[stage] ?? 0) === 0);
+  const reached = missed < 0 ? stages.length : missed;
+  if (verdict === 'violation' || verdict === 'crash') return { kind: 'failed', reached };
+  return { kind: verdict === 'pass' && missed < 0 ? 'held' : 'not set up', reached };
+}

@@ -1,0 +1,107 @@
+/** Lists the stories that can be played against the user's code, with the outcome of each. */
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { storyOutcome, type StoryOutcome } from '../../harness/live/story.ts';
+import type { StoryInfo } from '../../report/live/protocol.ts';
+import { FREE_PLAY } from './activity.ts';
+import { begin } from './lessons.ts';
+import type { Session } from './session.ts';
+
+/** The seeds that are tried until one sets up the situation or fails. */
+const SEEDS = ['1', '2', '3'];
+
+const WORDS: Readonly<Record<StoryOutcome['kind'], readonly [text: string, tone: string]>> = {
+  held: ['✓ Held', 'good'],
+  failed: ['✗ Failed', 'bad'],
+  'not set up': ['Could not be set up', 'dim'],
+};
+
+interface Attempt extends StoryOutcome {
+  readonly seed: string;
+}
+
+/** Returns undefined if the code cannot run. */
+async function attempt(session: Session, story: StoryInfo): Promise<Attempt | undefined> {
+  let last: Attempt | undefined;
+  for (const seed of SEEDS) {
+    const result = await session.query({
+      kind: 'verdict',
+      spec: { scenario: story.scenario, seed },
+    });
+    last = result && { ...storyOutcome(story, result), seed };
+    if (last?.kind !== 'not set up') break;
+  }
+  return last;
+}
+
+export function StoryList({ session }: { readonly session: Session }): VNode | null {
+  // Each edit of the user's code replaces `system`, so the stories are tried again.
+  const { system } = session.state;
+  const stories = system?.stories ?? [];
+  const [isAttacking, setAttacking] = useState(false);
+  const [attempts, setAttempts] = useState<readonly Attempt[]>([]);
+  useEffect(() => {
+    let isCurrent = isAttacking;
+    setAttempts([]);
+    void (async () => {
+      for (const story of stories) {
+        const next = isCurrent ? await attempt(session, story) : undefined;
+        if (next === undefined || !isCurrent) return;
+        setAttempts((earlier) => [...earlier, next]);
+      }
+    })();
+    return () => void (isCurrent = false);
+  }, [system, isAttacking]);
+  if (stories.length === 0) return null;
+  const open = async ({ scenario }: StoryInfo, seed: string = SEEDS[0]!): Promise<void> => {
+    if (!(await begin(session, { scenario, seed }, FREE_PLAY))) return;
+    if (session.player.app.model.violation === undefined) session.player.seekTime(0);
+    else session.skipToResult();
+  };
+  return (
+    <div class="menu-list stories">
+      <h3 class="eyebrow">Attack your code</h3>
+      {!isAttacking && (
+        <button type="button" class="link" onClick={() => setAttacking(true)}>
+          Try all stories
+        </button>
+      )}
+      {stories.map((story, i) => {
+        const { kind, seed } = attempts[i] ?? {};
+        const [text, tone] = kind === undefined ? [story.source, 'dim'] : WORDS[kind];
+        return (
+          <button key={story.scenario} type="button" onClick={() => void open(story, seed)}>
+            <span>{story.title}</span>
+            <small class={tone}>{text}</small>
+          </button>
+        );
+      })}
+    </div>
+  );
+}
+
+/** Describes the story on screen: its steps, how far the run got, and the outcome. */
+export function StoryCard(props: { readonly session: Session; readonly story: StoryInfo }): VNode {
+  const { session, story } = props;
+  const { kind, reached } = storyOutcome(story, session.player.app.model.data.about.result);
+  const [text, tone] = WORDS[kind];
+  const isEarly = kind === 'failed' && reached < story.stages.length;
+  return (
+    <>
+      <h2>{story.title}</h2>
+      <p>{story.text}</p>
+      <ol class="moves">
+        {story.stages.map((stage, i) => (
+          <li key={stage} class={i < reached ? '' : 'dim'}>
+            {stage} {i < reached ? '✓' : '(not reached)'}
+          </li>
+        ))}
+      </ol>
+      <p class="story-outcome">
+        <b class={tone}>{text}</b>
+        {isEarly && ' before the situation was complete.'}
+        {kind === 'not set up' && ', which does not mean that your code is wrong.'}
+      </p>
+    </>
+  );
+}
