@@ -13,6 +13,7 @@ const hasGo = spawnSync('go', ['version']).status === 0;
 /** Moves the cursor to `atMs`, and makes a move in the menu of a node. */
 async function move(page: Page, atMs: number, node: string, action: string): Promise<void> {
   const runOf = (url: string): string | undefined => /run=([\w-]+)/.exec(url)?.[1];
+  await page.locator('.play-bar').waitFor();
   const before = runOf(page.url());
   const moves = await page.locator('.moves li').count();
   await page.evaluate((t) => {
@@ -63,14 +64,15 @@ describePages("a user's code", (pages) => {
     const folder = folderWith('go/testing/fixed-leader');
     const page = await pages.open(await serve(['play', '--impl', 'fixed-leader'], folder));
     await move(page, 100, 's1', 'Crash');
-    await page.getByRole('button', { name: /^s1\b.*(down|crashed)/ }).waitFor();
+    await page.getByRole('slider').press('End');
+    await waitForText(page, '.moves', 'when the test heals all faults');
     await page.getByRole('button', { name: 'A split vote' }).click();
     await waitForText(page, '.story-outcome', 'Could not be set up');
   });
 
   test('view changes a run of a Node.js service, and repeats it after an edit', async () => {
     const folder = join(folderWith('examples/orders'), 'orders');
-    const args = ['view', 'orders.scenario.ts', '--seed', '1', '--serve'];
+    const args = ['view', 'orders.scenario.ts', '--seed', '11', '--serve'];
     const page = await pages.open(await serve(args, folder));
     await waitForText(page, '#violation', 'is stored 2 times');
     await clickButton(page, 'Cluster');

@@ -167,7 +167,7 @@ function faultsAfter(
   }
 }
 
-function overrideOf(move: MessageMove): MessageOverride {
+export function overrideOf(move: MessageMove): MessageOverride {
   const { from, to, type, n, delayMs = DEFAULT_DELAY_MS } = move;
   const fate = move.do === 'delay' ? { delayUs: Math.round(delayMs * 1000) } : move.do;
   return { link: `${from}>${to}`, type, n, fate };

@@ -36,6 +36,15 @@ export function clusterViewOf(
   };
 }
 
+/**
+ * Returns the view for an implementation that shows no state. The pack's own panels would be empty,
+ * which would look as if the nodes had done nothing.
+ */
+export function withoutState(view: ClusterView): ClusterView {
+  const caption = "Faultlab cannot see the state of this implementation's servers.";
+  return { ...view, panels: [{ ...operationsPanel, caption }] };
+}
+
 /** Returns the group in a node name such as `g1.s0` or `g1-0`. */
 function groupInName(id: string): string | undefined {
   return /^(.*\d)[.-][a-z]*\d+$/.exec(id)?.[1];

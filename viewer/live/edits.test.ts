@@ -59,7 +59,8 @@ describe.each([
     const changed = withNodeFault(spec, { kind, node, atMs, untilMs: atMs + 300 });
     const { data: after, remarks } = await record(changed);
     expect(remarks).toEqual([]);
-    const isMine = (i: number): boolean => after.string(after.label[i]!) === 'mine-1';
+    const id = kind === 'cut off' ? 'mine-1' : 'move-1';
+    const isMine = (i: number): boolean => after.string(after.label[i]!) === id;
     expect(times(after, 'fault', isMine)).toEqual([atMs * 1000]);
     expect(sameUntil(data, after)).toBe(atMs * 1000);
   });

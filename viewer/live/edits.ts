@@ -3,11 +3,11 @@
  * (the inputs of a run). Each returns a new `RunSpec`.
  */
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
-import { isMessageMove, keyOf, MOVE_ID } from '../../harness/live/moves.ts';
+import { isMessageMove, keyOf, MOVE_ID, overrideOf, type Move } from '../../harness/live/moves.ts';
 import type { Edits, RunSpec } from '../../harness/live/run-spec.ts';
 
 /** The faults that the timeline's menu can apply to a node. */
-export const NODE_FAULTS = ['crash', 'pause', 'cut off'] as const;
+export const NODE_FAULTS = ['crash', 'pause', 'cut off', 'time out'] as const;
 export type NodeFaultKind = (typeof NODE_FAULTS)[number];
 
 /** Matches the IDs of faults that the user added: `mine-1`, `mine-2` and so on. */
@@ -20,11 +20,19 @@ export interface NodeFault {
   readonly untilMs: number;
 }
 
-export function withNodeFault(spec: RunSpec, { kind, node, atMs, untilMs }: NodeFault): RunSpec {
-  const common = { id: unusedId(spec), atMs, untilMs };
-  const fault: FaultAction =
-    kind === 'cut off' ? { ...common, kind: 'cut', between: [node] } : { ...common, kind, node };
-  return withFault(spec, fault);
+/** Adds a fault of one node, where possible as the moves that the cluster view offers. */
+export function withNodeFault(spec: RunSpec, fault: NodeFault): RunSpec {
+  const { kind, node, atMs, untilMs } = fault;
+  if (kind === 'time out') return withMoves(spec, { do: 'timeout', node, atMs });
+  // A partition would have to name all other nodes, and some of them may not exist yet.
+  if (kind === 'cut off')
+    return withFault(spec, { id: unusedId(spec), kind: 'cut', between: [node], atMs, untilMs });
+  const end = kind === 'crash' ? 'restart' : 'resume';
+  return withMoves(spec, { do: kind, node, atMs }, { do: end, node, atMs: untilMs });
+}
+
+function withMoves(spec: RunSpec, ...moves: readonly Move[]): RunSpec {
+  return { ...spec, moves: [...(spec.moves ?? []), ...moves] };
 }
 
 function unusedId({ edits }: RunSpec): string {
@@ -71,16 +79,26 @@ export function editable(
 
 /** Overrides how the network treats one message, for example by dropping or delaying it. */
 export function withMessage(spec: RunSpec, message: MessageOverride): RunSpec {
-  return withEdits(spec, { messages: [...otherMessages(spec, message), message] });
+  const { link, type, n, fate } = message;
+  const [from = '', to = ''] = link.split('>');
+  const change =
+    typeof fate === 'string'
+      ? { do: fate }
+      : ({ do: 'delay', delayMs: fate.delayUs / 1000 } as const);
+  return withMoves(withoutMessage(spec, message), { from, to, type, n, ...change });
 }
 
 /** Removes the override of one message, so that the network treats it as in the original run. */
 export function withoutMessage(spec: RunSpec, message: MessageOverride): RunSpec {
-  return withEdits(spec, { messages: otherMessages(spec, message) });
+  const isOther = (other: MessageOverride): boolean => keyOf(other) !== keyOf(message);
+  const moves = spec.moves?.filter((move) => !isMessageMove(move) || isOther(overrideOf(move)));
+  const messages = spec.edits?.messages?.filter(isOther) ?? [];
+  return withEdits({ ...spec, ...(moves && { moves }) }, { messages });
 }
 
-function otherMessages({ edits }: RunSpec, message: MessageOverride): readonly MessageOverride[] {
-  return (edits?.messages ?? []).filter((other) => keyOf(other) !== keyOf(message));
+/** Returns the changes to messages from both views, and those in the links of earlier versions. */
+export function changedMessages({ edits, moves = [] }: RunSpec): MessageOverride[] {
+  return [...(edits?.messages ?? []), ...moves.filter(isMessageMove).map(overrideOf)];
 }
 
 /**

@@ -67,7 +67,8 @@ function addNodeFault(session: Session, kind: NodeFaultKind, { node = '', us }: 
   const { app } = session.player;
   const atMs = Math.round(us) / 1000;
   const untilMs = atMs + Math.min(FAULT_MS, Math.ceil(app.model.data.endUs / 4000));
-  void session.change(withNodeFault(session.state.spec, { kind, node, atMs, untilMs })).then(() => {
+  const spec = withNodeFault(session.state.spec, { kind, node, atMs, untilMs });
+  void session.change(spec).then(() => {
     // If the fault ends outside the visible time range, adjust the range to show its effects.
     if (app.state.window.untilUs < untilMs * 1000)
       app.setWindow({ ...app.state.window, untilUs: untilMs * 1000 });

@@ -3,7 +3,7 @@ import type { FaultAction } from '../../sim/index.ts';
 import { useStore } from '../app/hooks.ts';
 import type { Session } from '../play/session.ts';
 import { RunSettings } from '../play/settings.tsx';
-import { editable, withFault, withoutFault, withoutMessage } from './edits.ts';
+import { changedMessages, editable, withFault, withoutFault, withoutMessage } from './edits.ts';
 import { faultText } from '../model/fault-text.ts';
 
 interface Props {
@@ -18,7 +18,7 @@ export function TryPanel({ session }: Props): VNode {
       <RunSettings session={session} />
       <h2>Faults</h2>
       <Faults session={session} />
-      {spec.edits?.messages !== undefined && <Messages session={session} />}
+      {changedMessages(spec).length > 0 && <Messages session={session} />}
     </div>
   );
 }
@@ -95,7 +95,7 @@ function Messages({ session }: Props): VNode {
     <>
       <h2>Changed messages</h2>
       <ul class="try-faults">
-        {spec.edits?.messages?.map((message) => {
+        {changedMessages(spec).map((message) => {
           const { link, type, n, fate } = message;
           const change = typeof fate === 'string' ? FATES[fate] : 'delayed';
           const text = session.player.named(`${type} #${n} ${link.replace('>', ' → ')}: ${change}`);

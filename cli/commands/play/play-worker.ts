@@ -139,7 +139,10 @@ class CodePlayer {
         const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
         // The functions of a user's view run next, and they may hang too.
         judging();
-        return { ...shown!, plan: { ...shown!.plan!, ...(bug && { code: { specimen: bug } }) } };
+        return {
+          ...shown!,
+          plan: { ...shown!.plan!, code: { impl: this.code.impl, specimen: bug } },
+        };
       },
     };
   }
