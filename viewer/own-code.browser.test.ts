@@ -36,11 +36,10 @@ describePages("a user's code", (pages) => {
     const correct = readFileSync(file, 'utf8');
     writeFileSync(file, correct.replace(' && isUpToDate', ''));
     const page = await pages.open(await serve(['play', '--impl', 'raft-async.ts'], folder));
-    await move(page, 500, 's0', 'Crash');
-    await move(page, 1500, 's0', 'Restart');
-    await move(page, 1510, 's0', 'Time out');
+    await move(page, 500, 's0', 'Isolate');
+    await move(page, 1300, 's2', 'Isolate');
     await page.getByRole('slider').press('End');
-    await waitForText(page, '.failure', 's0 is the leader of term 2, but its log lacks');
+    await waitForText(page, '.failure', 'Leader Completeness');
     await clickButton(page, 'Show it in your code');
     await page.locator('.source-line.has-run').first().waitFor();
     await clickButton(page, 'Cluster');
@@ -49,13 +48,13 @@ describePages("a user's code", (pages) => {
 
     writeFileSync(file, `${correct}const broken = ;`);
     await waitForText(page, '.code-status pre', /raft-async\.ts:\d+:\d+/);
-    expect(await page.locator('.moves li').count()).toBe(3);
+    expect(await page.locator('.moves li').count()).toBe(2);
 
     writeFileSync(file, correct.replace('const term = ++this.currentTerm;', '$& for (;;);'));
     await waitForText(page, '.code-status pre', 'suggests an infinite loop');
 
     writeFileSync(file, correct);
-    await waitForText(page, '.code-status', /The violation is gone\..*diverges at 151\d/);
+    await waitForText(page, '.code-status', /The violation is gone\..*diverges at/);
     await expect.poll(() => page.locator('.stories .good').count()).toBe(6);
     expect(readdirSync(folder)).toEqual(['raft-async.ts']);
   });

@@ -32,12 +32,14 @@ function moveText({ player }: Session, move: Move): string {
  * Says when the scenario itself ended the fault of a move. Returns `''` if it did not.
  * @param index the move's index among all moves of the run
  */
-function healingText({ player, state }: Session, index: number): string {
+function healingText({ player, state, config }: Session, index: number): string {
   const id = moveId(index);
   const { faults, data } = player.app.model;
   const { untilUs = Infinity } = faults.find((fault) => fault.id === id) ?? {};
   const isEndedByMove = state.faults.find((fault) => fault.id === id)?.untilMs !== undefined;
   if (isEndedByMove || untilUs >= data.endUs) return '';
+  if (config.local !== undefined && !('chaosMs' in data.about.params))
+    return ` until ${clockText(untilUs)}`;
   return ` until ${clockText(untilUs)}, when the test heals all faults`;
 }
 

@@ -3,9 +3,10 @@
  * thread serves one version of the user's files, so nothing that it caches can become stale.
  */
 import { bugsOf, type Pack } from '../../../harness/define/pack.ts';
+import type { Plan } from '../../../harness/define/plan.ts';
 import { Registry } from '../../../harness/define/registry.ts';
 import type { LoadedCode } from '../../../harness/live/execute-spec.ts';
-import { withLateClients } from '../../../harness/live/moves.ts';
+import { MOVE_ID, withLateClients } from '../../../harness/live/moves.ts';
 import { playgroundSpec } from '../../../harness/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../../harness/live/run-spec.ts';
 import type { Job, JobReport } from '../../../harness/run/job.ts';
@@ -126,7 +127,8 @@ class CodePlayer {
       scenario: target.scenario,
       remarks: [],
       draw: (seed, overrides) => target.draw(seed, overrides),
-      run: async (plan, starts, wanted) => {
+      run: async (drawn, starts, wanted) => {
+        const plan = this.code.scenarioFile === undefined ? drawn : withFiniteMoves(drawn);
         const run = (job: Job): Promise<JobReport> =>
           target.run({ ...job, hasBudget: false }, watch, (own) => withLateClients(own, starts));
         const isSeen = wanted === 'picture';
@@ -146,6 +148,23 @@ class CodePlayer {
       },
     };
   }
+}
+
+/** The longest time for which a move's fault lasts in a scenario without a fault phase, in ms. */
+const MAX_MOVE_MS = 3000;
+
+/**
+ * Ends the faults that the user has left open. A user's scenario may heal the faults only after its
+ * clients have finished, which they never do while their server is down.
+ */
+function withFiniteMoves(plan: Plan): Plan {
+  if ('chaosMs' in plan.params) return plan;
+  const faults = plan.faults.map((fault) =>
+    fault.id.startsWith(MOVE_ID) && fault.untilMs === undefined
+      ? { ...fault, untilMs: fault.atMs + MAX_MOVE_MS }
+      : fault,
+  );
+  return { ...plan, faults };
 }
 
 /** @throws RunSpecError if the spec enables a bug that the pack does not offer */
