@@ -55,7 +55,7 @@ describePages("a user's code", (pages) => {
 
     writeFileSync(file, correct);
     await waitForText(page, '.code-status', /The violation is gone\..*diverges at/);
-    await expect.poll(() => page.locator('.stories .good').count()).toBe(6);
+    await waitForText(page, '.stories button', /lacks a committed entry\s*✓ Held/);
     expect(readdirSync(folder)).toEqual(['raft-async.ts']);
   });
 

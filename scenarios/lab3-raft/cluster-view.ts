@@ -112,6 +112,12 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
   // Search only the messages since the first candidate started this election, because no vote can
   // be older.
   const startMs = Math.min(...candidacies.map(({ atMs }) => atMs));
+  // The votes cannot be counted if an implementation encodes its replies differently.
+  const isUnreadable = ({ type, content }: (typeof messages)[number]): boolean =>
+    type === 'RequestVote.reply' &&
+    typeof (content as Partial<RequestVoteReply> | undefined)?.voteGranted !== 'boolean';
+  const lastReply = messages.findLast(({ type }) => type === 'RequestVote.reply');
+  if (lastReply !== undefined && isUnreadable(lastReply)) return [];
   const replies = messages
     .slice(messages.findLastIndex(({ atMs }) => atMs < startMs) + 1)
     .filter(

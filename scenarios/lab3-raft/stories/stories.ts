@@ -47,6 +47,21 @@ async function termOf(cluster: Cluster, server: number): Promise<number> {
   return (await cluster.state(server))?.term ?? -1;
 }
 
+/** The maximum number of timer ticks that an election timeout may consist of. */
+const MAX_TICKS = 200;
+
+/** Makes a server start an election, even if it counts ticks instead of reading its clock. */
+async function startElection(cluster: Cluster, server: number): Promise<void> {
+  const { t, ids } = cluster;
+  const term = await termOf(cluster, server);
+  for (let i = 0; i < MAX_TICKS && (await termOf(cluster, server)) === term; i++) {
+    const skip = t.inject({ kind: 'clock', node: ids[server]!, skipMs: SKIP_MS });
+    await t.sleep(1);
+    t.heal(skip);
+  }
+  await t.sleep(ROUND_TRIP_MS);
+}
+
 /** Submits a new command, and returns its index. Returns undefined if the server rejects it. */
 async function submit(
   official: Official,
@@ -107,7 +122,7 @@ const staleCandidate = story({
     reach(true);
     const term = await termOf(cluster, voter);
     connectOnly(cluster, stale, voter);
-    await timeOut(cluster, stale);
+    await startElection(cluster, stale);
     if (!reach((await termOf(cluster, stale)) > term)) return;
     await official.agree(2);
     cluster.connect(leader);
@@ -211,7 +226,7 @@ const votesAreKept = story({
     await cluster.t.sleep(ROUND_TRIP_MS);
     if ((await termOf(cluster, late)) >= term) return;
     for (let i = 0; i < term && (await termOf(cluster, late)) < term; i++)
-      await timeOut(cluster, late);
+      await startElection(cluster, late);
     const state = await cluster.state(late);
     if (!reach(state?.term === term)) return;
     cluster.t.expect('at most one leader is elected per term', !state!.isLeader, () => {
