@@ -1,5 +1,5 @@
 /** Tests that a report leads from a failure to the user's line. */
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -72,6 +72,18 @@ test('a duplicated order is followed through the crash of a Node.js program', as
 
   expect(out).toContain(`What happened to "${order}":`);
   expect(out).toMatch(new RegExp(`shop +crashes\\n[^]*const writes = new Map\\(\\)[^]*${push}`));
+  expect(out).not.toContain('was synced');
+});
+
+test('a reply before the fsync is shown with the write that the crash lost', async () => {
+  const folder = path.join(cwd, 'unsynced');
+  cpSync(path.join(EXAMPLES, 'orders'), folder, { recursive: true });
+  const server = path.join(folder, 'server.js');
+  writeFileSync(server, readFileSync(server, 'utf8').replace('await log.sync();', ''));
+  const { out } = await run(['sweep', path.join(folder, 'orders.scenario.ts'), '--bail'], { cwd });
+
+  expect(out).toMatch(/shop sent a message before its write to \S*orders\.log was synced/);
+  expect(out).toMatch(/server\.js:\d+ +store +await log\.appendFile\(/);
 });
 
 test("replay shows an event's code, and console.log with its node and time", async () => {

@@ -41,6 +41,9 @@ const REPETITION = 2;
 /** A line gets this share of the lead of its function's best line, to keep that line in context. */
 const CONTEXT = 0.4;
 
+/** Captures the first variable that a statement declares or sets. */
+const DECLARED = /^(?:(?:const|let|var) )?([\w$]+)[\w$, ]* :?= /;
+
 /** A line with a lower score is left out even if there is room. */
 const SCORE_MIN = 1.5;
 
@@ -128,10 +131,33 @@ function linesOf(index: RunIndex, owner: Candidate, scenario: number | undefined
   if (shown.length === 1 && index.siteOf(shown[0]!).kind === 'function')
     lines[0]!.score = SCORE_MIN;
   for (const own of groupBy(lines, ({ steps }) => index.siteOf(steps[0]!).within).values()) {
+    shareWithInputs(index, own);
     const best = Math.max(...own.map(({ score }) => score));
     for (const line of own) if (line.score > -Infinity) line.score += CONTEXT * (best - line.score);
   }
   return lines;
+}
+
+/**
+ * Raises the lines of a function that an interesting line depends on: the condition before it, and
+ * the variables that it mentions.
+ */
+function shareWithInputs(index: RunIndex, lines: readonly Line[]): void {
+  const described = lines.map((line) => {
+    const { text } = codeLine(index.recording, line.steps);
+    return {
+      line,
+      names: new Set(text.match(/(?<![.\w$])[\w$]+/g)),
+      declared: COPY.test(text) ? undefined : DECLARED.exec(text)?.[1],
+      isDecision: /^(} )?(else )?(if|case|while)\b/.test(text),
+    };
+  });
+  for (const [i, { line, names, isDecision }] of [...described.entries()].toReversed()) {
+    const earlier = described.slice(0, i).filter((one) => one.line.score > -Infinity);
+    const guard = isDecision ? undefined : earlier.findLast((one) => one.isDecision);
+    for (const { line: one } of earlier.filter((e) => e === guard || names.has(e.declared ?? '')))
+      one.score = Math.max(one.score, line.score);
+  }
 }
 
 /** A step is more interesting if it changes a field, and if its outcome is rare in the run. */

@@ -39,11 +39,15 @@ export function dataStory(
   if (chosen.length === 0) return undefined;
   const own = chosen.map(({ event }) => event);
   const involved = [...own, ...shown];
-  const between = restartsBetween(index, inOrder(own));
+  // A restart matters most between the events shown, but any since the data existed can lose it.
+  const nodes = new Set([...shown].map(({ node }) => node));
+  const restarts = [own, involved, [...shown, ...events.filter(({ node }) => nodes.has(node))]]
+    .map((some) => restartsBetween(index, inOrder(some)))
+    .find((found) => found.length > 0);
   const candidates = [
     ...chosen,
     ...senderOf(index, chosen[0]!.event, involved),
-    ...(between.length > 0 ? between : restartsBetween(index, inOrder(involved))),
+    ...(restarts ?? []),
   ];
   return {
     kind: 'data',

@@ -5,9 +5,10 @@ import { causesStory } from './causes.ts';
 import { chooseSteps, type Draft } from './choose-steps.ts';
 import { dataStory } from './data.ts';
 import type { Explanation } from './explanation.ts';
-import { loopStory, stoppedStory, stuckEvents, waitsStory } from './loop.ts';
+import { loopStory, noveltyOf, stoppedStory, stuckEvents, waitsStory } from './loop.ts';
+import { lostWritesStory } from './lost-writes.ts';
 import { raftStage } from './raft-stage.ts';
-import { NO_RECORDING, type Recording } from './recording.ts';
+import { NO_RECORDING, type Recording, type Step } from './recording.ts';
 import { hasNote, RunIndex, type RunEvent } from './run-index.ts';
 import { dataOf } from './subjects.ts';
 import { unsavedStory } from './unsaved.ts';
@@ -50,21 +51,26 @@ function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
   const loop = loopStory(index, last, 3);
   const stuck = loop === undefined ? [] : last;
   const stopped = stoppedStory(index, stuck, 3);
-  const writes = writesStory(index, eventsOf(loop), 2, new Set(eventsOf(stopped)));
+  const novelty = noveltyOf(index);
+  const isNew = (step: Step): boolean => novelty(step) > 2 / 3;
+  const writes = writesStory(index, eventsOf(loop), isNew, 2, new Set(eventsOf(stopped)));
   return [relatedStory(index), writes, stopped, loop, waitsStory(index, stuck, 2)];
 }
 
 function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] {
   const causes = causesStory(index, failingEvent(index, result), 3);
-  const unsaved = unsavedStory(index);
+  const unsaved = unsavedStory(index) ?? lostWritesStory(index);
   const related = relatedStory(index, causes);
   const shown = new Set([causes, unsaved, related].flatMap(eventsOf));
   const other = unsaved ?? related;
-  const data = dataStory(index, dataOf(result, index), other ? 2 : 4, shown);
+  let data: Draft | undefined;
+  for (const named of dataOf(result, index)) data ??= dataStory(index, named, other ? 2 : 4, shown);
   const all = new Set([...shown, ...eventsOf(data)]);
   // Where the data's story shows a line's write, that line's last write concerns other data.
   const told = new Set(eventsOf(data).flatMap(({ steps }) => steps.map(([site]) => site)));
-  const writes = writesStory(index, eventsOf(causes), (data ?? other) ? 1 : 3, all, told);
+  const isRare = (step: Step): boolean =>
+    index.countOf(step) <= Math.max(20, index.events.length / 20);
+  const writes = writesStory(index, eventsOf(causes), isRare, (data ?? other) ? 1 : 3, all, told);
   return [unsaved, related, data, writes, causes];
 }
 

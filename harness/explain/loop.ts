@@ -36,14 +36,16 @@ export function loopStory(
   const clients = new Set(
     index.events.filter((event) => hasNote(event, 'invocation')).map(({ node }) => node),
   );
+  // What a client does with a reply decides whether it retries.
+  const isRetry = ({ record, node }: RunEvent): boolean =>
+    record.kind === 'answer' && clients.has(node);
   const loops = [...groupBy(shown, (event) => index.pathOf(event)).values()]
     .filter((same) => same.length >= REPEATS_MIN)
     .map((same) => {
       const event = same.at(-1)!;
       // A timer that sends nothing ticks in a healthy run too.
       const isTimer = event.record.from === undefined && !hasNote(event, 'send');
-      // What a client does with a reply decides whether it retries.
-      const retry = event.record.kind === 'answer' && clients.has(event.node) ? RETRY_WORTH : 0;
+      const retry = isRetry(event) ? RETRY_WORTH : 0;
       const worth = Math.log(same.length) + 3 * Math.max(0, ...event.steps.map(novelty)) + retry;
       return {
         same,
@@ -60,7 +62,9 @@ export function loopStory(
     index.siteOf(step).kind === 'assignment' && !index.isChange(step);
   const candidates = chosen.map(({ same, event }): Candidate => {
     const others = new Set(same.flatMap(({ node }) => (node === event.node ? [] : (node ?? []))));
-    const bonus = (step: Step): number => novelty(step) + Number(isIdle(step));
+    // Each line of a loop is frequent, so without a bonus the loop would get no room.
+    const base = isRetry(event) ? 1.5 : 0;
+    const bonus = (step: Step): number => base + 2 * novelty(step) + Number(isIdle(step));
     return {
       event,
       state: index.stateBefore(event),
@@ -74,7 +78,7 @@ export function loopStory(
 }
 
 /** Returns a function that is 1 for an outcome that occurred only after the last progress. */
-function noveltyOf(index: RunIndex): (step: Step) => number {
+export function noveltyOf(index: RunIndex): (step: Step) => number {
   const progress = index.events.findLastIndex((event) => hasNote(event, 'completion'));
   const before = new Map<number, number>();
   for (const { steps } of index.events.slice(0, progress + 1)) {
@@ -82,7 +86,15 @@ function noveltyOf(index: RunIndex): (step: Step) => number {
       before.set(outcome, (before.get(outcome) ?? 0) + 1);
     }
   }
-  return (step) => 1 - (before.get(index.outcomeOf(step)) ?? 0) / index.countOf(step);
+  // A run can be stuck far longer than it has worked, so compare rates and not counts.
+  const progressUs = index.events[progress]?.record.timeUs ?? 0;
+  const stuckUs = (index.events.at(-1)?.record.timeUs ?? 0) - progressUs;
+  const weight = Math.max(1, stuckUs / Math.max(1, progressUs));
+  return (step) => {
+    const earlier = before.get(index.outcomeOf(step)) ?? 0;
+    const later = index.countOf(step) - earlier;
+    return later / (later + weight * earlier);
+  };
 }
 
 /** Returns the last events that ran a function, or a branch of one, that no event runs any more. */
@@ -103,7 +115,7 @@ export function stoppedStory(
     if (candidates.length === count) break;
   }
   if (candidates.length === 0) return undefined;
-  return { kind: 'stopped', title: 'The last events whose code no longer runs', candidates };
+  return { kind: 'stopped', title: 'The last events that made progress', candidates };
 }
 
 interface Wait {

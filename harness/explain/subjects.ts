@@ -18,10 +18,13 @@ const IDENTIFIER = /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|\b([a-z]
 /** A longer quotation is usually a whole result, which contains the identifier that matters. */
 const NAME_MAX = 24;
 
-/** Returns the data that the check has named, or else the identifiers in its message. */
-export function dataOf(result: RunResult, index: RunIndex): Datum[] {
+/**
+ * Returns the data that the check has named, or else the identifiers in its message.
+ * @returns alternatives, the most promising first
+ */
+export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
   const { subject, reason = '', story = [] } = result;
-  if (subject !== undefined) return dataNamed(subject);
+  if (subject !== undefined) return [dataNamed(subject)];
   const nodes = new Set(index.events.map(({ node }) => node));
   const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
   const data = [...text.matchAll(IDENTIFIER)].flatMap(([, quoted, word, number, bare]) => {
@@ -30,10 +33,9 @@ export function dataOf(result: RunResult, index: RunIndex): Datum[] {
   });
   const distinct = new Map(data.map((datum) => [datum.name, datum]));
   const short = [...distinct.values()].filter(({ name }) => name.length <= NAME_MAX);
-  if (short.length > 0) return short;
   // In "ann has 100 instead of 150", the only identifier is a client's name.
   const named = reason.split(/[^\w.-]+/).filter((word) => nodes.has(word));
-  return [...distinct.values(), ...(named.length === 1 ? [textDatum(named[0]!)] : [])];
+  return [short, [...distinct.values()], [...new Set(named)].map(textDatum)];
 }
 
 function dataNamed(subject: Subject): Datum[] {

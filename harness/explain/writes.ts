@@ -5,17 +5,19 @@ import type { RunEvent, RunIndex } from './run-index.ts';
 
 /**
  * @param readers the events whose decisions are in question
+ * @param isUnusual tells the decisions that matter from those that a healthy run makes all the time
  * @param shown events that other stories show
  * @param told sites whose writes other stories show
  */
 export function writesStory(
   index: RunIndex,
   readers: readonly RunEvent[],
+  isUnusual: (step: Step) => boolean,
   count: number,
   shown: ReadonlySet<RunEvent>,
   told: ReadonlySet<number> = new Set(),
 ): Draft | undefined {
-  const found = readers.flatMap((reader) => lastWrites(index, reader));
+  const found = readers.flatMap((reader) => lastWrites(index, reader, isUnusual));
   const candidates: Candidate[] = [];
   const fields = new Set<string>();
   const sites = new Set(told);
@@ -42,8 +44,13 @@ interface Write {
 }
 
 /** Returns the last step of each site that wrote a field which the reader's code mentions. */
-function lastWrites(index: RunIndex, reader: RunEvent): Write[] {
+function lastWrites(
+  index: RunIndex,
+  reader: RunEvent,
+  isUnusual: (step: Step) => boolean,
+): Write[] {
   const reads = reader.steps
+    .filter(isUnusual)
     .map((step) => index.siteOf(step))
     .filter(({ kind }) => kind === 'condition' || kind === 'variable' || kind === 'return');
   const names = new Set(reads.flatMap(({ text }) => text.match(/[\w$#]+/g) ?? []));

@@ -25,7 +25,9 @@ function eventWords(event: TraceRecord): string {
   if (from === undefined || (kind !== 'message' && kind !== 'answer')) return wordsOf(event);
   // The label of an HTTP message already has its method and path, or its status.
   const content = httpOf(payload)?.body ?? segmentData(payload) ?? payload ?? '';
-  const text = content === '' ? '' : ` ${compact(content, PAYLOAD_ROOM)}`;
+  // The size of a binary payload says nothing. The handler's lines show its values.
+  const isBinary = typeof content === 'string' && content.includes('\0');
+  const text = content === '' || isBinary ? '' : ` ${compact(content, PAYLOAD_ROOM)}`;
   return `receives ${label} from ${from}${text}`;
 }
 

@@ -233,10 +233,10 @@ function sessionFor(
 
 function heading({ suite, unstarted }: Selection, go: string, options: TestOptions): string {
   const { module } = suite;
-  const untested = missingTestFiles(suite);
   const tester =
     options.tests === undefined ? 'its own test files' : `the tests in ${options.tests}`;
   const isEveryLab = options.lab === undefined && options.run === undefined;
+  const untested = options.run === undefined ? missingTestFiles(suite) : '';
   const lacksLab1 = isEveryLab && module.edition < 2026 && module.started.includes('mr');
   return [
     `Testing ${relative('.', module.root) || '.'} (${aboutOf(module)}) with ${tester} and ${go}`,
