@@ -146,7 +146,10 @@ void run({
     const verifying = await subtle.importKey('jwk', jwk, 'Ed25519', false, ['verify']);
     const hmac = { name: 'HMAC', hash: 'SHA-256' };
     const secret = await subtle.importKey('raw', data, hmac, false, ['sign', 'verify']);
-    for (const [name, key, other] of [['HMAC', secret, secret], ['Ed25519', signing, verifying]]) {
+    for (const [name, key, other] of [
+      ['HMAC', secret, secret],
+      ['Ed25519', signing, verifying],
+    ]) {
       const signature = await subtle.sign(name, key, data);
       log(Buffer.from(signature).toString('hex'));
       for (const signed of [data, pkcs8]) log(await subtle.verify(name, other, signature, signed));
