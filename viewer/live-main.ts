@@ -3,19 +3,18 @@
  */
 import { CONFIG_ID, type PlaygroundConfig } from '../report/page/playground-config.ts';
 import { start, takeElementText } from './app/start.tsx';
-import { fromBase64 } from './load/gzip.ts';
 import { DATA_ID, readData } from './load/read-data.ts';
 import { showPlayground } from './play/show-playground.tsx';
 
 start(async (root) => {
   const data = takeElementText(DATA_ID);
-  const encoded = takeElementText(CONFIG_ID);
+  const json = takeElementText(CONFIG_ID);
   // The simulator's configuration is missing, so the HTML file was probably truncated. The recorded
   // run comes earlier in the file and can still be shown.
-  if (encoded === undefined) {
+  if (json === undefined) {
     const { showRun } = await import('./play/timeline-view.tsx');
     return showRun(root, await readData(data));
   }
-  const config = JSON.parse(new TextDecoder().decode(fromBase64(encoded))) as PlaygroundConfig;
+  const config = JSON.parse(json) as PlaygroundConfig;
   await showPlayground(root, config, config.recorded && (await readData(data)));
 });

@@ -65,6 +65,10 @@ const rejectNodeImports = {
   },
 };
 
+/** Methods of every Zod schema that no page calls. Each one brings a kind of schema or a parser. */
+const UNUSED_ZOD_METHOD =
+  /^ {4}(async )?(and|catch|prefault|readonly|(safeE|e)ncode\w*|(safeD|d)ecode\w*)[(:].*?^ {4}\},$/gms;
+
 const omitUnusedCode = {
   name: 'omit-unused-code',
   enforce: 'pre',
@@ -83,16 +87,18 @@ const omitUnusedCode = {
   // compiler, which the page's content security policy forbids.
   transform(code, id) {
     // No page reads a lab's graded scenarios, its figure, or which bugs the course's tests catch.
+    // Stories are played only against a user's code, which runs in the local process.
     if (/scenarios[\\/][^\\/]+[\\/]pack\.ts$/.test(id))
       return code
         .replace(/^\s*beyond: \[$.*?^ {2}\],$/ms, '')
-        .replace(/^ {2}(courseCatches|figures: \[\w+\]),$/gm, '');
+        .replace(/^ {2}(courseCatches|figures: \[\w+\]|stories: \w+),$/gm, '');
     // A page has only the catalogue's packs, which were checked when this script imported them.
     if (/define[\\/](define-pack|registry)\.ts$/.test(id))
       return code.replace(/^ *checkPacks\(.*\);$/m, '');
     if (!/zod[\\/]v4[\\/]classic[\\/]schemas\.js$/.test(id)) return undefined;
     return code
       .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')
+      .replace(UNUSED_ZOD_METHOD, '')
       .replace('core.config({ memoizer: core.memoizer() });', ';')
       .replace('core.$ZodObjectJIT.init(', 'core.$ZodObject.init(')
       .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
@@ -182,6 +188,14 @@ async function exportOf(pack) {
   throw new Error(`pack ${pack.name}: "file" must name the file that exports it, got ${pack.file}`);
 }
 
+/** Returns the chunk of an entry point, and all chunks that it imports. */
+function chunksOf(chunks, entry) {
+  const named = (file) => chunks.find(({ fileName }) => fileName === file);
+  const found = new Set([named(`${entry}.js`)]);
+  for (const { imports } of found) for (const file of imports) found.add(named(file));
+  return [...found];
+}
+
 /**
  * Writes each chunk of the workers once, although many scripts contain it, and a table of the
  * chunks that each script consists of.
@@ -195,21 +209,22 @@ async function writeWorkerScripts() {
     [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
     ...packs.map(({ name, file }) => [name, path.join(folder, '..', file)]),
   ]);
-  const names = { entryFileNames: '[name].js', chunkFileNames: 'shared-[hash].js' };
-  const chunks = await bundle(input, { format: 'cjs', ...names });
-  const byFile = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
-  const filesOf = (entry) => {
-    const files = new Set([`${entry}.js`]);
-    for (const file of files) for (const other of byFile.get(file).imports) files.add(other);
-    return [...files];
-  };
+  const output = { format: 'cjs', entryFileNames: '[name].js', chunkFileNames: 'shared-[hash].js' };
+  // The core script gets the worker and the code that nearly every system needs, such as the
+  // checker. A first build finds these modules, and a second one joins them into one chunk, which
+  // is smaller than many chunks that import from each other.
+  const draft = await bundle(input, output);
+  const needed = packs.map(({ name }) => chunksOf(draft, name));
+  const isCommon = (chunk) =>
+    needed.filter((chunks) => chunks.includes(chunk)).length > packs.length * 0.9;
+  const common = [...chunksOf(draft, CORE_SCRIPT), ...draft.filter(isCommon)];
+  const modules = new Set(common.flatMap(({ moduleIds }) => moduleIds));
+  const groups = [{ name: 'common', test: (id) => modules.has(id) }];
+  const codeSplitting = { groups, includeDependenciesRecursively: false };
+  const chunks = await bundle(input, { ...output, codeSplitting });
   for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
-  // Put widely shared chunks, such as the checker, into the worker's core script. These are the
-  // chunks that the labs and nearly every system need.
-  const needed = packs.map(({ name }) => filesOf(name));
-  const isCommon = (file) =>
-    needed.filter((files) => files.includes(file)).length > packs.length * 0.9;
-  const core = [...new Set([...filesOf(CORE_SCRIPT), ...needed.flat().filter(isCommon)])];
+  const filesOf = (entry) => chunksOf(chunks, entry).map(({ fileName }) => fileName);
+  const core = filesOf(CORE_SCRIPT);
   const scripts = { [CORE_SCRIPT]: { chunks: core, start: LOADER } };
   for (const [i, { name }] of packs.entries()) {
     const own = filesOf(name).filter((file) => !core.includes(file));

@@ -12,8 +12,8 @@ test('play writes one page that starts with the named system and contains all ot
   const { code, out } = await run(['play', '2pc'], { cwd: folder });
   expect([code, out.trim()]).toEqual([0, path.join('.faultlab', 'play.html')]);
   const html = readFileSync(path.join(folder, out.trim()), 'utf8');
-  const [, base64 = ''] = new RegExp(`<script id="${CONFIG_ID}"[^>]*>([^<]*)`).exec(html) ?? [];
-  const config = JSON.parse(Buffer.from(base64, 'base64').toString()) as PlaygroundConfig;
+  const [, json = ''] = new RegExp(`<script id="${CONFIG_ID}"[^>]*>([^<]*)`).exec(html) ?? [];
+  const config = JSON.parse(json) as PlaygroundConfig;
   expect(config.system).toBe('two-phase-commit');
   expect(config.systems.length).toBeGreaterThan(10);
   expect(config.systems.filter(({ name }) => !html.includes(`id="${scriptId(name)}"`))).toEqual([]);

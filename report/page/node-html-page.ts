@@ -137,7 +137,9 @@ function compressed(content: Uint8Array | string): string {
 }
 
 function configHolder(config: PlaygroundConfig): string {
-  return holder(CONFIG_ID, Buffer.from(JSON.stringify(config)).toString('base64'));
+  // JSON compresses better than base64. Without a `<`, no text in it can end the element.
+  const json = JSON.stringify(config).replaceAll('<', String.raw`\u003c`);
+  return `<script id="${CONFIG_ID}" type="application/json">${json}</script>`;
 }
 
 /** Returns the elements that hold a configuration and the scripts of its systems. */
