@@ -40,8 +40,13 @@ export async function recordRun(
       recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
       ...more,
     });
-    const isSame = again === undefined || identityOf(again.result) === identityOf(result);
-    return isSame ? again : 'the run changed when its code was recorded';
+    if (again === undefined) return undefined;
+    if (again.result.digest === '') return 'the run exceeded a limit when its code was recorded';
+    // The message of a TypeError quotes the code, which the recording has rewritten.
+    const same = { ...again.result, reason: result.reason };
+    if (identityOf(same) !== identityOf(result))
+      return 'the run changed when its code was recorded';
+    return { ...again, result: same };
   } catch (error) {
     return describeThrown(error).message;
   }

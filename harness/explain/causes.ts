@@ -9,11 +9,15 @@ const DEPTH_MAX = 40;
 /** Each step back in the chain makes an event's code this much less interesting. */
 const DISTANCE = 0.25;
 
-/** Returns the failing event and its nearest causes, or undefined if there is no such event. */
+/**
+ * Returns the failing event and its nearest causes, or undefined if there is no such event.
+ * @param hasThrown whether the failing event ended with an exception, right after its last step
+ */
 export function causesStory(
   index: RunIndex,
   failing: RunEvent | undefined,
   count: number,
+  hasThrown: boolean,
 ): Draft | undefined {
   const hasCode = index.recording.events.length > 0;
   const candidates: Candidate[] = [];
@@ -31,7 +35,8 @@ export function causesStory(
     // The tester's own code only detects the failure.
     const bonus = event.node === TESTER ? -3 : 1 - candidates.length * DISTANCE;
     const state = isLast ? index.stateBefore(event) : undefined;
-    candidates.unshift({ event, state, bonus: () => bonus });
+    const last = hasThrown && event === failing ? event.steps.at(-1) : undefined;
+    candidates.unshift({ event, state, bonus: (step) => bonus + 4 * Number(step === last) });
   }
   if (candidates.length === 0) return undefined;
   return { kind: 'causes', title: 'The events that led to the failure', candidates };

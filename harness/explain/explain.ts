@@ -4,7 +4,7 @@ import type { RunResult } from '../judge/result.ts';
 import { causesStory } from './causes.ts';
 import { chooseSteps, type Draft } from './choose-steps.ts';
 import { dataStory } from './data.ts';
-import type { Explanation } from './explanation.ts';
+import type { Explanation, Story } from './explanation.ts';
 import { loopStory, noveltyOf, stoppedStory, stuckEvents, waitsStory } from './loop.ts';
 import { lostWritesStory } from './lost-writes.ts';
 import { raftStage } from './raft-stage.ts';
@@ -42,8 +42,24 @@ export function explain(run: ExplainedRun, lines: number = LINES): Explanation {
   return {
     findings: [...(recording.findings ?? []), ...(stage === undefined ? [] : [stage])],
     stories,
-    limits: [...new Set(problems), ...(droppedUntil === undefined ? [] : [dropped])],
+    limits: [
+      ...new Set(problems),
+      ...(droppedUntil === undefined ? [] : [dropped]),
+      ...omissions(recording, stories),
+    ],
   };
+}
+
+/** Says that a count such as `ran 150 times` is too low, if a story shows such a count. */
+function omissions({ events }: Recording, stories: readonly Story[]): string[] {
+  const counted = stories
+    .flatMap(({ moments }) => moments)
+    .filter(({ code }) => code.some(({ times }) => times > 1))
+    .map(({ event }) => event.event);
+  const long = events.filter(({ event, omitted }) => omitted && counted.includes(event));
+  return long
+    .slice(0, 1)
+    .map(({ event, omitted }) => `the counts of event ${event} leave out ${omitted} steps`);
 }
 
 function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
@@ -58,7 +74,7 @@ function stuckDrafts(index: RunIndex): (Draft | undefined)[] {
 }
 
 function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] {
-  const causes = causesStory(index, failingEvent(index, result), 3);
+  const causes = causesStory(index, failingEvent(index, result), 3, result.verdict === 'crash');
   const unsaved = unsavedStory(index) ?? lostWritesStory(index);
   const related = relatedStory(index, causes);
   const shown = new Set([causes, unsaved, related].flatMap(eventsOf));

@@ -88,6 +88,45 @@ test('records operands, results, and old and new values', async () => {
   ]);
 });
 
+test('an assignment that awaits shows the value that it overwrites', async () => {
+  const { steps } = await record(`const account = { balance: 100 };
+    async function add(n) { account.balance += await n; }
+    const result = Promise.all([add(1), add(2)]);`);
+
+  expect(steps.filter((step) => step.includes('+='))).toEqual([
+    '2 add account.balance += await n | 100 | 101',
+    '2 add account.balance += await n | 101 | 102',
+  ]);
+});
+
+test('a change that the short text hides is still a change', async () => {
+  const { steps } = await record(`class Entry {}
+    const o = { entry: new Entry() };
+    o.entry = o.entry;
+    o.entry = new Entry();
+    const result = 0;`);
+
+  expect(steps).toContain('3  o.entry = o.entry | Entry | Entry');
+  expect(steps).toContain('4  o.entry = new Entry() | Entry | another Entry');
+});
+
+test('records a switch, a throw, and the end of a wait that fails', async () => {
+  const { steps } = await record(`async function fail(n) { switch (n) { case 1: throw 'no'; } }
+    async function f() { try { await fail(1); } catch {} }
+    const result = f();`);
+
+  expect(steps).toEqual(expect.arrayContaining(['1 fail n | 1', '1 fail throw "no" | "no"']));
+  expect(steps.filter((step) => step === '2 f await fail(1) | ')).toHaveLength(2);
+});
+
+test('a long event keeps a rare step from its middle', () => {
+  const log = new StepLog();
+  log.begin(1, 'n');
+  for (let i = 0; i < 5000; i++) log.add([0, String(i === 2500)]);
+
+  expect(log.finish().events[0]!.steps).toContainEqual([0, 'true']);
+});
+
 test('calls no getter, trap or toString', async () => {
   const { results, steps } = await record(`let result = 0;
     const o = { get x() { return result++; }, set x(v) {}, toString() { return result++; } };

@@ -6,7 +6,14 @@ import { parse } from 'acorn';
 import type * as Js from 'acorn';
 import type { SiteKind } from './recording.ts';
 import type { SiteTable } from './site-table.ts';
-import { boundNames, childrenOf, isFunction, nameOf, withoutParentheses } from './syntax.ts';
+import {
+  boundNames,
+  canSuspend,
+  childrenOf,
+  isFunction,
+  nameOf,
+  withoutParentheses,
+} from './syntax.ts';
 
 /** The name under which the new code expects its `StepRecorder`. */
 export const RECORDER = '__faultlabSteps';
@@ -50,6 +57,10 @@ class Rewriter {
   }
 
   emit(node: Js.AnyNode, parent?: Js.AnyNode): string {
+    // The bundler's getters for exports are mapped to the first line of the user's file.
+    const isExport =
+      node.type === 'CallExpression' && this.code.startsWith('__export(', node.start);
+    if (isExport) return this.code.slice(node.start, node.end);
     if (isFunction(node)) return this.function(node, parent);
     this.markChildren(node);
     const isTest = this.tests.has(node);
@@ -84,6 +95,8 @@ class Rewriter {
     if (node.type === 'VariableDeclarator') return this.declaration(node);
     if (node.type === 'CallExpression' && this.commands.has(node)) return this.call(node);
     if (node.type === 'ReturnStatement') return this.return(node);
+    if (node.type === 'ThrowStatement') return this.throw(node);
+    if (node.type === 'SwitchStatement') return this.switch(node);
     if (node.type === 'AwaitExpression') return this.await(node);
     return undefined;
   }
@@ -173,17 +186,34 @@ class Rewriter {
     const site = this.site('assignment', node, target);
     if (site === undefined) return undefined;
     const { object, property, computed } = target;
-    const field = computed ? '' : `.${this.code.slice(property.start, property.end)}`;
+    const name = computed ? '' : this.code.slice(property.start, property.end);
+    const field = `.${name}`;
     const holder = this.emit(object) + this.breaks(object.end, property.start);
-    const key = computed ? `(${this.emit(property)})` : `"${field.slice(1)}"`;
-    let old = `${R}.hold(${holder},${key})`;
-    if (property.type === 'PrivateIdentifier' && !this.code.includes(`get ${field.slice(1)}(`)) {
-      old = `${R}.text((${R}.object=${holder})${field})`;
-    }
+    const key = computed ? `(${this.emit(property)})` : `"${name}"`;
+    const isPrivate = property.type === 'PrivateIdentifier';
+    const old = `${R}.hold(${holder},${isPrivate ? this.privateKey(name) : key})`;
     const place = `${R}.object${computed ? `[${R}.key]` : field}`;
     const before = this.code.slice(node.start, target.start);
-    const after = this.breaks(property.end, target.end) + this.spliced(node, target.end);
+    const after = this.breaks(property.end, target.end) + this.afterTarget(node, target);
     return `${R}.set(${site},${old},${before}${place}${after}${change})`;
+  }
+
+  /** Returns the arguments with which `hold` reads a private field. It reads no key that is `{}`. */
+  private privateKey(name: string): string {
+    const isAccessor = this.code.includes(`get ${name}(`) || this.code.includes(`set ${name}(`);
+    return isAccessor ? '{}' : `0,(o)=>o.${name}`;
+  }
+
+  /** Returns the operator of an assignment to a field, and its right side. */
+  private afterTarget(
+    node: Js.AssignmentExpression | Js.UpdateExpression,
+    target: Js.Node,
+  ): string {
+    if (node.type === 'UpdateExpression' || !canSuspend(node.right)) {
+      return this.spliced(node, target.end);
+    }
+    const operator = this.code.slice(target.end, node.right.start);
+    return `${operator}${R}.reread(${R}.slot,${this.emit(node.right)})`;
   }
 
   private declaration(node: Js.VariableDeclarator): string | undefined {
@@ -215,12 +245,22 @@ class Rewriter {
     return site === undefined ? undefined : `return void ${R}.values(${site});`;
   }
 
+  private throw(node: Js.ThrowStatement): string {
+    return `throw ${this.wrapped('value', 'return', node, this.emit(node.argument))};`;
+  }
+
+  private switch(node: Js.SwitchStatement): string {
+    const { discriminant: value } = node;
+    const recorded = this.wrapped('value', 'variable', value, this.emit(value));
+    return this.code.slice(node.start, value.start) + recorded + this.spliced(node, value.end);
+  }
+
   private await(node: Js.AwaitExpression): string | undefined {
     const wait = this.site('wait', node);
     if (wait === undefined) return undefined;
     const resume = this.site('resume', node);
     const promise = this.breaks(node.start, node.argument.start) + this.emit(node.argument);
-    return `${R}.pass(${resume},await ${R}.pass(${wait},${promise}))`;
+    return `${R}.resume(${resume},await ${R}.wait(${wait},${resume},${promise}))`;
   }
 }
 

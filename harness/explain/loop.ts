@@ -2,6 +2,7 @@
 import { groupBy } from '../group-by.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import type { Candidate, Draft } from './choose-steps.ts';
+import { placeOf } from './code-lines.ts';
 import type { Step } from './recording.ts';
 import { hasNote, type RunEvent, type RunIndex } from './run-index.ts';
 
@@ -130,31 +131,33 @@ export function waitsStory(
   count: number,
 ): Draft | undefined {
   const { droppedUntil = 0 } = index.recording;
-  const open = new Map<string | undefined, Wait[]>();
+  // The open waits of each node, by line, the oldest first.
+  const open = new Map<string | undefined, Map<string, Wait[]>>();
   for (const event of index.events) {
     for (const { kind, node } of event.notes) if (kind === 'crash') open.delete(node);
-    const waits = open.get(event.node) ?? [];
-    open.set(event.node, waits);
+    const lines = open.get(event.node) ?? new Map<string, Wait[]>();
+    open.set(event.node, lines);
     for (const step of event.steps) {
-      const { kind, file, line } = index.siteOf(step);
-      if (kind === 'wait') waits.push({ event, step });
-      if (kind !== 'resume') continue;
-      const isEnded = (wait: Wait): boolean => {
-        const site = index.siteOf(wait.step);
-        return site.file === file && site.line === line;
-      };
+      const site = index.siteOf(step);
+      if (site.kind !== 'wait' && site.kind !== 'resume') continue;
+      const waits = lines.get(placeOf(site)) ?? [];
+      lines.set(placeOf(site), waits);
+      if (site.kind === 'wait') {
+        waits.push({ event, step });
+        continue;
+      }
       // Where events were dropped, the ends of earlier waits may be among them.
-      const ended = waits.filter(isEnded);
-      const doubtful = ended.filter((wait) => wait.event.record.event <= droppedUntil);
-      for (const wait of doubtful.length > 0 ? doubtful : ended.slice(0, 1))
-        waits.splice(waits.indexOf(wait), 1);
+      const isDoubtful = (wait: Wait): boolean => wait.event.record.event <= droppedUntil;
+      const certain = waits.findIndex((wait) => !isDoubtful(wait));
+      waits.splice(0, certain === -1 ? waits.length : Math.max(certain, 1));
     }
   }
+  const all = [...open.values()].flatMap((lines) => [...lines.values()].flat());
   // In a deadlock nothing repeats, and the waits may have begun in the last event.
   const fromUs = stuck.length === 0 ? Infinity : stuck[0]!.record.timeUs;
-  const bySite = groupBy([...open.values()].flat(), ({ step }) => step[0]);
+  const bySite = groupBy(all, ({ step }) => step[0]);
   const candidates = [...bySite.values()]
-    // A wait that ends with an exception is not recorded, so a line that is retried looks blocked.
+    // A line that was reached recently is part of a loop, and is not blocked.
     .filter((same) =>
       same.every(({ event }) => event.record.timeUs <= fromUs && event.node !== TESTER),
     )

@@ -6,8 +6,11 @@ const WIDTH = 110;
 const STRING_MAX = 80;
 const DEPTH_MAX = 3;
 
-/** The text of a value that cannot be read without running the user's code. */
-export const UNREADABLE = '?';
+/** An object with more keys than this has its first keys listed only once. */
+const KEYS_MAX = 100;
+
+/** Stands for a value that cannot be read without running the user's code. */
+export const UNREADABLE: unique symbol = Symbol('unreadable');
 
 export function valueText(value: unknown, room: number = WIDTH, depth: number = 0): string {
   switch (typeof value) {
@@ -17,24 +20,27 @@ export function valueText(value: unknown, room: number = WIDTH, depth: number = 
       return 'function';
     case 'object':
       return value === null ? 'null' : objectText(value, room, depth);
+    case 'symbol':
+      return value === UNREADABLE ? '?' : String(value);
     case 'bigint':
+      return `${value}n`;
     case 'boolean':
     case 'number':
-    case 'symbol':
     case 'undefined':
       return String(value);
   }
 }
 
-/** Returns the text of a property, or {@link UNREADABLE} if it has a getter or a proxy. */
-export function propertyText(object: unknown, key: unknown): string {
-  if (Object(key) === key) return UNREADABLE;
+/** Returns the value of a property, or {@link UNREADABLE} if it has a getter or a proxy. */
+export function propertyValue(object: unknown, key: unknown): unknown {
+  // Reading an error's stack calls `Error.prepareStackTrace`.
+  if (Object(key) === key || (key === 'stack' && types.isNativeError(object))) return UNREADABLE;
   for (let at = object; Object(at) === at; at = Object.getPrototypeOf(at)) {
     if (types.isProxy(at)) return UNREADABLE;
     const property = Object.getOwnPropertyDescriptor(at, key as PropertyKey);
-    if (property !== undefined) return 'value' in property ? valueText(property.value) : UNREADABLE;
+    if (property !== undefined) return 'value' in property ? property.value : UNREADABLE;
   }
-  return 'undefined';
+  return undefined;
 }
 
 /** Keeps both ends of a long string, because a value that grows changes at its end. */
@@ -47,7 +53,7 @@ function objectText(object: object, room: number, depth: number): string {
   const isShallow = depth >= DEPTH_MAX || room <= 0;
   const own = (key: string | number, left: number): string => {
     const property = Object.getOwnPropertyDescriptor(object, key);
-    return property?.get ? UNREADABLE : valueText(property?.value, left, depth + 1);
+    return valueText(property?.get ? UNREADABLE : property?.value, left, depth + 1);
   };
   if (Array.isArray(object)) {
     const { length } = object;
@@ -57,7 +63,7 @@ function objectText(object: object, room: number, depth: number): string {
   const prototype = Object.getPrototypeOf(object) as object | null;
   if (prototype === Object.prototype || prototype === null) {
     if (isShallow) return '{…}';
-    return `{${listed(Object.keys(object), room, (key, left) => `${key}: ${own(key, left)}`)}}`;
+    return `{${listed(keysOf(object), room, (key, left) => `${key}: ${own(key, left)}`)}}`;
   }
   const inner = (value: unknown, left: number): string => valueText(value, left, depth + 1);
   if (types.isMap(object)) {
@@ -72,6 +78,17 @@ function objectText(object: object, room: number, depth: number): string {
   return types.isNativeError(object) ? `${name} ${own('message', room)}` : name;
 }
 
+const firstKeys = new WeakMap<object, readonly string[]>();
+
+/** Listing an object's keys takes time in proportion to their number, even if few are shown. */
+function keysOf(object: object): readonly string[] {
+  const known = firstKeys.get(object);
+  if (known?.every((key) => Object.hasOwn(object, key))) return known;
+  const keys = Object.keys(object);
+  if (keys.length > KEYS_MAX) firstKeys.set(object, keys.slice(0, KEYS_MAX / 4));
+  return keys;
+}
+
 function listed<T>(
   items: Iterable<T>,
   room: number,
@@ -84,6 +101,13 @@ function listed<T>(
     text += separator + textOf(item, room - text.length);
   }
   return text;
+}
+
+/** Returns true for a promise whose `then` runs none of the user's code. */
+export function isPlainPromise(value: unknown): value is Promise<unknown> {
+  if (!types.isPromise(value) || Object.hasOwn(value, 'constructor')) return false;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype !== null && classOf(prototype) === 'Promise';
 }
 
 function classOf(prototype: object): string {

@@ -15,9 +15,9 @@ export interface SourceFile {
  * - `function`: a function was entered. The values are its arguments.
  * - `condition`: the values are the result (`true` or `false`), then a comparison's two operands.
  * - `assignment`: a field or an element was set. The values are the old one and the new one.
- * - `variable`: a local variable was set. The value is the new one.
+ * - `variable`: a local variable was set, or a `switch` began. The value is the new one.
  * - `call`: a statement that only calls a function. The values are its arguments, if known.
- * - `return`: the value is the result, if there is one.
+ * - `return`: the value is the result or what was thrown, if there is one.
  * - `wait`: the code starts to wait for a promise, channel or condition. It has no values.
  * - `resume`: the wait on the same line has ended. It has no values.
  */

@@ -3,7 +3,7 @@ import { isEvent, type TraceSink } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
 import type { RecordedEvent, Step } from './recording.ts';
 
-/** A long event keeps this many of its first steps, and as many of its last. */
+/** A long event keeps this many of its first steps, as many of its last, and as many rare ones. */
 const END_STEPS = 150;
 
 /** Of the events that took one path on one node, this many at each end are dropped last. */
@@ -79,7 +79,15 @@ export class StepLog {
   }
 
   private shorten(): void {
-    this.omitted += this.steps.splice(END_STEPS, this.steps.length - 2 * END_STEPS).length;
+    const [first, last] = [this.steps.slice(0, END_STEPS), this.steps.slice(-END_STEPS)];
+    const outcomeOf = ([site, value]: Step): number => 2 * site + Number(value === 'true');
+    const seen = new Set([...first, ...last].map(outcomeOf));
+    const rare = this.steps
+      .slice(END_STEPS, -END_STEPS)
+      .filter((step) => !seen.has(outcomeOf(step)) && seen.add(outcomeOf(step)))
+      .slice(0, END_STEPS);
+    this.omitted += this.steps.length - 2 * END_STEPS - rare.length;
+    this.steps = [...first, ...rare, ...last];
   }
 
   private flush(): void {

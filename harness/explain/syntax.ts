@@ -42,3 +42,9 @@ export function boundNames(pattern: Js.AnyNode | null): Js.Identifier[] {
   if (pattern.type === 'ArrayPattern') return pattern.elements.flatMap(boundNames);
   return pattern.type === 'ObjectPattern' ? pattern.properties.flatMap(boundNames) : [];
 }
+
+/** Returns true if other code can run while the expression is evaluated. */
+export function canSuspend(node: Js.AnyNode): boolean {
+  if (node.type === 'AwaitExpression' || node.type === 'YieldExpression') return true;
+  return !isFunction(node) && childrenOf(node).some(canSuspend);
+}
