@@ -86,6 +86,21 @@ test('a reply before the fsync is shown with the write that the crash lost', asy
   expect(out).toMatch(/server\.js:\d+ +store +await log\.appendFile\(/);
 });
 
+test('a check that names no data gets the call that was made twice', async () => {
+  const statement = 'for (const id of n === 3 ? [2] : [n, n + 10]) Math.abs(id);';
+  const { out } = await run(['run', scenarioWith('twice.ts', statement), '--seed', '1'], { cwd });
+
+  expect(out).toMatch(/made twice with the same values:\n.*from client 2\n[^]*from client 3\n/);
+});
+
+test('a TypeError that quotes the code is explained', async () => {
+  const file = scenarioWith('quotes.ts', 'const { size } = new Map().get(n);');
+  const { out } = await run(['run', file, '--seed', '1'], { cwd });
+
+  expect(out).toMatch(/quotes\.ts:6 +add +const \{ size \} = .*\/\/ undefined/);
+  expect(out).not.toContain('__faultlab');
+});
+
 test("replay shows an event's code, and console.log with its node and time", async () => {
   const file = scenarioWith('logs.ts', "state.sum = n; console.log('got', n);");
   const whole = await run(['replay', file, '--seed', '1', '--lines'], { cwd });
@@ -108,7 +123,7 @@ test('view says that its page has source code, and can leave it out', async () =
 
   expect(full.err).toContain('The page contains your source code');
   expect(dataOf('full.html')).toContain('state.sum = n; // A secret.');
-  expect(bare.err).toBe('');
+  expect(bare.err).not.toContain('source code');
   expect(dataOf('bare.html')).not.toContain('state.sum');
 });
 

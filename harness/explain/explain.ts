@@ -4,6 +4,7 @@ import type { RunResult } from '../judge/result.ts';
 import { causesStory } from './causes.ts';
 import { chooseSteps, type Draft } from './choose-steps.ts';
 import { dataStory } from './data.ts';
+import { duplicatesStory } from './duplicates.ts';
 import type { Explanation, Story } from './explanation.ts';
 import { loopStory, noveltyOf, stoppedStory, stuckEvents, waitsStory } from './loop.ts';
 import { lostWritesStory } from './lost-writes.ts';
@@ -81,6 +82,7 @@ function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined
   const other = unsaved ?? related;
   let data: Draft | undefined;
   for (const named of dataOf(result, index)) data ??= dataStory(index, named, other ? 2 : 4, shown);
+  if (result.verdict === 'violation' && other === undefined) data ??= duplicatesStory(index);
   const all = new Set([...shown, ...eventsOf(data)]);
   // Where the data's story shows a line's write, that line's last write concerns other data.
   const told = new Set(eventsOf(data).flatMap(({ steps }) => steps.map(([site]) => site)));

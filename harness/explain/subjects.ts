@@ -27,15 +27,22 @@ export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
   if (subject !== undefined) return [dataNamed(subject)];
   const nodes = new Set(index.events.map(({ node }) => node));
   const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
-  const data = [...text.matchAll(IDENTIFIER)].flatMap(([, quoted, word, number, bare]) => {
-    if (word !== undefined) return numberDatum(word, number!);
-    return nodes.has(quoted ?? bare) ? [] : textDatum(quoted ?? bare!);
-  });
+  const data = [...withoutKeys(text).matchAll(IDENTIFIER)].flatMap(
+    ([, quoted, word, number, bare]) => {
+      if (word !== undefined) return numberDatum(word, number!);
+      return nodes.has(quoted ?? bare) ? [] : textDatum(quoted ?? bare!);
+    },
+  );
   const distinct = new Map(data.map((datum) => [datum.name, datum]));
   const short = [...distinct.values()].filter(({ name }) => name.length <= NAME_MAX);
   // In "ann has 100 instead of 150", the only identifier is a client's name.
   const named = reason.split(/[^\w.-]+/).filter((word) => nodes.has(word));
   return [short, [...distinct.values()], [...new Set(named)].map(textDatum)];
+}
+
+/** In JSON, a key or the name of an operation identifies no data, but `"value":22` does. */
+function withoutKeys(text: string): string {
+  return text.replace(/"(op|type|kind)":"\w+"/g, '').replace(/"(\w+)":/g, '$1 ');
 }
 
 function dataNamed(subject: Subject): Datum[] {

@@ -305,7 +305,9 @@ export function wrap(
 /** Returns the first few stack frames of the code under test, without the simulator's frames. */
 function stackLines(stack: string): string[] {
   const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
-  const own = frames.filter((line) => !/node:internal|\/(sim|scenarios)\//.test(line));
+  const own = frames.filter(
+    (line) => !/node:internal|<faultlab>\/nodejs\/|\/(sim|scenarios)\//.test(line),
+  );
   return (own.length > 0 ? own : frames).slice(0, 6).map((line) => pc.dim(`   ${line.trim()}`));
 }
 
