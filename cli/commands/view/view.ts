@@ -120,7 +120,7 @@ async function showPage(
   } else {
     print(out);
     if (hasSource) process.stderr.write(`${SOURCE_NOTE}\n`);
-    if (local !== undefined) process.stderr.write(`${SERVE_NOTE}\n`);
+    if (local !== undefined && options.open !== false) process.stderr.write(`${SERVE_NOTE}\n`);
   }
   if (options.open !== false && options.json !== true) openInBrowser(out);
   return ExitCode.asExpected;
