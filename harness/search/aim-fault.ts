@@ -88,12 +88,26 @@ function allMessages(aim: Aim): (ReturnType<typeof lasting> & { id: string }) | 
   return allowed.length < all.length ? undefined : { id, ...lasting(fromUs, limitMs) };
 }
 
-const delayAll: Recipe = (aim) => {
-  const { random, ms } = aim;
+/**
+ * Delays all messages, or only some. Equal treatment keeps the nodes roughly in step, whereas a few
+ * stragglers outlast timeouts, and are overtaken by whole operations.
+ */
+function delayAll(aim: Aim): FaultAction | undefined {
+  const { random, ms, limitMs } = aim;
   const messages = allMessages(aim);
+  if (messages === undefined) return undefined;
+  if (random.chance(3, 4)) {
+    const longMs = Math.ceil(limitMs / 2 ** random.between(1, 6));
+    return { ...messages, kind: 'delay', extraMs: [0, longMs], ppm: drawShare(random) };
+  }
   const maxMs = random.chance(1, 2) ? ms : logUniform(ms, random);
-  return messages && { ...messages, kind: 'delay', extraMs: [0, maxMs] };
-};
+  return { ...messages, kind: 'delay', extraMs: [0, maxMs] };
+}
+
+function loseSome(aim: Aim): FaultAction | undefined {
+  const messages = allMessages(aim);
+  return messages && { ...messages, kind: 'loss', ppm: drawShare(aim.random) };
+}
 
 /** The maximum number of crashes in {@link restartsAfterSending}. */
 const MAX_RESTARTS = 12;
@@ -153,8 +167,8 @@ const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
     return { id, kind: 'partition', groups: [inside, outside], ...lasting(atUs, ms) };
   },
   loss(aim) {
-    const noise = aim.random.chance(1, 4) ? allMessages(aim) : undefined;
-    if (noise !== undefined) return { ...noise, kind: 'loss', ppm: drawShare(aim.random) };
+    const noise = aim.random.chance(1, 4) ? loseSome(aim) : undefined;
+    if (noise !== undefined) return noise;
     const messages = messagesAt(aim);
     return messages && { ...messages, kind: 'loss', ppm: 1_000_000 };
   },
@@ -188,50 +202,76 @@ const ATTEMPTS = 40;
  * @param kinds the kinds to choose from
  */
 export function withAimedFault(
-  { plan, seen, nodes, healedMs = Infinity, budget }: ObservedPlan,
+  observed: ObservedPlan,
   settings: AutoFaults,
   kinds: readonly AutoFaultKind[],
   random: Random,
 ): Plan | undefined {
-  const all = nodes.map(({ id }) => id);
-  // A fault before the previous one would change the run that the previous one was aimed at.
-  const previous = plan.faults.at(-1);
-  const isFirst = previous?.id.startsWith(AIMED) !== true;
-  const fromUs = isFirst ? 0 : Math.round(previous.atMs * 1000);
-  const isOpen = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs < healedMs * 1000;
-  const [messages, steps] = [seen.messages.filter(isOpen), seen.steps.filter(isOpen)];
-  const id = `${AIMED}${plan.faults.length + 1}`;
-  const message = pickerOf(messages, random);
-  const step = pickerOf(steps, random);
-  const timersMs = [...seen.timersMs].toSorted((a, b) => b - a);
-  const limitMs = settings.maxMs ?? Math.min(60_000, Math.max(5000, 3 * (timersMs[0] ?? 0)));
+  const drawAim = aimsAt(observed, settings, random);
   for (let attempt = 0; attempt < ATTEMPTS && kinds.length > 0; attempt++) {
-    // Random delays reorder the whole run, which gives later faults more races to be aimed at.
-    const startsWithDelays = isFirst && attempt === 0 && random.chance(1, 3);
-    const kind = startsWithDelays ? 'delay' : random.pick(kinds);
-    const allowed = nodes.filter((node) => mayAffect(settings, kind, node)).map((node) => node.id);
-    const ms = drawDuration(timersMs, limitMs, random);
+    const kind = random.pick(kinds);
     const isSeries = kind === 'crash' && settings.maxFaults === undefined && random.chance(1, 3);
-    const recipe = startsWithDelays ? delayAll : isSeries ? restartsAfterSending : RECIPES[kind];
-    const added = recipe({
-      random,
-      id,
-      ms,
-      limitMs,
-      fromUs,
-      allowed,
-      all,
-      messages,
-      message,
-      step,
-    });
-    if (added === undefined) continue;
-    const faults = plan.faults.concat(added);
-    if (!areTolerated(faults, settings, nodes, budget)) continue;
-    // A scenario that waits after healing cannot know for how long its messages were delayed.
-    return { ...plan, faults, flushOnHeal: true };
+    const added = (isSeries ? restartsAfterSending : RECIPES[kind])(drawAim(kind));
+    const plan = added && withFaults(observed, settings, [added].flat());
+    if (plan !== undefined) return plan;
   }
   return undefined;
+}
+
+/**
+ * Returns the plan with other random streams and an unreliable network: random delays, and often
+ * random losses. This finds races that need more late and lost messages than can be aimed one by
+ * one. Returns undefined if the settings do not allow it.
+ */
+export function withRandomNetwork(
+  observed: ObservedPlan,
+  settings: AutoFaults,
+  random: Random,
+): Plan | undefined {
+  const drawAim = aimsAt(observed, settings, random);
+  const delays = delayAll(drawAim('delay'));
+  const isLossy = settings.maxFaults !== 1 && random.chance(2, 3);
+  const losses = isLossy ? loseSome(drawAim('loss', delays === undefined ? 1 : 2)) : undefined;
+  const added = [delays, losses].filter((fault) => fault !== undefined);
+  const plan = added.length === 0 ? undefined : withFaults(observed, settings, added);
+  return plan && { ...plan, streamSeed: `${plan.streamSeed}/${random.uint32()}` };
+}
+
+/** Returns the plan with more faults, or undefined if the protocol does not tolerate them. */
+function withFaults(
+  { plan, nodes, budget }: ObservedPlan,
+  settings: AutoFaults,
+  added: readonly FaultAction[],
+): Plan | undefined {
+  const faults = [...plan.faults, ...added];
+  if (!areTolerated(faults, settings, nodes, budget)) return undefined;
+  // A scenario that waits after healing cannot know for how long its messages were delayed.
+  return { ...plan, faults, flushOnHeal: true };
+}
+
+/** Returns a function that draws the inputs of a recipe for the `nth` fault to add to a plan. */
+function aimsAt(
+  { plan, seen, nodes, healedMs = Infinity }: ObservedPlan,
+  settings: AutoFaults,
+  random: Random,
+): (kind: AutoFaultKind, nth?: number) => Aim {
+  // A fault before the previous one would change the run that the previous one was aimed at.
+  const previous = plan.faults.at(-1);
+  const fromUs = previous?.id.startsWith(AIMED) === true ? Math.round(previous.atMs * 1000) : 0;
+  const isOpen = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs < healedMs * 1000;
+  const messages = seen.messages.filter(isOpen);
+  const message = pickerOf(messages, random);
+  const step = pickerOf(seen.steps.filter(isOpen), random);
+  const timersMs = [...seen.timersMs].toSorted((a, b) => b - a);
+  const limitMs = settings.maxMs ?? Math.min(60_000, Math.max(5000, 3 * (timersMs[0] ?? 0)));
+  const all = nodes.map(({ id }) => id);
+  const shared = { random, limitMs, fromUs, all, messages, message, step };
+  return (kind, nth = 1) => ({
+    ...shared,
+    id: `${AIMED}${plan.faults.length + nth}`,
+    ms: drawDuration(timersMs, limitMs, random),
+    allowed: nodes.filter((node) => mayAffect(settings, kind, node)).map(({ id }) => id),
+  });
 }
 
 /** The prefix of the IDs of aimed faults. */

@@ -11,7 +11,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { isAsExpected } from '../judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
-import { withAimedFault, type ObservedPlan } from './aim-fault.ts';
+import { withAimedFault, withRandomNetwork, type ObservedPlan } from './aim-fault.ts';
 import { Observer } from './observer.ts';
 
 /** Runs a plan with the given recorders. */
@@ -27,6 +27,9 @@ export interface AimedRun extends ObservedPlan {
 
 const MAX_FAULTS = 4;
 
+/** The number of random networks that half of the sequences try before they aim a fault. */
+const RANDOM_NETWORKS = 4;
+
 /**
  * Runs a plan, aims a fault at that run, and repeats this with the resulting plan. A later fault
  * can therefore hit the recovery from an earlier one. Ends after the first run that fails. The
@@ -40,20 +43,27 @@ export async function* aimedRuns(
   runObserved: RunObserved,
 ): AsyncGenerator<AimedRun, void, void> {
   const random = new Streams(first.seed).stream('auto faults');
-  let kinds: readonly AutoFaultKind[] | undefined;
-  let plan: Plan | undefined = first;
-  for (let left = settings.maxFaults ?? MAX_FAULTS; plan !== undefined; left--) {
+  const observe = async (plan: Plan): Promise<AimedRun> => {
     const seen = new Observer();
     const run = await runObserved(plan, { trace: seen, recordCalls: seen.recordCalls });
     const { nodes, healedMs } = run;
-    const budget = scenario.budget?.(run.plan.params);
-    const observed: AimedRun = { plan, run, seen, nodes, healedMs, budget };
-    const isOver = !isAsExpected(run.result);
-    if (plan === first && !isOver) checkAutoFaults(settings, nodes);
-    yield observed;
-    if (isOver || left <= 0) return;
-    kinds ??= drawKinds(settings, nodes, random);
-    plan = withAimedFault(observed, settings, kinds, random);
+    return { plan, run, seen, nodes, healedMs, budget: scenario.budget?.(run.plan.params) };
+  };
+  const base = await observe(first);
+  if (isAsExpected(base.run.result)) checkAutoFaults(settings, base.nodes);
+  let last = base;
+  yield last;
+  for (let left = random.chance(1, 2) ? RANDOM_NETWORKS : 0; left > 0; left--) {
+    if (!isAsExpected(last.run.result)) return;
+    const plan = withRandomNetwork(base, settings, random);
+    if (plan !== undefined) yield (last = await observe(plan));
+  }
+  const kinds = drawKinds(settings, base.nodes, random);
+  const used = last.plan.faults.length - first.faults.length;
+  for (let left = (settings.maxFaults ?? MAX_FAULTS) - used; left > 0; left--) {
+    const plan = isAsExpected(last.run.result) && withAimedFault(last, settings, kinds, random);
+    if (!plan) return;
+    yield (last = await observe(plan));
   }
 }
 
