@@ -12,6 +12,7 @@ import type { Run } from '../harness/run/run-plan.ts';
 import { AIMED } from '../harness/search/aim-fault.ts';
 import { aimedRuns, type RunObserved } from '../harness/search/aimed-plans.ts';
 import type { Observer } from '../harness/search/observer.ts';
+import { clocksOf, systemThreadId, ThreadTime } from '../harness/workers/node-thread-time.ts';
 import { planHash } from '../report/store/node-output-folder.ts';
 import { writeRegression } from '../report/store/node-regression-file.ts';
 import { counted } from '../report/text/run.ts';
@@ -29,7 +30,10 @@ export interface PropertyOptions
   extends Omit<RegressionOptions, 'scenarios' | 'autoFaults'>, PlanOverrides {
   /** The maximum number of runs of the search. */
   readonly runs?: number | undefined;
-  /** The time limit of the search, in ms of real time. Default: 3,000 unless `runs` is set. */
+  /**
+   * The time limit of the search, in ms of CPU time, so that a busy machine searches as much as an
+   * idle one. Default: 3,000 unless `runs` is set.
+   */
   readonly durationMs?: number | undefined;
   /** Seeds the search. Default: `FAULTLAB_SEED` from the environment, or else a random seed. */
   readonly seed?: string | number | undefined;
@@ -46,7 +50,7 @@ export interface PropertyOptions
   readonly quiet?: boolean | undefined;
 }
 
-/** The default duration of the search. It leaves time to shrink within vitest's timeout of 5 s. */
+/** The default CPU time of the search. On an idle machine, it fits in vitest's timeout of 5 s. */
 const DURATION_MS = 3000;
 
 /** After the first failure, the search for other failures continues for this many runs. */
@@ -58,7 +62,7 @@ const RUNS_AFTER_FAILURE = 100;
  * what was covered.
  * @throws PropertyFailed if a run fails, if no operation ran, or if a required probe was missed
  * @example
- * test('the lock is exclusive', () => testProperty(scenario));
+ * test('the lock is exclusive', () => testProperty(scenario), 60_000);
  */
 export async function testProperty(
   scenario: Scenario,
@@ -80,15 +84,21 @@ export async function testProperty(
         });
   const coverage = new Coverage(scenario);
   const failures = new DistinctFailures(scenario, options);
-  const untilMs = performance.now() + (durationMs ?? (runs === undefined ? DURATION_MS : Infinity));
+  const maxMs = durationMs ?? (runs === undefined ? DURATION_MS : Infinity);
   let maxRuns = runs ?? Infinity;
-  for await (const { run, seen } of search(scenario, seed, options)) {
-    coverage.add(run, seen);
-    if (!isAsExpected(run.result)) {
-      failures.add(run);
-      maxRuns = Math.min(maxRuns, coverage.runs + RUNS_AFTER_FAILURE);
+  const thread = systemThreadId();
+  const cpuTime = new ThreadTime(() => clocksOf(thread));
+  try {
+    for await (const { run, seen } of search(scenario, seed, options)) {
+      coverage.add(run, seen);
+      if (!isAsExpected(run.result)) {
+        failures.add(run);
+        maxRuns = Math.min(maxRuns, coverage.runs + RUNS_AFTER_FAILURE);
+      }
+      if (coverage.runs >= maxRuns || failures.hasHang || cpuTime.look() >= maxMs) break;
     }
-    if (coverage.runs >= maxRuns || failures.hasHang || performance.now() >= untilMs) break;
+  } finally {
+    cpuTime.stop();
   }
   const smallest = await failures.shrinkAll();
   if (smallest.length > 0) {
