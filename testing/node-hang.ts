@@ -1,7 +1,10 @@
 /** Ends a run whose code loops forever in the test's own thread. */
 import { writeSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { threadId, Worker } from 'node:worker_threads';
+import type * as esbuild from 'esbuild';
 import { formatUs, leaveAllGuards, type Host } from '../sim/index.ts';
 import { isDebugged } from '../harness/debug/node-is-debugged.ts';
 import type { Plan } from '../harness/define/plan.ts';
@@ -101,15 +104,22 @@ function startWatcher(): Worker {
   Object.defineProperty(globalThis, Symbol.for(key), { value: interrupted });
   const expression = `globalThis[Symbol.for('${key}')]()`;
   const workerData: WatcherData = { memory, flags, threadId, expression };
-  const ending = extname(import.meta.url);
-  // Only the TypeScript sources need the test runner's loader.
-  const options = { workerData, ...(ending === '.js' && { execArgv: [] }) };
-  const worker = new Worker(new URL(`./node-hang-watcher${ending}`, import.meta.url), options);
+  const isBuilt = extname(import.meta.url) === '.js';
+  const code = isBuilt ? new URL('./node-hang-watcher.js', import.meta.url) : compiledWatcher();
+  const worker = new Worker(code, { workerData, execArgv: [], eval: !isBuilt });
   worker.on('error', ({ message }: Error) =>
     process.emitWarning(`Endless loops cannot be detected: ${message}`, 'Faultlab'),
   );
   worker.unref();
   return worker;
+}
+
+/** Compiles the watcher's sources, because a test runner's loader may not reach a new thread. */
+function compiledWatcher(): string {
+  const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof esbuild;
+  const entryPoints = [fileURLToPath(new URL('./node-hang-watcher.ts', import.meta.url))];
+  const built = buildSync({ entryPoints, bundle: true, platform: 'node', write: false });
+  return built.outputFiles[0]!.text;
 }
 
 /** Runs on top of the looping code's stack, just before the watcher discards that stack. */
