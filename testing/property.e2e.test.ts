@@ -35,6 +35,8 @@ test('a failure in a test can be replayed, and its regression passes after the f
   copyExample('deposits.ts', 'number > (state.last[client] ?? 0)', 'number !== state.last[client]');
   copyExample('deposits.scenario.ts');
   copyExample('deposits.test.ts', '(scenario)', '(scenario, { runs: 2000 })');
+  const none = expect.stringContaining('regressions: no such folder; save one with');
+  expect(faultlab('run regressions')).toEqual({ code: 64, text: none });
   const failed = vitest('deposits');
   const [, rerun = ''] = /rerun +npx faultlab (.*?) {2}#/.exec(failed.text) ?? [];
   const [digest = 'no digest'] = /digest \w+/.exec(failed.text) ?? [];

@@ -13,7 +13,7 @@ import { regressionFiles } from '../../../report/store/node-regression-file.ts';
 import { counted } from '../../../report/text/run.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
-import { exitCodeOfError, isUsage } from '../../terminal/errors.ts';
+import { exitCodeOfError, isUsage, UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplanation } from '../../terminal/explanation.ts';
 import { printOutcome } from '../../terminal/outcome.ts';
@@ -27,13 +27,19 @@ export interface NearbyOptions {
   readonly json?: boolean | undefined;
 }
 
-/** Returns the files of a folder of regressions, or undefined if the argument is something else. */
+/**
+ * Returns the files of a folder of regressions, or undefined if the argument is something else.
+ * @throws UsageError if the argument is the usual folder of regressions, and there are none
+ */
 export function regressionsIn(what: string): string[] | undefined {
   const isFolder = statSync(what, { throwIfNoEntry: false })?.isDirectory() === true;
   // A saved run has a plan.json, and a project has JSON files that are not regressions.
   const isOther = ['plan.json', 'package.json'].some((name) => existsSync(join(what, name)));
   const files = isFolder && !isOther && !what.includes('.faultlab') ? regressionFiles(what) : [];
-  return files.length === 0 ? undefined : files;
+  if (files.length > 0) return files;
+  if (isOther || basename(what) !== 'regressions') return undefined;
+  const problem = isFolder ? 'this folder has no regressions' : 'no such folder';
+  throw new UsageError(`${what}: ${problem}; save one with "faultlab shrink RUN --save"`);
 }
 
 /** Runs every regression, also after one has failed, and returns the worst exit code. */
