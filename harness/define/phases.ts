@@ -70,7 +70,8 @@ export async function throughPhases<P extends Phases, L>(
   const { warmUpMs, chaosMs, convergeMs, safetyOnly } = t.params;
   await t.sleep(warmUpMs + chaosMs);
   if (safetyOnly) return true;
-  t.world.heal(core);
+  if (core === undefined) t.heal();
+  else t.world.heal(core);
   return await t.inTime(convergeMs, work());
 }
 

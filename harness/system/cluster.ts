@@ -64,7 +64,7 @@ export class SystemCluster implements Cluster {
     const { warmUpMs, chaosMs, convergeMs, safetyOnly } = t.params;
     await t.sleep(Math.max(0, (atMs ?? warmUpMs + chaosMs) - t.world.now()));
     if (safetyOnly) return;
-    t.world.heal();
+    t.heal();
     const areDone = this.isAudited || (await t.inTime(convergeMs, this.audit()));
     const excuse = system.unrecoverable?.(t, this);
     if (excuse !== undefined) return t.count(excuse);

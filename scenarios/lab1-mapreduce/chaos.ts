@@ -109,7 +109,12 @@ const probes: readonly Probe[] = [
   CRASHED,
   AGAIN,
   { name: 'an output was refused', within: oneRunIn(8) },
-  { name: 'a request arrived late', within: 20, when: withFault('delay'), seen: seen.late },
+  {
+    name: 'a request arrived late',
+    within: oneRunIn(5),
+    when: withFault('delay'),
+    seen: seen.late,
+  },
   { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
   {
     name: 'a crash point was reached',

@@ -3,7 +3,12 @@ import { oneRunIn, seen, withFault } from '../../harness/judge/probes.ts';
 
 /** The network faults that must occur during a sweep. */
 export const networkProbes: readonly Probe[] = [
-  { name: 'a request arrived late', within: 20, when: withFault('delay'), seen: seen.late },
+  {
+    name: 'a request arrived late',
+    within: oneRunIn(10),
+    when: withFault('delay'),
+    seen: seen.late,
+  },
   { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
   { name: 'a message was held', within: 20, when: withFault('clog'), seen: seen.held },
 ];

@@ -104,12 +104,15 @@ export function shardChaos(groups: number): Scenario {
     checks: [chaosIsLinearizable],
     atLeast: MIN_ACTIVITY,
     probes: [
-      { name: 'a shard moved', within: 2 },
+      { name: 'a shard moved', within: oneRunIn(2) },
       { name: 'a shard came back', within: oneRunIn(3) },
       { name: 'a change was refused', within: oneRunIn(3) },
       { name: 'a half-done change was finished', within: oneRunIn(3) },
       { name: 'a controller crashed in a change', within: 20, when: withFault('crash') },
-      ...steps.map((step) => ({ name: `a controller crashed while ${step}`, within: 60 })),
+      ...steps.map((step) => ({
+        name: `a controller crashed while ${step}`,
+        within: oneRunIn(20),
+      })),
       { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
       { name: 'a snapshot was installed', within: 20 },
     ],

@@ -155,10 +155,10 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
 
   /** Disconnects this controller from the given nodes, or from all nodes by default. */
   cutOff(from?: readonly string[]): void {
-    const { world } = this.run.t;
-    const others = from ?? world.targets().filter((id) => id !== this.id);
+    const { t } = this.run;
+    const others = from ?? t.world.targets().filter((id) => id !== this.id);
     const id = `${this.id} cut off #${++this.cuts}`;
-    world.begin({ id, kind: 'cut', between: [this.id, others] });
+    t.inject({ id, kind: 'cut', between: [this.id, others] });
   }
 
   reconnect(): void {

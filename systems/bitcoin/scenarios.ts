@@ -99,7 +99,7 @@ const generatedBlocks: BitcoinScenario = {
     'them one block with each kind of defect',
   isChaos: true,
   defaults: { idleMiners: 10, attackerPower: 0 },
-  atLeast: { 'rejected blocks': DEFECTS.length },
+  atLeast: { operations: 0, 'rejected blocks': DEFECTS.length },
   plan: () => ({ profile: 'steady', clients: [] }),
   async run(t, { observer }) {
     const { network } = observer;

@@ -51,11 +51,6 @@ async function waitUntil(t: BlockstackTester, isDone: () => boolean): Promise<vo
   while (!isDone() && t.now() < untilMs) await t.sleep(blockMs);
 }
 
-function restart(t: BlockstackTester, node: string): void {
-  t.world.crash(node);
-  t.world.restart(node);
-}
-
 /**
  * Describes the first difference between a name node's state after a block and the expected one.
  */
@@ -126,7 +121,7 @@ const generatedChain: BlockstackScenario = {
       const forked = random.pick([0, 1, CONFIRMATIONS]);
       observer.staged = branch(blocks, height + CONFIRMATIONS - forked, forked, `tip ${height}`);
       await expectProcessed(t, observer, blocks, [before + 1, height]);
-      if (random.chance(1, 3)) restart(t, random.pick(NAME_NODES));
+      if (random.chance(1, 3)) t.restart(random.pick(NAME_NODES));
       if (random.chance(1, 3)) {
         // A miner that has restarted can have a shorter chain, even on another branch.
         const length = random.pick([0, random.below(height), height - 1, height]);
@@ -139,7 +134,7 @@ const generatedChain: BlockstackScenario = {
 
     const depth = random.pick([1, 2, random.between(3, 60)]);
     await t.sleep(5 * blockMs);
-    if (random.chance(1, 2)) restart(t, random.pick(NAME_NODES));
+    if (random.chance(1, 2)) t.restart(random.pick(NAME_NODES));
     observer.staged = branch(blocks, height - depth, depth + CONFIRMATIONS + 3, 'rewritten');
     await waitUntil(t, () => observer.stopped.size === NAME_NODES.length);
     const unaware = NAME_NODES.find((id) => !observer.stopped.has(id));

@@ -88,8 +88,7 @@ const restart: CtScenario = {
   }),
   async run(t, cluster) {
     await t.clientsDone();
-    t.world.crash('b0');
-    t.world.restart('b0');
+    t.restart('b0');
     await cluster.healAndFinish(t.now());
   },
 };

@@ -49,7 +49,7 @@ export const scenarios: readonly ChainScenario[] = [
   {
     name: 'chain/one-left',
     description: 'all servers but one crash permanently, and updates must resume soon',
-    atLeast: { operations: 150, crashes: 2 },
+    atLeast: { crashes: 2 },
     plan(stream, { servers }) {
       const [, ...node] = stream('survivor').shuffle(fleet('s', servers));
       const atMs = stream('crash').between(100, 600);
@@ -70,7 +70,7 @@ export const scenarios: readonly ChainScenario[] = [
     name: 'chain/new-tail',
     description: 'the tail restarts, and rejoins the chain over a slow link while clients append',
     defaults: { keys: 1 },
-    atLeast: { operations: 150, crashes: 1 },
+    atLeast: { crashes: 1 },
     plan(_, { servers }) {
       const [tail, ...others] = fleet('s', servers).toReversed();
       return {

@@ -37,7 +37,6 @@ const lostRange: ChardonnayScenario = {
   name: 'chardonnay/lost-range',
   description: "a whole range is lost, and the other ranges' accounts must stay usable",
   defaults: { ranges: 3, replicas: 1, keys: 6, operations: 8, hasObserver: false },
-  atLeast: { operations: 32 },
   plan(stream, params, turn) {
     const { ranges, rangeOf } = layoutOf(params);
     return planLostShard(stream, params, (key) => ranges[rangeOf(key)]!, turn);

@@ -61,19 +61,18 @@ class Script {
     old: string,
     mayPartition: () => boolean = () => true,
   ): Promise<{ next: string; voter: string }> {
-    const { observer } = this;
-    const { world } = this.t;
+    const { t, observer } = this;
     const others = this.replicas.filter((node) => node !== old);
-    world.begin({ id: 'mute', kind: 'cut', from: old, to: others });
+    t.inject({ id: 'mute', kind: 'cut', from: old, to: others });
     await this.waitUntil(() => observer.leaderOf('r0') !== old && mayPartition());
     const next = observer.leaderOf('r0') ?? others[0]!;
     const voter = others.find((node) => node !== next)!;
-    world.begin({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
+    t.inject({ id: 'next', kind: 'cut', between: [next, [old, voter]] });
     // Speed up the old holder's clock and slow down the voter's, so that the old holder starts the
     // next election.
-    world.begin({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
-    world.begin({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
-    world.lift('mute');
+    t.inject({ id: 'ahead', kind: 'clock', node: old, driftPpm: 500_000 });
+    t.inject({ id: 'behind', kind: 'clock', node: voter, driftPpm: -500_000 });
+    t.heal('mute');
     await this.waitUntil(() => observer.replicas.get(old)!.isRaftLeader());
     return { next, voter };
   }
@@ -92,26 +91,26 @@ export async function prepareAtOldHolder(
   cluster: Cluster<ChardonnayObserver>,
   prepares: 'clog' | 'cut',
 ): Promise<void> {
-  const [{ world }, { observer }] = [t, cluster];
+  const { observer } = cluster;
   const script = new Script(t, observer);
   const old = await script.firstHolder();
   const hasLocks = (): boolean => observer.replicas.get(old)!.lockedKeys().length === 2;
-  world.begin({ id: 'prepare', kind: prepares, types: ['prepare'], to: old });
+  t.inject({ id: 'prepare', kind: prepares, types: ['prepare'], to: old });
   script.addClientAt(old, 'transfer', TRANSFER, 1);
   await script.waitUntil(hasLocks);
   const { next, voter } = await script.deposeAndReelect(old);
   if (hasLocks()) t.count(REELECTED_COUNTER);
-  world.lift('prepare');
+  t.heal('prepare');
   if (prepares === 'cut') {
     // Hold back the old holder's Raft messages until the client has retransmitted its prepare.
     // Otherwise the old holder would commit and apply its successor's lease first, and step down.
-    world.begin({ id: 'hold', kind: 'clog', from: old, to: voter });
+    t.inject({ id: 'hold', kind: 'clog', from: old, to: voter });
     await t.sleep(3 * REPEAT_MS + 10);
-    world.lift('hold');
+    t.heal('hold');
   }
   script.addClientAt(next, 'audit', READ_BOTH, 20);
   await t.sleep(300);
-  world.heal();
+  t.heal();
   await cluster.audit();
 }
 

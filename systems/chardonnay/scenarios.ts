@@ -45,7 +45,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
     name: 'chardonnay/contention',
     description: 'eight clients compete for the accounts, while another node reads snapshots',
     defaults: { replicas: 1 },
-    atLeast: { operations: 120, snapshots: 35 },
+    atLeast: { snapshots: 35 },
     plan: (stream, params) => ({
       clients: drawBankClients(stream, { ...params, clients: 8, thinkMs: 0 }),
     }),
@@ -60,7 +60,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
     name: 'chardonnay/stalled',
     description: 'the epoch service is down for so long that transactions lose their locks',
     defaults: { replicas: 1, clients: 8, keys: 3, thinkMs: 20 },
-    atLeast: { operations: 60, aborts: 2, commits: 30 },
+    atLeast: { aborts: 2, commits: 30 },
     plan(stream) {
       const random = stream('outages');
       let untilMs = 100;
@@ -79,7 +79,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
     // types, which a user's implementation need not have.
     isGraded: false,
     defaults: { replicas: 1, clients: 8, keys: 4, thinkMs: 5, giveUpMs: 50 },
-    atLeast: { operations: 110, aborts: 20, commits: 50 },
+    atLeast: { aborts: 20, commits: 50 },
     plan: () => ({
       faults: [
         { id: 'late', kind: 'delay', atMs: 0, types: ['lock', 'lock.reply'], extraMs: [0, 30] },
@@ -95,7 +95,7 @@ export const scenarios: readonly ChardonnayScenario[] = [
       'range leaders cannot reach their followers, but keep their leases and still receive ' +
       'requests',
     defaults: { clients: 6, keys: 4, operations: 25, thinkMs: 40, giveUpMs: 100 },
-    atLeast: { operations: 150, aborts: 5, commits: 80 },
+    atLeast: { aborts: 5, commits: 80 },
     plan(stream, params) {
       const random = stream('outages');
       const copies = { kind: 'duplicate', atMs: 0, laterMs: [0, 300], ppm: 100_000 } as const;
@@ -118,7 +118,6 @@ export const scenarios: readonly ChardonnayScenario[] = [
     // Use long epochs and a long lease. A buggy successor that takes over too early then has time
     // to commit writes in an epoch for which the old leader still serves snapshots.
     defaults: { epochMs: 100, leaseEpochs: 20 },
-    atLeast: { operations: 100 },
     plan(stream, params) {
       const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 5 };
       const [first, ...writers] = drawBankClients(stream, { ...params, keys: 2, thinkMs: 300 });

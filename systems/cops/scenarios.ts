@@ -74,7 +74,6 @@ export const scenarios: readonly CopsScenario[] = [
     description:
       'the datacenters are cut off from each other, and each must still serve its clients quickly',
     defaults: { chaosMs: 4000 },
-    atLeast: { operations: 100 },
     plan(_, params) {
       const groups = sitesOf(params);
       return { ...steadyRegions, faults: [{ id: 'cut', kind: 'partition', atMs: 0, groups }] };

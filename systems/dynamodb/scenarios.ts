@@ -41,7 +41,7 @@ function times(count: number, ...intents: readonly Intent[]): Intent[] {
 
 const chaos: TableScenario = {
   name: 'dynamodb/chaos',
-  atLeast: { operations: 100, commits: 40, cancels: 10, crashes: 3 },
+  atLeast: { commits: 40, cancels: 10, crashes: 3 },
   probes: [
     { name: 'a crash point was reached', within: oneRunIn(3), seen: seen.crashPoint },
     { name: 'a message was lost', within: oneRunIn(2), seen: seen.lost },
@@ -72,7 +72,7 @@ const throttled: TableScenario = {
   name: 'dynamodb/throttled',
   description: "clients send more requests than the table's capacity, and are throttled",
   defaults: { capacity: 50, operations: 60, thinkMs: 0 },
-  atLeast: { operations: 240, throttled: 5 },
+  atLeast: { throttled: 5 },
   invariants: [ledgerDecides, timestampsGrow, withinCapacity],
 };
 
@@ -83,7 +83,7 @@ const throttled: TableScenario = {
 const contention: TableScenario = {
   name: 'dynamodb/contention',
   description: 'many clients compete for three accounts, so many attempts are rejected',
-  atLeast: { operations: 90, commits: 40, cancels: 40 },
+  atLeast: { commits: 40, cancels: 40 },
   plan(stream, params) {
     const clients = tableWorkload.drawClients(stream, {
       ...params,
@@ -111,7 +111,7 @@ const comeAndGo: TableScenario = {
   name: 'dynamodb/come-and-go',
   description:
     'transactions delete one item and create another, and readers must never find both missing',
-  atLeast: { operations: 100, commits: 100 },
+  atLeast: { commits: 100 },
   plan(stream, params) {
     const random = stream('pauses');
     const [k0, k1] = [{ key: 'k0' }, { key: 'k1' }];
@@ -150,7 +150,7 @@ const comeAndGo: TableScenario = {
 const alone: TableScenario = {
   name: 'dynamodb/alone',
   description: 'a single client uses the table without faults, so no request may be rejected',
-  atLeast: { operations: 100, commits: 40 },
+  atLeast: { commits: 40 },
   plan: (stream, params) => ({
     clients: tableWorkload.drawClients(stream, {
       ...params,
@@ -176,7 +176,7 @@ const alone: TableScenario = {
 const lateCopies: TableScenario = {
   name: 'dynamodb/late-copies',
   description: 'duplicates of requests arrive up to two seconds late, and must have no effect',
-  atLeast: { operations: 100, commits: 40 },
+  atLeast: { commits: 40 },
   plan(stream, params) {
     const table = tableOf(params);
     const servers = [...table.coordinators, ...table.ledger, ...table.partitions.flat()];

@@ -232,7 +232,6 @@ export const scenarios: readonly FarmScenario[] = [
     name: 'farm/commit-order',
     description: 'records take different times to arrive, and no step of a commit may come early',
     defaults: { operations: 8, keys: 6 },
-    atLeast: { operations: 32 },
     plan: () => ({
       faults: [{ id: 'slow', kind: 'delay', atMs: 0, types: SLOW, extraMs: [0, 8] }],
     }),

@@ -109,7 +109,7 @@ const requests: GfsScenario = {
     const { chunk, version, replicas } = location;
     const whole = { chunk, version, offset: 0, size: 8 };
     const { blocks = [] } = ((await t.call(replicas[0]!, 'read', whole)) ?? {}) as GfsReply;
-    t.world.holdDown('master');
+    t.crash('master');
     const servers = fleet('s', t.params.chunkservers);
     const model = new Map<string, ModelReplica>(
       servers.map((id) => [

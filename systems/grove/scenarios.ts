@@ -41,7 +41,7 @@ const changes: GroveScenario = {
     thinkMs: 10,
     operations: 60,
   },
-  atLeast: { operations: 150, crashes: 5 },
+  atLeast: { crashes: 5 },
   plan(stream, params) {
     const nodes = serversOf(params);
     const random = stream('crashes');
@@ -106,7 +106,6 @@ const cutOff: GroveScenario = {
   defaults: { clockMs: 100, silenceMs: 5000, spares: 0 },
   layers: { asked: lastMember },
   isGraded: true,
-  atLeast: { operations: 600 },
   plan: (stream, params) => planCutOff(stream, params, 0),
   run: (_, cluster) => cluster.healAndFinish(2000),
 };
@@ -127,7 +126,7 @@ export const scenarios: readonly GroveScenario[] = [
     name: 'grove/sealed',
     description: 'a sealed backup restarts, and then receives operations from its old primary',
     defaults: { servers: 2, spares: 6, silenceMs: 5000 },
-    atLeast: { operations: 150, crashes: 1 },
+    atLeast: { crashes: 1 },
     plan: (stream, params) => ({
       clients: [...drawTextClients(stream, params), ADMINISTRATOR],
       faults: [

@@ -83,10 +83,10 @@ export async function runAttempts(
     await start(proposer, `value ${i + 1} of ${proposer}`);
     await t.inTime(ATTEMPT_MS, lastMessage);
     for (const server of servers) await isDecidedAt(server);
-    t.world.crash(proposer);
+    t.crash(proposer);
     await t.sleep(ATTEMPT_MS);
     end();
-    t.world.restart(proposer);
+    t.restart(proposer);
     await t.sleep(Math.max(1, nextMs - t.now()));
   }
   for (const server of servers) {

@@ -99,7 +99,6 @@ export const scenarios: readonly PaxosScenario[] = [
     description: 'four servers propose at once, on a network so slow that their rounds overlap',
     // An even number of servers also tests that half of them are not a majority.
     defaults: { servers: 4 },
-    atLeast: { operations: 100 },
     plan: (stream, params) => ({
       profile: 'vopr',
       clients: proposalWorkload.drawClients(stream, { ...params, thinkMs: 0 }),
@@ -108,7 +107,7 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     name: 'paxos/crash-points',
     description: 'every server crashes at every named crash point, and restarts quickly',
-    atLeast: { operations: 100, crashes: 3 },
+    atLeast: { crashes: 3 },
     plan(stream, params) {
       const faults = serverCrashPoints.flatMap((point) =>
         fleet('s', params.servers).map((node): FaultAction => {
@@ -126,7 +125,6 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     name: 'paxos/late',
     description: 'many messages arrive a second time, long after their round has ended',
-    atLeast: { operations: 100 },
     plan: (stream, params) => ({
       clients: drawTextClients(stream, { ...params, thinkMs: 10 }),
       faults: [{ id: 'twice', kind: 'duplicate', atMs: 0, ppm: 300_000, laterMs: [1, 300] }],
@@ -137,7 +135,6 @@ export const scenarios: readonly PaxosScenario[] = [
     name: 'paxos/forgetting',
     description: 'peers must discard an instance once every server has called done() for it',
     defaults: { operations: 5 },
-    atLeast: { operations: 20 },
     async run(t, cluster) {
       await cluster.healAndFinish(0);
       // A server tells the others which instances it is done with only by piggybacking on its Paxos

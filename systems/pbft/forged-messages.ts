@@ -311,8 +311,7 @@ class Examiner {
   ): Promise<void> {
     const { t, target, random } = this;
     if (random.chance(1, 3)) {
-      t.world.crash(target);
-      t.world.restart(target);
+      t.restart(target);
       await t.sleep(REACTION_MS);
     }
     for (const [defect, message] of random.shuffle(defective)) {
@@ -362,7 +361,7 @@ export const forgedMessages: PbftScenario = {
   defaults: { timeoutMs: 10_000 },
   // The invariants assume that at most f replicas are Byzantine.
   invariants: [],
-  atLeast: { 'invalid messages': 50, 'reactions to valid messages': 3 },
+  atLeast: { operations: 0, 'invalid messages': 50, 'reactions to valid messages': 3 },
   plan(_, { f }, turn = 0) {
     const replicas = replicasOf(f);
     const target = replicas[1 + (turn % (replicas.length - 1))];

@@ -22,7 +22,7 @@ export type PbftScenario = SystemScenario<Params, PbftLayers, PbftObserver, Pbft
  * network becomes fast and reliable, but the Byzantine replicas keep misbehaving.
  */
 function pbft(scenario: PbftScenario): PbftScenario {
-  return { atLeast: { operations: 75 }, run: healToLan, ...scenario };
+  return { run: healToLan, ...scenario };
 }
 
 /**
@@ -56,7 +56,6 @@ const quiet = pbft({
   name: 'pbft/quiet',
   description: 'one client sends one request, without any faults or Byzantine replicas',
   defaults: { clients: 1, operations: 1, keys: 1 },
-  atLeast: { operations: 1 },
   plan: () => ({ profile: 'steady' }),
 });
 
@@ -191,7 +190,6 @@ const lateVotes = pbft({
   // votes refer to. Use few operations, because each new request restarts the backup's view-change
   // timer, which must expire.
   defaults: { checkpointEvery: 1000, operations: 3 },
-  atLeast: { operations: 12 },
   plan(stream, { f, timeoutMs }) {
     const random = stream('faults');
     const to = random.pick(replicasOf(f).slice(1));
@@ -208,7 +206,6 @@ const shortTimeout = pbft({
   description:
     'every message takes longer than the initial view-change timeout, so the timeout must grow',
   defaults: { timeoutMs: 15, clients: 1, operations: 2, keys: 1, convergeMs: 10_000 },
-  atLeast: { operations: 2 },
   plan: () => ({ network: { latencyUs: [20_000, 20_000] } }),
   run: (_, cluster) => cluster.healAndFinish(0),
 });

@@ -324,7 +324,7 @@ const unsafeRequests: RaftScenario = {
         });
       });
     };
-    t.world.begin({ id: 'down', kind: 'crash', node: dead });
+    t.inject({ id: 'down', kind: 'crash', node: dead });
     await t.sleep(3 * electionMs);
     send('transfer', outsider, `${outsider} is not a voter`);
     await t.clientsDone();
@@ -335,7 +335,7 @@ const unsafeRequests: RaftScenario = {
     send('remove', dead, `"add ${outsider}" is pending`);
     await t.clientsDone();
     // Let the target fall behind, so that the leader must update its log before the election.
-    t.world.begin({ id: 'lag', kind: 'delay', from: leader, to: live, extraMs: [60, 60] });
+    t.inject({ id: 'lag', kind: 'delay', from: leader, to: live, extraMs: [60, 60] });
     let pinned: string | undefined = leader;
     const intents = [{ op: 'append', key: 'k0', thinkMs: 0 }];
     addTextClient(t, { id: 'c0', settings: {}, intents }, (env) =>
@@ -345,7 +345,7 @@ const unsafeRequests: RaftScenario = {
     send('transfer', live);
     await t.sleep(9);
     pinned = undefined;
-    t.world.lift('lag');
+    t.heal('lag');
     await t.sleep(electionMs);
     const hasMoved = observer.leaderOf(0)?.id === live;
     t.expectInTime('a transfer takes less than an election timeout', hasMoved, () => {

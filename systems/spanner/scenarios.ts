@@ -78,7 +78,6 @@ export const scenarios: readonly SpannerScenario[] = [
     description: 'nothing fails, but clocks differ by up to 20 ms, within their error bounds',
     // With more groups, it is more likely that two leaders' clocks differ widely.
     defaults: { groups: 5 },
-    atLeast: { operations: 200 },
     // Turn the internal invariants off, so that a bug is reported as an anomaly that clients see.
     invariants: [],
     plan: (stream, params) => ({
@@ -91,7 +90,6 @@ export const scenarios: readonly SpannerScenario[] = [
     name: 'spanner/lost-group',
     description: "a whole group is lost, and the other groups' accounts must stay usable",
     defaults: { groups: 3, keys: 6, operations: 6 },
-    atLeast: { operations: 24 },
     plan(stream, params, turn) {
       const { groups, groupOf } = universeOf(params);
       return planLostShard(stream, params, (key) => groups[groupOf(key)]!, turn);
@@ -105,7 +103,6 @@ export const scenarios: readonly SpannerScenario[] = [
     name: 'spanner/turns',
     description:
       'one long transaction updates all accounts, and many short ones must not starve it',
-    atLeast: { operations: 601 },
     plan(stream, params) {
       const keys = accounts(params.keys);
       const steps = keys.map((key) => ({ key, add: 1 }));
@@ -135,7 +132,7 @@ export const scenarios: readonly SpannerScenario[] = [
   {
     name: 'spanner/echoes',
     description: 'requests arrive twice, often after their transaction has lost its locks',
-    atLeast: { operations: 60, aborts: 20 },
+    atLeast: { aborts: 20 },
     plan(stream, params) {
       const clients = drawSpannerClients(stream, { ...params, keys: 3, thinkMs: 0 });
       const copies = { kind: 'duplicate', ppm: 1_000_000, laterMs: [1, 60] } as const;
@@ -153,7 +150,6 @@ export const scenarios: readonly SpannerScenario[] = [
       'a leader is partitioned away with one client, and must stop replying when its lease expires',
     // Use a long lease, so that it is still valid when the next Raft leader has been elected.
     defaults: { leaseMs: 4000 },
-    atLeast: { operations: 100 },
     plan(stream, params) {
       const clients = drawSpannerClients(stream, { ...params, keys: 2, operations: 30 });
       const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 5 };
@@ -171,7 +167,7 @@ export const scenarios: readonly SpannerScenario[] = [
     // The lease outlasts an election, so the next leader must wait for a renewal that is in its log
     // but that it has not applied.
     defaults: { groups: 1, leaseMs: 2000 },
-    atLeast: { operations: 100, 'renewals before a cut': 2 },
+    atLeast: { 'renewals before a cut': 2 },
     plan(stream) {
       const random = stream('pauses');
       const read = { op: 'read', steps: [{ key: 'k0' }], thinkMs: 50 };
@@ -200,7 +196,7 @@ export const scenarios: readonly SpannerScenario[] = [
     name: 'spanner/takeovers',
     description: 'the groups are cut off from each other during a commit, and a leader crashes',
     defaults: { leaseMs: 200 },
-    atLeast: { operations: 40, crashes: 5 },
+    atLeast: { crashes: 5 },
     plan(stream, params) {
       const random = stream('crashes');
       const faults = Array.from({ length: 6 }, (_, episode) => {

@@ -30,7 +30,6 @@ const trueTime: SpannerScenario = {
   name: 'spanner/true-time',
   description: "each commit timestamp must lie between its transaction's call and its return",
   defaults: { groups: 3, operations: 10 },
-  atLeast: { operations: 40 },
   // Turn the invariants off, so that the checks below apply whatever the replicas report.
   invariants: [],
   plan: (stream, params) => ({ clocks: 'ntp', clients: drawSpannerClients(stream, params) }),

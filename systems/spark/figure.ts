@@ -72,7 +72,7 @@ export const recovery: Scenario = defineScenario({
     const timedDriver: SparkDriver = {
       collect(rdd, done) {
         startMs = t.now();
-        if (++started === FAILED_ITERATION) t.world.crash('w0');
+        if (++started === FAILED_ITERATION) t.crash('w0');
         cluster.driver!.collect(rdd, done);
       },
     };

@@ -58,8 +58,7 @@ function scripted(
     async run(t, { observer }) {
       await t.clientsDone();
       if (afterRestart.length > 0) {
-        for (const user of alarms) t.world.crash(user);
-        for (const user of alarms) t.world.restart(user);
+        t.restart(alarms);
         const client = { id: 'c1', settings: {}, intents: intentsOf(afterRestart) };
         fileWorkload.addClient(t, client, makeApplication);
         await t.clientsDone();
@@ -92,8 +91,7 @@ const restartingAfterSwallow = (script: SundrScenario): SundrScenario => ({
     await waitUntil(() =>
       observer.attempts.slice(first).some(({ signed }) => signed !== undefined),
     );
-    t.world.crash('u0');
-    t.world.restart('u0');
+    t.restart('u0');
     await script.run!(t, cluster);
   },
 });
@@ -136,8 +134,7 @@ const interrupted: SundrScenario = {
     const pair = ['u0', 'server'];
     const nth = t.world.streams.stream('crash').between(1, MESSAGES_PER_OPERATION);
     await t.inTime(t.params.lockMs, nthMessage(t, { from: pair, to: pair }, nth));
-    t.world.crash('u0');
-    t.world.restart('u0');
+    t.restart('u0');
     await cluster.audit();
   },
 };
@@ -172,7 +169,6 @@ const boxPause: SundrScenario = {
   description: 'the time stamp box pauses, so users must wait for it without accusing the server',
   part: 'time-stamp-box',
   defaults: { boxMs: 300, operations: 20 },
-  atLeast: { operations: 30 },
   plan(stream) {
     const atMs = stream('faults').between(100, 700);
     return { faults: [{ id: 'pause', kind: 'pause', node: 'box', atMs, untilMs: atMs + 1200 }] };

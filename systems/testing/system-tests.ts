@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { bugsOf } from '../../harness/define/pack.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../harness/index.ts';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import { overSeeds, proveBug } from '../../testing/index.ts';
 import { measureFigure } from './measure-figure.ts';
 
@@ -25,7 +26,7 @@ export const MAX_BUG_SEEDS = 60;
 
 /**
  * Defines three kinds of tests for a system:
- * - Each scenario ends with its expected verdict.
+ * - Each scenario ends with its expected verdict, and performs the operations of its plans.
  * - Each known bug fails a run that the correct implementation passes.
  * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
  */
@@ -37,7 +38,10 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
   test.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
     '%s ends as expected',
     async (_, scenario: Scenario) => {
-      expect(await overSeeds(scenario, { seeds })).toMatchObject({ verdict: 'pass' });
+      const { verdict, activity } = await overSeeds(scenario, { seeds });
+      expect(verdict).toBe('pass');
+      const operations = activity.find(({ name }) => name === 'operations')!.total;
+      expect(operations).toBeGreaterThanOrEqual(minOperations(scenario, seeds));
     },
   );
 
@@ -50,6 +54,17 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
   );
 
   testFiguresBreak(pack, slow);
+}
+
+/**
+ * Returns half of the operations that the plans of a scenario's first seeds contain. Returns 0 if
+ * the scenario ends early on purpose, or declares its own minimum.
+ */
+function minOperations(scenario: Scenario, seeds: number): number {
+  if (scenario.expect !== 'pass' || scenario.atLeast?.['operations'] !== undefined) return 0;
+  const length = scenario.once === true ? 1 : seeds;
+  const plans = Array.from({ length }, (_, i) => makePlan(scenario, String(i + 1)));
+  return plans.flatMap(({ clients }) => clients.flatMap(({ intents }) => intents)).length / 2;
 }
 
 /**

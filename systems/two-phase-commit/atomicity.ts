@@ -38,8 +38,7 @@ export const halfCommitted: CommitScenario = {
       addTransactionClient(t, writer, (env) => connect(env, params, 0));
       await t.inTime(CUT_MS, nthMessage(t, { from: servers, to: servers }, step));
       faults.begin({ kind: 'cut', between: [coordinator, node] });
-      world.holdDown(node);
-      world.letUp(node);
+      t.restart(node);
       await t.sleep(20);
       const reader = repeatingClient(`reader ${step}`, read);
       addTransactionClient(t, reader, (env) => connect(env, params, 1));

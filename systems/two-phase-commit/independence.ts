@@ -40,7 +40,6 @@ const lostWorker: CommitScenario = {
   name: '2pc/lost-worker',
   description: "one worker stays down or cut off, and the other workers' accounts must stay usable",
   defaults: { keys: 6, operations: 8, convergeMs: 30_000 },
-  atLeast: { operations: 32 },
   plan: (stream, params, turn) =>
     planLostShard(stream, params, (key) => [workerOf(key, params)], turn),
   async run(t, cluster) {
@@ -118,7 +117,7 @@ async function runWhileDown(t: Tester<ClusterParams, unknown>): Promise<void> {
   }));
   // Make the workers miss the outcome, if the interrupted transaction's coordinator decides now.
   const between = [coordinatorGroups(params)[1 - other]!, fleet('w', params.workers)] as const;
-  world.begin({ id: 'lost outcome', kind: 'cut', between });
+  t.inject({ id: 'lost outcome', kind: 'cut', between });
   for (const key of ['k1', 'k2']) {
     const deposit = { op: 'write', steps: [{ key, add: 10 }], thinkMs: 0 };
     addClient(t, repeatingClient(`rival ${key}`, deposit), other);

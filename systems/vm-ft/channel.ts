@@ -32,7 +32,7 @@ function append(t: HostTester, id: string, key: string, texts: readonly string[]
 async function expectOutputHeld(t: HostTester, from: string, to: string): Promise<void> {
   const id = `held from ${from}`;
   const traffic = new Traffic(t, { from: PAIR, to: id, type: 'reply' });
-  t.world.begin({ id, kind: 'clog', from, to });
+  t.inject({ id, kind: 'clog', from, to });
   const done = append(t, id, id, ['text']);
   await t.sleep(t.params.timeoutMs / 2);
   const [reply] = traffic.messages();
@@ -40,7 +40,7 @@ async function expectOutputHeld(t: HostTester, from: string, to: string): Promis
     kind: 'a reply left too early',
     message: `${reply?.from} replied to a new request while messages to ${to} were held`,
   }));
-  t.world.lift(id);
+  t.heal(id);
   await done;
 }
 

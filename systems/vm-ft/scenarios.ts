@@ -64,7 +64,6 @@ const takeover: HostScenario = {
   description: 'the primary crashes just before or after an output, and its backup takes over',
   defaults: { keys: MANY_KEYS },
   invariants: stateInvariants,
-  atLeast: { operations: 110 },
   plan(stream, params) {
     const random = stream('crash');
     const point = random.pick(crashPoints.slice(0, 2));
@@ -97,7 +96,7 @@ const backupFails: HostScenario = {
   // Do not use this scenario to grade a user's implementation. Whether the primary reaches the disk
   // first depends on the implementation's timing.
   isGraded: false,
-  atLeast: { operations: 110, crashes: 1 },
+  atLeast: { crashes: 1 },
   plan(stream) {
     const point = stream('crash').pick(crashPoints.slice(2));
     return {
@@ -115,7 +114,7 @@ const shortLives: HostScenario = {
   description:
     'two hosts keep restarting, and receive late messages from earlier primary-backup pairs',
   defaults: { hosts: 2, timeoutMs: 40 },
-  atLeast: { operations: 110, crashes: 3 },
+  atLeast: { crashes: 3 },
   plan: (stream) => ({
     faults: [
       { id: 'twice', kind: 'duplicate', atMs: 0, ppm: 300_000, laterMs: [1, 300] },
@@ -135,7 +134,6 @@ const cutOff: HostScenario = {
   name: 'vm-ft/cut-off',
   description: 'the primary and the backup are cut off from each other, but clients reach both',
   defaults: { buffer: 10 },
-  atLeast: { operations: 110 },
   plan: () => ({
     // Order simultaneous events randomly, so that either host can win the test-and-set when both
     // reach the disk at the same instant.
@@ -155,7 +153,6 @@ const paused: HostScenario = {
   name: 'vm-ft/paused',
   description:
     'the primary pauses until its backup has gone live, and then attempts a stale disk write',
-  atLeast: { operations: 110 },
   plan: (stream, params) => ({
     clients: drawTextClients(stream, { ...params, thinkMs: 5 }),
     faults: [100, 500, 900, 1300].map((fromMs, i) => {
@@ -171,7 +168,6 @@ const slowBackup: HostScenario = {
   name: 'vm-ft/slow-backup',
   description: 'the primary crashes after an output, while the backup has much left to replay',
   defaults: { keys: MANY_KEYS, replaySteps: 2 },
-  atLeast: { operations: 110 },
   plan(stream, params) {
     const atMs = stream('crash').between(50, 300);
     const point = 'primary:after-output';

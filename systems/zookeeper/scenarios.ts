@@ -124,7 +124,6 @@ const locks: ZooKeeperScenario = {
   basedOn: 'zookeeper/chaos',
   description: 'clients update an external store under a lock, with a fencing token',
   defaults: { operations: 10 },
-  atLeast: { operations: 20 },
   layers: { lockedStore: 'fenced' },
   isGraded: true,
   clientSide: lockingClients,
@@ -157,7 +156,7 @@ const configuration: ZooKeeperScenario = {
     'leaders crash while a client updates a multi-znode configuration with pipelined writes',
   // A server with a clogged link to the leader must keep its clients, to forward late writes.
   defaults: { dropsIsolated: false },
-  atLeast: { operations: 100, crashes: 3 },
+  atLeast: { crashes: 3 },
   clientSide: { workload: configurationWorkload, client: connect },
   plan(stream, params) {
     const servers = fleet('s', params.servers);
@@ -193,7 +192,7 @@ const configuration: ZooKeeperScenario = {
 const cutOff: ZooKeeperScenario = {
   name: 'zookeeper/cut-off',
   description: 'one server is partitioned and falls behind, and crashes make clients switch to it',
-  atLeast: { operations: 150, crashes: 2 },
+  atLeast: { crashes: 2 },
   clientSide: readsWithoutSync,
   checks: [],
   plan(stream, params) {

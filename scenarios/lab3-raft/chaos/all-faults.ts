@@ -26,7 +26,7 @@ function isOutage({ id }: FaultAction): boolean {
 
 const REFUSED: Probe = {
   name: 'a server refused to start',
-  within: oneRunIn(4),
+  within: oneRunIn(6),
   when: ({ faults }) => faults.some(({ kind }) => damagesDisks(kind)),
 };
 
