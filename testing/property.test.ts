@@ -108,7 +108,8 @@ describe('testProperty', () => {
 describe('a regression', () => {
   async function saved(): Promise<{ folder: string; file: string }> {
     const folder = mkdtempSync(join(root, 'regressions-'));
-    const options = { ...quickly, regressions: folder, autoFaults: { pause: false } };
+    const faults = [{ id: 'c', kind: 'crash', node: 'server', atMs: 11, untilMs: 12 }] as const;
+    const options = { ...quickly, regressions: folder, faults, autoFaults: false };
     await expect(testProperty(journal({ forgets: true }), options)).rejects.toThrow('Saved as');
     return { folder, file: join(folder, readdirSync(folder)[0]!) };
   }

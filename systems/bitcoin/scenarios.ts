@@ -99,7 +99,7 @@ const generatedBlocks: BitcoinScenario = {
     'them one block with each kind of defect',
   isChaos: true,
   defaults: { idleMiners: 10, attackerPower: 0 },
-  atLeast: { operations: 0, 'rejected blocks': DEFECTS.length },
+  atLeast: { 'rejected blocks': DEFECTS.length },
   plan: () => ({ profile: 'steady', clients: [] }),
   async run(t, { observer }) {
     const { network } = observer;
@@ -244,7 +244,7 @@ export const scenarios: readonly BitcoinScenario[] = [
     defaults: { attackerPower: 100, chaosMs: 5000 },
     // Allow two kinds of invalid block to be missing. The miner skips a kind if it is told to use
     // the next kind before it has mined a block.
-    atLeast: { 'rejected blocks': CHEATS.length - 2 },
+    atLeast: { operations: 0, 'rejected blocks': CHEATS.length - 2 },
     plan: () => ({ clients: [wallet('c0', ...CHEATS.map((op) => ({ op, thinkMs: 1000 })))] }),
     run: (_, cluster) => cluster.healAndFinish(),
   },

@@ -58,12 +58,12 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
 
 /**
  * Returns half of the operations that the plans of a scenario's first seeds contain. Returns 0 if
- * the scenario ends early on purpose, or declares its own minimum.
+ * the scenario may end early, as a violation or a measurement does, or declares its own minimum.
  */
 function minOperations(scenario: Scenario, seeds: number): number {
-  if (scenario.expect !== 'pass' || scenario.atLeast?.['operations'] !== undefined) return 0;
-  const length = scenario.once === true ? 1 : seeds;
-  const plans = Array.from({ length }, (_, i) => makePlan(scenario, String(i + 1)));
+  const endsEarly = scenario.expect !== 'pass' || scenario.once === true;
+  if (endsEarly || scenario.atLeast?.['operations'] !== undefined) return 0;
+  const plans = Array.from({ length: seeds }, (_, i) => makePlan(scenario, String(i + 1)));
   return plans.flatMap(({ clients }) => clients.flatMap(({ intents }) => intents)).length / 2;
 }
 
