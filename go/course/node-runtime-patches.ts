@@ -70,8 +70,12 @@ const RUNTIME_PATCHES: readonly Patch[] = [
     file: 'runtime/stack.go',
     edits: [['StackSize uint32 = fixedStack', 'StackSize uint32 = 8192']],
   },
-  // Ignore calls of GOMAXPROCS, which the course's tester sets to 4.
-  { file: 'runtime/debug.go', edits: [atStartOf('GOMAXPROCS', 'n = 0')] },
+  // Ignore calls of GOMAXPROCS, which the course's tester sets to 4. Report the simulated cores, so
+  // that a run depends neither on the machine nor on library/os/affinity_linux.go.
+  {
+    file: 'runtime/debug.go',
+    edits: [atStartOf('GOMAXPROCS', 'n = 0'), atStartOf('NumCPU', 'return faultlabCores')],
+  },
   // Disable the scavenger, which returns memory to the system. Its timers would change the order of
   // the program's timers that expire together.
   {
@@ -130,6 +134,7 @@ const GOB_PATCHES: readonly Patch[] = [
       [/^type Encoder struct \{$/m, '$& faultlabWork int; faultlabState *faultlabSent'],
       atStartOf(String.raw`\(enc \*Encoder\) writeMessage`, 'enc.faultlabWrote(b.Len())'),
       ['enc.sent = make(map[reflect.Type]typeId)', 'enc.faultlabStart()'],
+      ['enc.byteBuf.Reset()', 'enc.faultlabBorrowBuffer(); defer enc.faultlabReturnBuffer(); $&'],
       ['Encoder) sendTypeDescriptor(', 'Encoder) faultlabSendTypeDescriptor('],
       ['state.encodeInt(-int64(info.id))', 'start := state.b.Len(); $&'],
       ['info.wire), wireTypeUserInfo)', '$&; enc.faultlabDefined(state.b.Bytes()[start:])'],

@@ -85,22 +85,29 @@ func (enc *Encoder) faultlabEncodeCached(state *encoderState, slice reflect.Valu
 	}
 	cache.isInUse = true
 	defer func() { cache.isInUse = false }()
-	state.b.data = slices.Grow(state.b.data, len(cache.bytes))
 
 	size := slice.Type().Elem().Size()
 	present, previous := slice.UnsafePointer(), cache.values.UnsafePointer()
 	// A bit mask of the types whose definitions this encoder has already sent.
 	var defined uint64
 	reusedWork := 0
+	// The range of cache.bytes that is still to be written. Adjacent elements are copied together.
+	var from, to int
 	for i := range cache.elements[:slice.Len()] {
 		element, offset := &cache.elements[i], uintptr(i)*size
 		if element.start < element.end && element.types&^defined == 0 &&
 			faultlabEqual(unsafe.Add(present, offset), unsafe.Add(previous, offset), size) &&
 			cache.hasSameRegions(element) {
-			state.b.Write(cache.bytes[element.start:element.end])
+			if element.start != to {
+				state.b.Write(cache.bytes[from:to])
+				from = element.start
+			}
+			to = element.end
 			reusedWork += element.work
 			continue
 		}
+		state.b.Write(cache.bytes[from:to])
+		from = to
 		start, work, definitions := state.b.Len(), enc.faultlabWork, len(enc.sent)
 		value := encIndirect(slice.Index(i), indirections)
 		if indirections > 0 && !valid(value) {
@@ -113,6 +120,7 @@ func (enc *Encoder) faultlabEncodeCached(state *encoderState, slice reflect.Valu
 			defined |= cache.store(slice, i, state.b.Bytes()[start:], enc.faultlabWork-work)
 		}
 	}
+	state.b.Write(cache.bytes[from:to])
 	enc.faultlabWrote(reusedWork)
 	return true
 }

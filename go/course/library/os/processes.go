@@ -36,6 +36,8 @@ type faultlabChild struct {
 	process  *Process
 	peer     *runtime.FaultlabPeer
 	hasInput chan struct{}
+	// The core that the child was last told to run on, or -1.
+	core int
 	// Closed when the child has exited. state is nil until then.
 	exited chan struct{}
 	state  *ProcessState
@@ -102,6 +104,7 @@ func faultlabStartProcess(program string, argv []string, attr ProcAttr) (*Proces
 		pid:      faultlabRootPid + number,
 		name:     faultlabProcessName(program, argv[1:], number),
 		hasInput: make(chan struct{}, 1),
+		core:     -1,
 		exited:   make(chan struct{}),
 	}
 	if attr.Env == nil {
@@ -173,6 +176,10 @@ func (child *faultlabChild) takeTurn() (sleepNs int64, isAlive bool) {
 	defer faultlabMutex.Unlock()
 	if child.state != nil {
 		return 0, false
+	}
+	if core := faultlabSharedCore(); core != child.core {
+		child.core = core
+		faultlabQueue(child.peer, faultlabMessage{kind: faultlabMove, tag: int64(core)})
 	}
 	payload, sleepNs, isAlive := child.peer.Resume()
 	faultlabEachMessage(payload, func(message faultlabMessage) { faultlabRoute(child.pid, message) })

@@ -23,6 +23,8 @@ const (
 	// Bytes for a connection. tag is the RPC on whose behalf they were written.
 	faultlabData
 	faultlabClose
+	// Tells a child to run on the core in tag. It does not affect the run.
+	faultlabMove
 )
 
 type faultlabHeader struct {

@@ -41,6 +41,9 @@ func faultlabDeliver(message faultlabMessage) {
 		faultlabRequests[message.id] <- syscall.Errno(message.tag)
 		delete(faultlabRequests, message.id)
 		return
+	case message.kind == faultlabMove:
+		faultlabPin(int(message.tag))
+		return
 	case message.kind == faultlabDial:
 		if socket = faultlabListeners[string(message.data)]; socket == nil {
 			faultlabSend(faultlabMessage{kind: faultlabClose, id: message.id})
