@@ -11,6 +11,7 @@ import {
   describeBlockedHandler,
 } from './panic.ts';
 import type { ProcessFiles } from './process-files.ts';
+import { FloodWatch } from './flood-watch.ts';
 import { SlowHandlers } from './slow-handlers.ts';
 import { decodeUtf8, lowerFirst, utf8 } from './text.ts';
 
@@ -126,6 +127,7 @@ export class GoProcess implements LockWatcher {
   private readonly printed: string[] = [];
   private readonly pendingCalls = new Map<number, (frame: Frame) => void>();
   private readonly slowHandlers = new SlowHandlers();
+  private readonly flood = new FloodWatch();
   private lastCallId = 0;
 
   constructor(env: Env, start: Start, receiver?: Receiver, system?: ProcessSystem) {
@@ -347,6 +349,7 @@ export class GoProcess implements LockWatcher {
       this.system.onExit(exit);
     }
     if (this.hasExited) return;
+    this.flood.count(printed, this.host.elapsedNs);
     // Collect garbage in a separate call into the program, while all goroutines are blocked, so
     // that a collection cannot change their order.
     if (this.program.takeGcRequest()) this.program.enter(TO.collect, 0, 0, []);

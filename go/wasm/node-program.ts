@@ -1,4 +1,5 @@
 /** Compiles the program of a lab, and infers the fields of its Raft. */
+import { goOutputLimit } from './flood-watch.ts';
 import type { RecordingSink, UserCode } from '../../harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import type { RecordedCode } from '../record/node-instrument.ts';
@@ -106,7 +107,7 @@ export async function inferFields(
 ): Promise<Inference> {
   const program = await buildModule(module, 'lab3');
   const { folder, variables } = program;
-  inferenceCodeHash ??= hashInferenceCode();
+  inferenceCodeHash ??= `${hashInferenceCode()} ${goOutputLimit()}`;
   const inputs = { folder, variables, config, codeHash: inferenceCodeHash };
   return await cachedInference(inputs, async () =>
     inferRaftFields(startOf(new Template(program)), config, watch, module.edition),

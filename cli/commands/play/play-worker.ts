@@ -2,6 +2,7 @@
  * Runs a user's code for a page. This is the catalogue module of a supervised worker thread. A
  * thread serves one version of the user's files, so nothing that it caches can become stale.
  */
+import { limitGoOutput } from '../../../go/wasm/flood-watch.ts';
 import { bugsOf, type Pack } from '../../../harness/define/pack.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
 import { Registry } from '../../../harness/define/registry.ts';
@@ -36,6 +37,9 @@ export interface Survey {
   readonly start: RunSpec;
 }
 
+/** The most lines that a Go server may print per simulated second. */
+const MAX_GO_LINES = 20_000;
+
 const builtIn = new Registry(
   packs.map(({ stories = [], ...pack }) => ({
     ...pack,
@@ -48,6 +52,7 @@ let player: Promise<CodePlayer> | undefined;
 export async function handleCall(input: unknown, watchdog: WatchdogWriter): Promise<unknown> {
   const call = input as PlayCall;
   if (call.kind === 'warm up') return await (await import('esbuild')).transform('');
+  limitGoOutput(MAX_GO_LINES);
   watchdog.loading();
   player ??= CodePlayer.load(call.code, watchdog);
   const loaded = await player;

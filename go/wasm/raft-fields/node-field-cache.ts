@@ -30,7 +30,7 @@ export interface InferenceInputs {
   /** The environment variables that the program receives. */
   readonly variables: Readonly<Record<string, string>>;
   readonly config: GoConfig;
-  /** The result of {@link hashInferenceCode}. */
+  /** The result of {@link hashInferenceCode}, and any setting of that code. */
   readonly codeHash: string;
 }
 
