@@ -71,7 +71,8 @@ addBenchmark('nodejs', 'time simulated Node.js programs', () => import('./nodejs
 addBenchmark('explain', 'time the explanation of a failure', () => import('./explain.ts'));
 addBenchmark('go', "time the course's own Go tests on a solution", () => import('./go.ts'))
   .argument('<folder>', "a solution with the course's test files")
-  .argument('[labs...]', 'the labs or parts to run', ['3']);
+  .argument('[labs...]', 'the labs or parts to run (default: all)')
+  .option('--baseline <file>', 'compare with the dist/cli/main.js of another version');
 addBenchmark('sweep', 'measure the overhead of `faultlab sweep`', () => import('./sweep.ts'));
 addBenchmark(
   'shrink',
