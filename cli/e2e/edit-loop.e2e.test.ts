@@ -1,12 +1,13 @@
 /** Tests what `test` and `grade` remember between two commands: builds and failures. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { courseTests, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
-import { MAIN, run } from '../testing/built-command.ts';
+import { MAIN, run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -58,6 +59,45 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     expect((await faultlab('test', module)).code).toBe(64);
   });
 
+  test('bounds a test in a long path with any letters, and writes nothing there', async () => {
+    const module = path.join(cwd, 'лабораторные работы '.repeat(5), '分布式 #1 (copy)');
+    cpSync(courseTests, module, { recursive: true });
+    const files = readdirSync(module, { recursive: true });
+    const args = ['grade', module, '--lab', '2D', '--timeout', '3s', '--bail'];
+    for (const mode of [[], ['--count', '1']]) {
+      const { code, out } = await faultlab(...args, ...mode);
+      expect(out).toMatch(/TestHang2D[^]*did not finish in time[^]*--timeout 3000ms/);
+      expect(code).toBe(1);
+    }
+    expect(readdirSync(module, { recursive: true })).toEqual(files);
+    // The test has no trace, so `view` must not open an older failure.
+    expect((await faultlab('view', '--no-open')).err).toContain('has no trace');
+  });
+
+  test.each(['SIGINT', 'SIGHUP'] as const)(
+    '%s during a build ends the compiler',
+    async (signal) => {
+      const [bin, temporary] = [
+        mkdtempSync(path.join(cwd, 'bin-')),
+        mkdtempSync(path.join(cwd, 'tmp-')),
+      ];
+      const fifo = path.join(bin, 'compiling');
+      execFileSync('mkfifo', [fifo]);
+      // The compiler of this Go never ends. It holds the FIFO open until it is killed.
+      const realGo = `[ "$1" = env ] && PATH=\${PATH#*:} exec go "$@"`;
+      const script = `#!/bin/sh\n${realGo}\nsleep 600 >'${fifo}'; :\n`;
+      writeFileSync(path.join(bin, 'go'), script, { mode: 0o755 });
+      const env = { PATH: `${bin}:${process.env['PATH']}`, TMPDIR: temporary };
+      const { child, done } = start(['test', failingModule().module, '--watch'], { cwd, env });
+      const compiler = await open(fifo);
+      child.kill(signal);
+      await compiler.readFile();
+      await Promise.all([compiler.close(), done]);
+      expect(child.exitCode ?? child.signalCode).toBe(signal === 'SIGINT' ? 130 : signal);
+      expect(readdirSync(temporary)).toEqual([]);
+    },
+  );
+
   test('--watch runs again after an edit', async () => {
     const { module, setLimit } = failingModule();
     const child = spawn(process.execPath, [MAIN, 'test', module, '--watch', '--run', 'Limit2C'], {
@@ -74,4 +114,36 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     await once(child, 'close');
     expect(verdicts(out)).toEqual(['FAIL TestLimit2C', 'pass TestLimit2C']);
   });
+});
+
+test('a grade in TypeScript stops on request, and repeats its failures', async () => {
+  const file = path.join(cwd, 'raft.ts');
+  const grade = (...args: string[]): ReturnType<typeof run> =>
+    faultlab('grade', file, '--lab', '3A', '--jobs', '1', ...args);
+  const tested = (out: string): string[] =>
+    out.match(/^ Test\w+ +\w+/gm)!.map((line) => line.trim().replace(/ +/, ' '));
+  writeFileSync(
+    file,
+    `export const makeRaft = () => ({
+      start: () => ({ index: -1, term: 0, isLeader: false }),
+      getState: () => ({ term: 0, isLeader: false }),
+      snapshot() {},
+      handlers: {},
+    });`,
+  );
+  const bailed = await grade('--bail', '2', '--seeds', 'a/7..7');
+  expect(tested(bailed.out)).toEqual(['TestInitialElection3A FAIL', 'TestReElection3A FAIL']);
+  expect([bailed.out, bailed.code]).toEqual([
+    expect.stringContaining('no score, because of --bail'),
+    1,
+  ]);
+  const again = await grade('--only-failed', '--bail');
+  expect(again.out).toContain('FAIL 1/1 seeds: a/7');
+
+  writeFileSync(file, "export { makeRaft } from 'faultlab/raft';");
+  const fixed = await grade('--only-failed');
+  expect(tested(fixed.out)).toEqual(['TestInitialElection3A pass', 'TestReElection3A pass']);
+  expect([fixed.out, fixed.code]).toEqual([expect.stringContaining('no score'), 0]);
+  expect((await grade('--only-failed')).err).toContain('no failure');
+  expect((await grade('--bail', '--csv', 'grades.csv')).err).toContain('--bail gives no score');
 });

@@ -10,5 +10,11 @@ export function onInterrupt(): AbortSignal {
   };
   process.on('SIGINT', interrupt);
   process.on('SIGTERM', interrupt);
+  // Go's processes have their own process groups, so only the exit handlers end them when the
+  // terminal is closed. `process.exit` would crash, because Node tries to restore the terminal.
+  process.once('SIGHUP', () => {
+    process.emit('exit', 129);
+    process.kill(process.pid, 'SIGHUP');
+  });
   return controller.signal;
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LabModule } from './node-module.ts';
 import { goFilesIn } from './node-sources.ts';
-import { runGo, type GoVariables } from './node-toolchain.ts';
+import { runGo, WASM_TARGET, type GoVariables } from './node-toolchain.ts';
 import { replaceImportPaths } from './imports.ts';
 
 /** Maps absolute paths to the text that the compiler sees there. Undefined hides the file. */
@@ -57,7 +57,7 @@ function explainMissingPackages(errors: string, { name }: LabModule): string {
 const REQUIRE = /^\s*require\s*(?:\([^)]*\)|.*)/gm;
 
 async function runBuild(build: OverlayBuild, hasRequires: boolean): Promise<string | undefined> {
-  const { module, overlay, workFolder, command, target, variables, signal } = build;
+  const { module, overlay, workFolder, command, target, variables = WASM_TARGET, signal } = build;
   const { root, modFolder = root } = module;
   const copies = [...overlay].map(([file, text], i): [string, string] => {
     if (text === undefined) return [file, ''];
@@ -75,7 +75,9 @@ async function runBuild(build: OverlayBuild, hasRequires: boolean): Promise<stri
   if (build.isDebugged !== true) flags.push('-trimpath', '-ldflags=-s -w');
   try {
     const mode = `-mod=${isVendored ? 'vendor' : 'mod'}`;
-    await runGo([...command, ...flags, mode, target], root, variables, signal);
+    // Go cannot delete its own temporary folder if it is killed.
+    const all = { ...variables, GOTMPDIR: workFolder };
+    await runGo([...command, ...flags, mode, target], root, all, signal);
     return undefined;
   } catch (error) {
     const { stderr = '', message } = error as { stderr?: string; message: string };

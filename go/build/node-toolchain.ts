@@ -1,9 +1,12 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { fallbackCacheFolder, isWritableFolder } from './node-cache.ts';
+import { guardGroup } from './node-process-group.ts';
 
 const execute = promisify(execFile);
 
@@ -24,7 +27,7 @@ export interface Toolchain {
 export type GoVariables = Readonly<Record<string, string | undefined>>;
 
 /** Selects WebAssembly, the target for programs that run as nodes of the simulator. */
-const WASM_TARGET: GoVariables = { GOOS: 'js', GOARCH: 'wasm' };
+export const WASM_TARGET: GoVariables = { GOOS: 'js', GOARCH: 'wasm' };
 
 /** Selects this machine, whatever the user has configured for cross-compiling. */
 export const NATIVE_TARGET: GoVariables = {
@@ -57,7 +60,8 @@ let buildCache: GoVariables = {};
 /**
  * Runs the `go` command with Faultlab's build settings.
  * @param variables the target platform, and any other overrides. Default: WebAssembly
- * @throws the error of `execFile`, whose `stderr` property holds Go's messages
+ * @param signal kills Go, and the compilers that it has started
+ * @throws an error whose `stderr` property holds Go's messages
  */
 export async function runGo(
   args: readonly string[],
@@ -69,7 +73,18 @@ export async function runGo(
   // contained a symbolic link, the paths of an overlay would not match.
   const PWD = path.resolve(cwd);
   const env = { ...process.env, ...BUILD_SETTINGS, ...buildCache, PWD, ...variables };
-  return await execute('go', args, { cwd, env, signal, maxBuffer: 1 << 26 });
+  if (signal === undefined) return await execute('go', args, { cwd, env, maxBuffer: 1 << 26 });
+  signal.throwIfAborted();
+  const child = spawn('go', args, { cwd, env, detached: true });
+  const kill = guardGroup(child, signal);
+  const [stdout, stderr] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ]).finally(kill);
+  if (child.exitCode === 0) return { stdout, stderr };
+  const message = `go ${args[0]} ended with ${child.exitCode ?? child.signalCode}`;
+  throw Object.assign(new Error(message), { stderr });
 }
 
 /**

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { guardGroup } from '../build/node-process-group.ts';
 import { subfoldersOf } from '../build/node-sources.ts';
 import type { TestBinaries } from './node-build-tests.ts';
 import { inputTexts, type CourseTest, type TestSuite } from './node-test-suite.ts';
@@ -87,15 +88,13 @@ export async function runTest(
     // Start a process group, so that the servers can be killed together with the test.
     detached: true,
   });
-  const kill = (): void => killGroup(child.pid);
+  const kill = guardGroup(child, interrupted);
   const isTooLong = (): boolean => fs.fstatSync(output).size > MAX_OUTPUT_BYTES;
   const watcher = setInterval(() => {
     if (isTooLong()) kill();
     const times = readEnd(progress);
     if (times.length >= 4) run.onProgress?.(times.readInt32LE(times.length - 4));
   }, 500);
-  interrupted.addEventListener('abort', kill);
-  process.on('exit', kill);
   try {
     const [code, signal] = (await once(child, 'exit').catch(rejectTemporaryFolder)) as [
       number | null,
@@ -110,21 +109,10 @@ export async function runTest(
     if (run.isOutputFollowed !== true) removeAddresses(output);
     return parseTestOutput(readEnd(output).toString(), context);
   } finally {
-    interrupted.removeEventListener('abort', kill);
-    process.off('exit', kill);
     kill();
     clearInterval(watcher);
     fs.closeSync(output);
     fs.closeSync(progress);
-  }
-}
-
-function killGroup(pid: number | undefined): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
-  } catch (error) {
-    // All processes of the group have ended. macOS reports EPERM if some are zombies.
-    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code!)) throw error;
   }
 }
 

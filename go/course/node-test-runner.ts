@@ -164,9 +164,20 @@ export function confirmedOutcome(
   return { ...slowed, status: real.status, reason };
 }
 
-/** Creates a temporary folder for builds and runs. The caller deletes it. */
-export function makeWorkFolder(): Promise<string> {
-  return mkdtemp(path.join(tmpdir(), 'faultlab-test-')).catch(rejectTemporaryFolder);
+const workFolders: string[] = [];
+
+/**
+ * Creates a temporary folder for builds and runs. The caller deletes it. If the process exits
+ * first, as after a second Ctrl-C, the folder is deleted then.
+ */
+export async function makeWorkFolder(): Promise<string> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'faultlab-test-')).catch(rejectTemporaryFolder);
+  if (workFolders.push(folder) === 1) {
+    process.on('exit', () => {
+      for (const one of workFolders) rmSync(one, { recursive: true, force: true, maxRetries: 3 });
+    });
+  }
+  return folder;
 }
 
 function* plannedRuns(session: TestSession): Generator<PlannedRun & { readonly isLast: boolean }> {

@@ -70,7 +70,10 @@ export async function recipeOf(
   ]);
   const recorded = isRecorded ? await addRecorder(module, overlay, toolchain) : undefined;
   const testerFiles = readTesterFiles(module);
-  const hash = createHash('sha256').update(`${hashSources(module)} ${toolchain.version} ${lab}\n`);
+  const { version, settings = '' } = toolchain;
+  const hash = createHash('sha256').update(
+    `${hashSources(module)} ${version} ${settings} ${lab}\n`,
+  );
   // Leave the module's location out of the hash, so that a copy in another folder reuses the cached
   // build.
   for (const [file, text] of [...overlay, ...testerFiles]) {

@@ -137,7 +137,10 @@ export interface Grade extends Share, Coverage {
   readonly error?: string | undefined;
   readonly runs: number;
   readonly elapsedMs: number;
+  /** True if the grade is incomplete, because of Ctrl-C or `limitedBy`. It then has no score. */
   readonly isInterrupted: boolean;
+  /** The option that has left out tests, if any. */
+  readonly limitedBy?: '--bail' | '--only-failed';
   readonly exitCode: number;
 }
 
@@ -235,7 +238,7 @@ function warningFor(ran: number, seeds: number, summary: SweepSummary): string |
 /** The inputs of {@link gradeOf}. */
 export interface GradeParts extends Pick<
   Grade,
-  'file' | 'code' | 'about' | 'notes' | 'kinds' | 'remarks' | 'cap'
+  'file' | 'code' | 'about' | 'notes' | 'kinds' | 'remarks' | 'cap' | 'limitedBy'
 > {
   readonly rows: readonly GradeRow[];
   readonly runs: number;
@@ -272,6 +275,7 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
   const overall = compiled.length < verdicts.length && !isNondeterministic ? [] : [verdict];
   const codes = [...overall, ...compiled.map((row) => row.verdict), ...stricter].map(codeOf);
   const exitCode = worstExitCode(given.isInterrupted ? [...codes, ExitCode.interrupted] : codes);
+  const isIncomplete = given.isInterrupted || given.limitedBy !== undefined;
   const hasOnlyCompileErrors =
     exitCode === ExitCode.asExpected && compiled.length < verdicts.length;
   return {
@@ -279,7 +283,8 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
     ...all,
     ...given,
     ...coverage,
-    score: given.isInterrupted ? 0 : Math.min(percent, limitOf(lacks, given.cap)),
+    isInterrupted: isIncomplete,
+    score: isIncomplete ? 0 : Math.min(percent, limitOf(lacks, given.cap)),
     ...(lacks !== undefined && { lacks }),
     official: share(rows.filter(({ isOfficial }) => isOfficial)),
     beyond: sum(share(rows.filter(({ isOfficial }) => !isOfficial)), events),

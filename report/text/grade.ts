@@ -39,7 +39,8 @@ export interface GradeForm {
   readonly description: string;
   readonly notes: readonly string[];
   readonly code: string;
-  readonly range: SeedRange;
+  /** Undefined if each test repeats the seed with which it has failed. */
+  readonly range: SeedRange | undefined;
   /** Maximum line width, in columns. */
   readonly width: number;
 }
@@ -69,8 +70,9 @@ export class GradeTable {
     const tested =
       official === 0
         ? scenarios
-        : `${official} official tests and ${counted(beyond, 'extra scenario')}`;
-    const what = `${tested}; ${seedsText(range, tests)}`;
+        : `${counted(official, 'official test')} and ${counted(beyond, 'extra scenario')}`;
+    const seeds = range === undefined ? 'the first seed that failed' : seedsText(range, tests);
+    const what = `${tested}; ${seeds}`;
     return [
       ...wrap(`${clean(file)} (${description}; code ${code})`, '', width).map((l) => pc.bold(l)),
       ...[what, ...notes].flatMap((text) => wrap(text, '', width)),
@@ -166,6 +168,7 @@ function resultText(row: Omit<GradeRow, 'stricter'>): string {
 /** Formats the end of the table: the kinds of failure, the warnings, and then the score. */
 function gradeLines(grade: Grade, width: number): string[] {
   const { parts, tests, official, beyond, score, kinds, remarks, notImplemented = [] } = grade;
+  const { limitedBy } = grade;
   const perPart = [
     ...parts.map(({ part, ...share }) => `${part} ${share.counted}/${share.tests}`),
     ...notImplemented.map((part) => `${part}: not implemented`),
@@ -176,9 +179,8 @@ function gradeLines(grade: Grade, width: number): string[] {
   const formula = [FORMULA, official.tests > 0 && OFFICIAL_RULES, grade.events && EVENT_RULES]
     .filter(Boolean)
     .join(' ');
-  const scoreWord = grade.isInterrupted
-    ? 'no score, because the grade was interrupted'
-    : `score ${score}`;
+  const cause = limitedBy === undefined ? 'the grade was interrupted' : `of ${limitedBy}`;
+  const scoreWord = grade.isInterrupted ? `no score, because ${cause}` : `score ${score}`;
   const scoreText = [
     `${scoreWord}: ${grade.counted} of ${tests} tests pass${shares}`,
     ...gapCounts(grade),
@@ -191,9 +193,13 @@ function gradeLines(grade: Grade, width: number): string[] {
     ...(perPart.length > 1 ? wrap(perPart.join('   '), ' ', width) : []),
     ...wrap(scoreText, ' ', width).map((line) => pc.bold(line)),
     ...(grade.isInterrupted ? [] : wrap(formula, ' ', width).map((line) => pc.dim(line))),
-    ` ${grade.runs} runs in ${seconds(grade.elapsedMs)}`,
-    ...(grade.exitCode === ExitCode.asExpected ? wrap(cleanRunsText(grade.runs), ' ', width) : []),
-    ...(grade.isInterrupted ? [pc.yellow(' interrupted; these results are incomplete')] : []),
+    ` ${counted(grade.runs, 'run')} in ${seconds(grade.elapsedMs)}`,
+    ...(grade.exitCode === ExitCode.asExpected && limitedBy === undefined
+      ? wrap(cleanRunsText(grade.runs), ' ', width)
+      : []),
+    ...(grade.isInterrupted && limitedBy === undefined
+      ? [pc.yellow(' interrupted; these results are incomplete')]
+      : []),
   ];
 }
 

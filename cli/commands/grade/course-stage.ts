@@ -41,7 +41,7 @@ export async function* runCourseStage(
       (row) => row.test === name && row.scenario.endsWith(`./${folder}`) && row.verdict !== 'pass',
     );
   // In a scored grade each solution has its own folder, because several may fail the same test.
-  const root = job.quick === undefined ? keptFolder(job.name) : undefined;
+  const root = job.isQuick === true ? undefined : keptFolder(job.name);
   const failures = new FailureRecorder(stage.suite, invocationOf(job, stage), root);
   const session: TestSession = {
     ...stage,
@@ -52,7 +52,7 @@ export async function* runCourseStage(
     isVetted: stage.isRaced !== true,
     isWanted: (test, runs) =>
       !isBlocked(test) &&
-      (job.quick === undefined ? !isHopeless(runs.map(isUnsuccessful)) : !hasPartFailed(test)),
+      (job.isQuick === true ? !hasPartFailed(test) : !isHopeless(runs.map(isUnsuccessful))),
     onProgress: (step) => listener.progress?.(step),
     async onRun(test, outcome, folder) {
       if (isUnsuccessful(outcome)) failedTests.add(test);

@@ -1,4 +1,3 @@
-import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import {
@@ -16,9 +15,9 @@ import { planGrade } from './grade-plan.ts';
 import { gradedTestOf, type GradePlan } from './stages.ts';
 import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { ScenarioRunner } from './scenario-stage.ts';
+import { withStoredFailures } from './rerun-plan.ts';
 import { findSharedState } from './shared-state.ts';
 import { shrinkFailures } from './shrink-failures.ts';
-import type { StoredFailure } from './stored-failures.ts';
 
 /** Grades one solution. A solution that cannot be loaded gets a grade that holds the error. */
 export async function grade(
@@ -27,24 +26,29 @@ export async function grade(
   listener: GradeListener,
 ): Promise<Grade> {
   const startedMs = performance.now();
-  const scenarios = new ScenarioRunner(job, interrupted, listener);
+  const bailed = new AbortController();
+  const ended = AbortSignal.any([interrupted, bailed.signal]);
+  const scenarios = new ScenarioRunner(job, ended, listener);
   const rows: GradeRow[] = [];
   let plan: GradePlan | undefined;
   try {
-    plan = withoutPassedTests(await planGrade(job, interrupted), job);
+    plan = withStoredFailures(await planGrade(job, interrupted), job);
     const tests = testsOf(plan);
     scenarios.plan(tests);
     listener.begin?.(tests, plan.code, plan.notes);
     for (const stage of plan.stages) {
       const stageRows =
         'suite' in stage
-          ? runCourseStage(job, stage, rows, interrupted, listener)
+          ? runCourseStage(job, stage, rows, ended, listener)
           : scenarios.run(stage, rows);
       for await (const row of stageRows) {
         rows.push(row);
         listener.row?.(row);
+        if (rows.length === tests.length || rows.filter(hasFailed).length !== job.bail) continue;
+        bailed.abort();
+        break;
       }
-      if (interrupted.aborted) break;
+      if (ended.aborted) break;
     }
   } catch (error) {
     if (isUsage(error)) return unloadable(job.name, error.message);
@@ -52,11 +56,12 @@ export async function grade(
   } finally {
     await scenarios.close();
   }
-  const isComplete = job.quick === undefined && plan !== undefined;
+  const isComplete = job.isQuick !== true && plan !== undefined;
   const nothingRan = isComplete ? gradeWithoutRuns(job, rows) : undefined;
   if (nothingRan !== undefined) return nothingRan;
-  if (isComplete && !interrupted.aborted) listener.progress?.('checking that a seed repeats');
-  const findings = isComplete
+  const isChecked = isComplete && !ended.aborted;
+  if (isChecked) listener.progress?.('checking that a seed repeats');
+  const findings = isChecked
     ? await findSharedState(job, plan!.code, scenarios.last, interrupted).catch(unlessClosed([]))
     : [];
   return gradeOf({
@@ -71,8 +76,23 @@ export async function grade(
     runs: rows.reduce((sum, { ran }) => sum + ran, 0),
     elapsedMs: Math.round(performance.now() - startedMs),
     isInterrupted: interrupted.aborted,
+    ...(!interrupted.aborted && limitOf(job, bailed.signal.aborted)),
     isNondeterministic: findings.some(({ isNondeterministic }) => isNondeterministic),
   });
+}
+
+function hasFailed(row: GradeRow): boolean {
+  return [row, row.stricter].some(
+    (one) => one?.verdict !== 'unknown' && one?.failed[0] !== undefined,
+  );
+}
+
+function limitOf(
+  { isQuick, repeated = [] }: GradeJob,
+  isBailed: boolean,
+): Pick<Grade, 'limitedBy'> {
+  if (isBailed) return { limitedBy: '--bail' };
+  return isQuick !== true && repeated.length > 0 ? { limitedBy: '--only-failed' } : {};
 }
 
 function omittedRows({ name }: GradeJob, plan: GradePlan | undefined): GradeRow[] {
@@ -87,40 +107,6 @@ function gradeWithoutRuns({ name }: GradeJob, rows: readonly GradeRow[]): Grade 
   if (compileErrors !== undefined) return unloadable(name, compileErrors);
   const unsupported = rows.find((row) => row.unsupported !== undefined)?.unsupported;
   return unsupported === undefined ? undefined : unjudged(name, unsupported);
-}
-
-/** For `--only-failed`, drops the official tests that passed, and moves earlier failures first. */
-function withoutPassedTests(plan: GradePlan, { quick }: GradeJob): GradePlan {
-  const repeated = quick?.repeated.map(({ name }) => name) ?? [];
-  if (repeated.length === 0) return withFailuresFirst(plan, quick?.earlier ?? []);
-  const isRepeated = ({ name }: { readonly name: string }): boolean => repeated.includes(name);
-  const stages = plan.stages.map((stage) => {
-    if ('suite' in stage) {
-      return {
-        ...stage,
-        tests: stage.tests.filter((test) => isRepeated(gradedTestOf(test, stage))),
-      };
-    }
-    const others = stage.tests.filter((test) => !test.isOfficial && !isRepeated(test));
-    return { ...stage, tests: [...stage.tests.filter(isRepeated), ...others] };
-  });
-  return {
-    ...plan,
-    stages,
-    notes: [...plan.notes, 'Not run: the official tests that passed last time.'],
-  };
-}
-
-/** Moves earlier failures to the front of their lab's official tests. */
-function withFailuresFirst(plan: GradePlan, earlier: readonly StoredFailure[]): GradePlan {
-  const stages = plan.stages.map((stage) => {
-    if (!('suite' in stage)) return stage;
-    const hasFailed = (test: CourseTest): number =>
-      Number(earlier.some(({ name }) => name === gradedTestOf(test, stage).name));
-    const tests = stage.tests.toSorted((a, b) => a.lab - b.lab || hasFailed(b) - hasFailed(a));
-    return { ...stage, tests };
-  });
-  return { ...plan, stages };
 }
 
 function testsOf({ stages }: GradePlan): GradedTest[] {

@@ -5,6 +5,7 @@ import { isGoCode } from '../../../go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../packs.ts';
 import { systemNamed, layersOf, systemExports } from '../../../harness/grade/grading.ts';
 import { labsAndParts, suiteOf } from '../../../harness/grade/suite.ts';
+import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { gradesCsv } from '../../../report/grade/grade-csv.ts';
 import {
   exitCodeOfGrades,
@@ -16,16 +17,17 @@ import { ExitCode, worstExitCode } from '../../../report/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
 import { limitPrinting } from '../../../harness/workers/node-thread.ts';
 import { UsageError } from '../../terminal/errors.ts';
-import { repeatOnChange } from '../sweep/file-watch.ts';
+import { repeatOnEdit } from '../sweep/file-watch.ts';
 import { gradeClass } from './class/grade-class.ts';
 import { findSolution, listSubmissions } from './class/submissions.ts';
 import { keptFolder } from './class/kept.ts';
 import { grade } from './grade-file.ts';
 import type { GradeJob } from './job.ts';
-import { chooseMode, type ModeOptions } from './mode.ts';
+import { chooseMode, type GradeMode, type ModeOptions } from './mode.ts';
 import { QuickReporter } from './quick-reporter.ts';
 import { ClassReporter, combined, JsonReporter, TerminalReporter } from './reporters.ts';
-import { storedFailures, storeFailures } from './stored-failures.ts';
+import type { GradeReporter } from './reporters.ts';
+import { NO_STORED_FAILURE, storedFailures, storeFailures } from './stored-failures.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
@@ -38,6 +40,7 @@ export interface GradeOptions extends JobsOption, ModeOptions, PackOptions {
   readonly tests?: string;
   readonly resume?: boolean;
   readonly watch?: boolean;
+  readonly bail?: string | true;
   readonly timeout?: string;
 }
 
@@ -58,13 +61,15 @@ export async function gradeCommand(
   files: readonly string[],
   options: GradeOptions,
 ): Promise<number> {
+  // Check this first, because `--bail FILE` takes the file as its value.
+  parseBail(options.bail);
   const interrupted = onInterrupt();
   if (options.watch !== true) return await gradeOnce(files, options, interrupted);
   const watched = [...files, ...(options.impl ?? [])];
   if (watched.length !== 1 || !existsSync(watched[0]!)) {
     throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
   }
-  return await repeatOnChange(watched, interrupted, () => gradeOnce(files, options, interrupted));
+  return await repeatOnEdit(watched, interrupted, (ended) => gradeOnce(files, options, ended));
 }
 
 async function gradeOnce(
@@ -78,7 +83,7 @@ async function gradeOnce(
     csv,
     json = false,
   } = options;
-  const { pack, tests, onlyFailed = false, resume: isResumed = false } = options;
+  const { pack, tests, resume: isResumed = false } = options;
   const patterns = [...files, ...(options.impl ?? [])];
   const labs = parseLabs(options.lab ?? ownPacks().map(({ name }) => name));
   const layers = layersOf(packs, labs);
@@ -99,15 +104,15 @@ async function gradeOnce(
   // A scored grade reports a solution that cannot be found in that solution's own row.
   const mayBeQuick = names.length === 1 && chooseMode(options, true) === 'quick';
   const file = mayBeQuick ? await findSolution(name, marks) : undefined;
-  if (chooseMode(options, file !== undefined && isGoCode(file)) === 'quick') {
-    const earlier = storedFailures(name);
-    const quick = { repeated: onlyFailed ? earlier : [], earlier: json ? [] : earlier };
-    const job = { name, pack, labs, tests, jobs, timeoutMs, quick, maxShrunk: 0 };
-    return await quickGrade(
-      { ...job, file: file!, range: seedRange({ count: '1' }) },
-      options,
-      interrupted,
-    );
+  const mode = chooseMode(options, file !== undefined && isGoCode(file));
+  const common = { pack, labs, tests, jobs, timeoutMs, ...rerunOf(names, mode, options) };
+  if (mode === 'quick') {
+    const range = seedRange({ count: '1' });
+    const job = { ...common, name, file: file!, range, isQuick: true, maxShrunk: 0 };
+    const reporter = storing(mode, json ? new JsonReporter() : new QuickReporter());
+    const result = await grade(job, interrupted, reporter.listen(job));
+    reporter.end(result);
+    return result.exitCode;
   }
   const range = seedRange({ seeds, count });
   if (csv !== undefined) prepareCsv(csv, names);
@@ -119,8 +124,12 @@ async function gradeOnce(
     : isClass
       ? new ClassReporter(names)
       : new TerminalReporter();
-  const job = { pack, labs, tests, range, extraMs, jobs, timeoutMs, maxShrunk };
-  const grades = gradeClass({ names, layers: marks, job, isResumed }, interrupted, reporter);
+  const job = { ...common, range, extraMs, maxShrunk };
+  const grades = gradeClass(
+    { names, layers: marks, job, isResumed },
+    interrupted,
+    isClass ? reporter : storing(mode, reporter),
+  );
   const exitCode = await collectGrades(grades, names, csv);
   if (isClass && !json) {
     print(pc.dim(`The report for each solution is in ${keptFolder('NAME')}/report.txt`));
@@ -130,32 +139,39 @@ async function gradeOnce(
   return interrupted.aborted ? worstExitCode([exitCode, ExitCode.interrupted]) : exitCode;
 }
 
-async function quickGrade(
-  job: GradeJob,
-  { json = false, bail }: GradeOptions,
-  interrupted: AbortSignal,
-): Promise<number> {
-  const reporter = json ? new JsonReporter() : new QuickReporter();
-  const rows: GradeRow[] = [];
-  let remaining = parseBail(bail) ?? Infinity;
-  const bailed = new AbortController();
-  const onRow = (row: GradeRow): void => {
-    rows.push(row);
-    if (row.verdict !== 'unknown' && row.failed.length > 0 && --remaining === 0) bailed.abort();
-  };
-  const listener = combined(reporter.listen(job), { row: onRow });
-  const result = await grade(job, AbortSignal.any([interrupted, bailed.signal]), listener);
-  const isBailed = bailed.signal.aborted && !interrupted.aborted;
-  const exitCode = isBailed ? ExitCode.violation : result.exitCode;
-  reporter.end({ ...result, exitCode });
-  if (result.error === undefined && !interrupted.aborted) {
-    // The tests that --bail has left out keep their earlier failures.
-    const unknown = storedFailures(job.name).filter(
-      ({ name }) => !rows.some(({ test }) => test === name),
+/** Returns the part of a job that `--bail`, `--only-failed` and the last failures determine. */
+function rerunOf(
+  names: readonly string[],
+  mode: GradeMode,
+  options: GradeOptions,
+): Pick<GradeJob, 'bail' | 'repeated' | 'earlier'> {
+  const { onlyFailed = false, json = false } = options;
+  const bail = parseBail(options.bail);
+  if (names.length > 1 || options.csv !== undefined) {
+    if (!onlyFailed && bail === undefined) return {};
+    throw new UsageError(
+      `${onlyFailed ? '--only-failed' : '--bail'} gives no score, so it needs one solution and ` +
+        'cannot be combined with --csv',
     );
-    storeFailures(result.file, rows, isBailed ? unknown : []);
   }
-  return exitCode;
+  const stored = storedFailures(mode, names[0]!);
+  if (onlyFailed && mode === 'scored' && stored.length === 0)
+    throw new UserCodeError(NO_STORED_FAILURE);
+  // Scripts that read the JSON get the tests in the course's order, and so does a table of scores.
+  const isReordered = !json && (mode === 'quick' || bail !== undefined);
+  return { bail, repeated: onlyFailed ? stored : [], earlier: isReordered ? stored : [] };
+}
+
+/** Returns a reporter that also stores the failures of its one solution. */
+function storing(mode: GradeMode, reporter: GradeReporter): GradeReporter {
+  const rows: GradeRow[] = [];
+  return {
+    listen: (job) => combined(reporter.listen(job), { row: (row) => void rows.push(row) }),
+    end(result) {
+      reporter.end(result);
+      storeFailures(mode, result, rows);
+    },
+  };
 }
 
 /** Rewrites the CSV file after each grade, so that it is complete even after an interrupt. */

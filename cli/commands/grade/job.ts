@@ -29,17 +29,16 @@ export interface GradeJob {
   readonly jobs: number | undefined;
   /** The number of different failures that are shrunk. */
   readonly maxShrunk: number;
-  /** Set for a quick grade, which has no score and limits the time for Faultlab's own scenarios. */
-  readonly quick?: QuickOptions | undefined;
-}
-
-export interface QuickOptions {
+  /** True for a quick grade, which has no score and limits the time for Faultlab's scenarios. */
+  readonly isQuick?: boolean;
+  /** The number of failed tests after which the grade stops. Default: all tests run. */
+  readonly bail?: number | undefined;
   /**
-   * The stored failures that `--only-failed` runs again. If there are any, no other official test
-   * runs.
+   * The stored failures that `--only-failed` runs again. If there are any, a quick grade runs no
+   * other official test, and a scored grade runs nothing else.
    */
-  readonly repeated: readonly StoredFailure[];
-  /** The failures of the last quick grade. Their tests run first. */
+  readonly repeated?: readonly StoredFailure[];
+  /** The stored failures whose tests run first. */
   readonly earlier?: readonly StoredFailure[];
 }
 

@@ -4,6 +4,7 @@ import { chooseMode } from './mode.ts';
 test.each([
   [{}, true, 'quick'],
   [{}, false, 'scored'],
+  [{ onlyFailed: true }, false, 'scored'],
   [{ count: '1' }, true, 'scored'],
   [{ json: true }, true, 'scored'],
   [{ json: true, quick: true }, true, 'quick'],
@@ -13,6 +14,6 @@ test.each([
 });
 
 test('a quick grade cannot have seeds or another language', () => {
-  expect(() => chooseMode({ quick: true, count: '2' }, true)).toThrow('--quick needs one Go');
-  expect(() => chooseMode({ onlyFailed: true }, false)).toThrow('--only-failed needs one Go');
+  expect(() => chooseMode({ quick: true, count: '2' }, true)).toThrow('--quick cannot be');
+  expect(() => chooseMode({ quick: true }, false)).toThrow('--quick needs one Go');
 });

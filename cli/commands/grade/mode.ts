@@ -11,7 +11,6 @@ export type GradeMode = 'quick' | 'scored';
 export interface ModeOptions {
   readonly quick?: boolean;
   readonly onlyFailed?: boolean;
-  readonly bail?: string | true;
   readonly seeds?: string;
   readonly count?: string;
   readonly duration?: string;
@@ -26,13 +25,13 @@ export interface ModeOptions {
  */
 export function chooseMode(options: ModeOptions, isOneGoSolution: boolean): GradeMode {
   const { quick = false, onlyFailed = false, json = false, seeds, count, duration, csv } = options;
-  const canBeQuick =
-    isOneGoSolution && [seeds, count, duration, csv].every((value) => value === undefined);
-  const needing = quick ? '--quick' : onlyFailed ? '--only-failed' : options.bail && '--bail';
-  if (needing === undefined) return canBeQuick && !json ? 'quick' : 'scored';
-  if (canBeQuick) return 'quick';
+  const hasScoreOption = [seeds, count, duration, csv].some((value) => value !== undefined);
+  if (quick && !isOneGoSolution) throw new UsageError('--quick needs one Go solution');
+  if (!quick && !onlyFailed)
+    return isOneGoSolution && !hasScoreOption && !json ? 'quick' : 'scored';
+  if (!hasScoreOption) return isOneGoSolution ? 'quick' : 'scored';
   throw new UsageError(
-    `${needing} needs one Go solution, and cannot be combined with ` +
+    `${quick ? '--quick' : '--only-failed'} cannot be combined with ` +
       '--count, --seeds, --duration or --csv',
   );
 }

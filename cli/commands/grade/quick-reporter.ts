@@ -73,7 +73,8 @@ export class QuickReporter implements GradeReporter {
     }
     if (this.group.length > 0) this.endGroup();
     if (grade.isInterrupted) {
-      const ending = grade.exitCode === ExitCode.violation ? 'Stopped' : 'Interrupted';
+      const ending =
+        grade.limitedBy === undefined ? 'Interrupted' : `Stopped by ${grade.limitedBy}`;
       print(pc.yellow(`${ending}. The remaining tests were not run.`));
       return;
     }

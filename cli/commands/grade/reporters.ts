@@ -44,8 +44,10 @@ export class TableReporter implements GradeReporter {
     this.width = width;
   }
 
-  listen({ name: file, range }: GradeJob): GradeListener {
+  listen(job: GradeJob): GradeListener {
     const { width } = this;
+    const { name: file, repeated = [] } = job;
+    const range = repeated.length > 0 ? undefined : job.range;
     return {
       begin: (tests, { exported, about, hash: code }, notes) => {
         const description = about ?? exported.join(', ');

@@ -4,7 +4,7 @@ import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import type { GradeRow } from '../../../report/grade/grade-rows.ts';
 import { jobsFor } from '../../options/jobs.ts';
-import type { GradeJob, QuickOptions } from './job.ts';
+import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
 import { QuickBudget } from './quick-budget.ts';
 import type { TestSpec } from './test-runner.ts';
@@ -51,11 +51,11 @@ export interface ScenarioPolicy {
 
 /** Returns the policy for the mode of a grade. */
 export function policyFor(job: GradeJob): ScenarioPolicy {
-  return job.quick === undefined ? scoredPolicy(job) : quickPolicy(job, job.quick);
+  return job.isQuick === true ? quickPolicy(job) : scoredPolicy(job);
 }
 
 /** A scored grade runs every test, one at a time, and spreads its seeds over the cores. */
-function scoredPolicy({ range, jobs, extraMs = 0 }: GradeJob): ScenarioPolicy {
+function scoredPolicy({ range, jobs, extraMs = 0, repeated = [] }: GradeJob): ScenarioPolicy {
   const seeds = seedCount(range);
   let extraMsPerTest = 0;
   return {
@@ -68,11 +68,21 @@ function scoredPolicy({ range, jobs, extraMs = 0 }: GradeJob): ScenarioPolicy {
     },
     skip: () => undefined,
     whyPointless: () => undefined,
-    allowanceFor: (test) =>
-      test.isChaos === true && extraMs > 0
+    allowanceFor(test) {
+      const stored = repeated.find(({ name }) => name === test.name);
+      if (stored !== undefined) return onlySeed(stored.seed);
+      return test.isChaos === true && extraMs > 0
         ? extended(weighted(range, test), extraMsPerTest)
-        : { range: weighted(range, test) },
+        : { range: weighted(range, test) };
+    },
   };
+}
+
+/** Allows one seed. As under a time limit, its run need not reach the coverage probes. */
+function onlySeed(seed: string): Allowance {
+  const prefix = seed.replace(/\d+$/, '');
+  const first = Number(seed.slice(prefix.length));
+  return { range: { prefix, first, last: first }, hasTime: () => true };
 }
 
 /** Allows all seeds of a range, and then further seeds for `extraMs`. */
@@ -86,7 +96,7 @@ function extended(range: SeedRange, extraMs: number): Allowance {
 }
 
 /** A quick grade has few seeds per test, so it runs one test per core. */
-function quickPolicy({ range, jobs }: GradeJob, { repeated }: QuickOptions): ScenarioPolicy {
+function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
   const testsAtATime = jobs ?? Math.min(availableCores(), MAX_QUICK_WORKERS);
   let budget = new QuickBudget([], testsAtATime);
   return {

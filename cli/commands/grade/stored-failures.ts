@@ -1,10 +1,12 @@
-/** Stores the failures of a quick grade and of `test`, for `--only-failed`. */
+/** Stores the failures of `grade` and of `test`, for `--only-failed`. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import type { GradeRow } from '../../../report/grade/grade-rows.ts';
+import type { Grade, GradeRow } from '../../../report/grade/grade-rows.ts';
 import { OUTPUT, prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
+import { isUsage } from '../../terminal/errors.ts';
+import type { GradeMode } from './mode.ts';
 
 /** A test or scenario that failed, and its first failing seed. */
 export interface StoredFailure {
@@ -14,9 +16,17 @@ export interface StoredFailure {
 
 const format = z.array(z.object({ name: z.string(), seed: z.string() }));
 
-/** Returns the failures of a solution's last quick grade. Empty if none can be read. */
-export function storedFailures(solution: string): readonly StoredFailure[] {
-  return readFailures('grade', solution).filter(({ seed }) => /^\d+$/.test(seed));
+/** The error of `--only-failed` if it has nothing to run. */
+export const NO_STORED_FAILURE =
+  '--only-failed: no failure of the selected tests is stored; run them without this option';
+
+/** The two modes have other seeds, so each has its own list. */
+const LISTS: Readonly<Record<GradeMode, string>> = { quick: 'grade', scored: 'failed-grades' };
+
+/** Returns the failures of a solution's last grade in a mode. Empty if none can be read. */
+export function storedFailures(mode: GradeMode, solution: string): readonly StoredFailure[] {
+  const isUsable = mode === 'quick' ? /^\d+$/ : /\d$/;
+  return readFailures(LISTS[mode], solution).filter(({ seed }) => isUsable.test(seed));
 }
 
 /** Returns a solution's failures in the list of this name. Empty if none can be read. */
@@ -32,17 +42,27 @@ export function readFailures(list: string, solution: string): readonly StoredFai
 }
 
 /** Replaces the stored failures of a solution with those in the rows of its latest grade. */
-export function storeFailures(
-  solution: string,
-  rows: readonly GradeRow[],
-  kept: readonly StoredFailure[],
-): void {
+export function storeFailures(mode: GradeMode, grade: Grade, rows: readonly GradeRow[]): void {
+  if (grade.error !== undefined || grade.notJudged !== undefined) return;
+  const isUnrun = (row: GradeRow): boolean => mode === 'quick' && row.isOfficial && row.ran === 0;
   const failures = rows.flatMap((row): StoredFailure[] => {
     // Store an official test that did not run as failed, so that `--only-failed` runs it.
-    const [seed = row.isOfficial && row.ran === 0 ? '1' : undefined] = (row.stricter ?? row).failed;
+    const [seed = isUnrun(row) ? '1' : undefined] = (row.stricter ?? row).failed;
     return seed === undefined ? [] : [{ name: row.test, seed }];
   });
-  writeFailures('grade', solution, [...failures, ...kept]);
+  // The tests that an incomplete grade has left out keep their earlier failures.
+  const kept = (grade.isInterrupted ? storedFailures(mode, grade.file) : []).filter(
+    ({ name }) => !rows.some(({ test }) => test === name),
+  );
+  try {
+    writeFailures(LISTS[mode], grade.file, [...failures, ...kept]);
+  } catch (error) {
+    // The grade is valid even if the current folder cannot be written.
+    if (!isUsage(error)) throw error;
+    process.stderr.write(
+      `faultlab: --only-failed will not know these failures: ${error.message}\n`,
+    );
+  }
 }
 
 /** Replaces a solution's failures in the list of this name. */

@@ -14,7 +14,7 @@ import { signatureOf } from '../../../harness/judge/verdict.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { quoted } from '../../../report/shell-word.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
+import { pointTo, prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { watchRaft } from '../../../scenarios/node-user-modules.ts';
 import { explainedLines, plainLines } from '../../terminal/explanation.ts';
@@ -155,6 +155,8 @@ export class FailureRecorder {
       return;
     }
     this.explained.set(kind, test);
+    // Even without a trace, `view` must not open an older failure instead.
+    pointTo(folder);
     const traced = isTraceable(test, outcome)
       ? await this.trace(test, outcome, folder, signal)
       : [];

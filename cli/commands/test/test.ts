@@ -24,7 +24,8 @@ import {
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { PIPED_PROGRESS_MS, print, printJson, StatusLine } from '../../terminal/output.ts';
 import { UsageError } from '../../terminal/errors.ts';
-import { repeatOnChange } from '../sweep/file-watch.ts';
+import { NO_STORED_FAILURE } from '../grade/stored-failures.ts';
+import { repeatOnEdit } from '../sweep/file-watch.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
 import { failedRun, FailureRecorder, ONLY_IF_PACED } from './failure-report.ts';
 import { repeatCommand, type TestInvocation } from './failure-report.ts';
@@ -71,6 +72,8 @@ const MAX_LISTED_SEEDS = 10;
 
 /** Runs the course's own tests on a virtual clock, and returns the exit code. */
 export async function testCommand(path: string, options: TestOptions): Promise<number> {
+  // Check this first, because `--bail FOLDER` takes the folder as its value.
+  parseBail(options.bail);
   const { timeout } = options;
   const timeoutMs =
     timeout === undefined ? DEFAULT_TIMEOUT_MS : Math.ceil(parseDuration(timeout, '--timeout'));
@@ -90,13 +93,12 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   }
   // Reject invalid options before anything is built.
   selectedSeeds(options);
-  parseBail(options.bail);
   const interrupted = onInterrupt();
   if (options.watch !== true) return await testOnce(selections, options, invocation, interrupted);
   const folders = selections.map(({ suite }) => relative('.', suite.module.root) || '.');
-  return await repeatOnChange(folders, interrupted, async () => {
+  return await repeatOnEdit(folders, interrupted, async (outdated) => {
     try {
-      return await testOnce(selectTests(path, options), options, invocation, interrupted);
+      return await testOnce(selectTests(path, options), options, invocation, outdated);
     } catch (error) {
       // An edit may remove the selected tests for a moment.
       throw error instanceof UsageError ? new UserCodeError(error.message) : error;
@@ -121,9 +123,7 @@ async function testOnce(
     return chosen.length === 0 ? [] : [{ ...selection, tests: chosen }];
   });
   if (ordered.length === 0) {
-    throw new UserCodeError(
-      '--only-failed: no failure of the selected tests is stored; run them without this option',
-    );
+    throw new UserCodeError(NO_STORED_FAILURE);
   }
   let remaining = parseBail(options.bail) ?? Infinity;
   const bailed = new AbortController();
