@@ -93,6 +93,15 @@ test('a check that names no data gets the call that was made twice', async () =>
   expect(out).toMatch(/made twice with the same values:\n.*from client 2\n[^]*from client 3\n/);
 });
 
+test('a message that names a method is explained with that method', async () => {
+  const file = scenarioWith('names.ts', 'state.sum = n;');
+  const text = readFileSync(path.join(cwd, file), 'utf8');
+  writeFileSync(path.join(cwd, file), text.replace('wrong sum', 'add() returned a wrong sum'));
+  const { out } = await run(['run', file, '--seed', '1'], { cwd });
+
+  expect(out).toContain('What happened to add:');
+});
+
 test('a TypeError that quotes the code is explained', async () => {
   const file = scenarioWith('quotes.ts', 'const { size } = new Map().get(n);');
   const { out } = await run(['run', file, '--seed', '1'], { cwd });

@@ -24,7 +24,8 @@ const NAME_MAX = 24;
  */
 export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
   const { subject, reason = '', story = [] } = result;
-  if (subject !== undefined) return [dataNamed(subject)];
+  const methods = methodsNamed(reason, index);
+  if (subject !== undefined) return [methods, dataNamed(subject)];
   const nodes = new Set(index.events.map(({ node }) => node));
   const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
   const data = [...withoutKeys(text).matchAll(IDENTIFIER)].flatMap(
@@ -37,7 +38,14 @@ export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
   const short = [...distinct.values()].filter(({ name }) => name.length <= NAME_MAX);
   // In "ann has 100 instead of 150", the only identifier is a client's name.
   const named = reason.split(/[^\w.-]+/).filter((word) => nodes.has(word));
-  return [short, [...distinct.values()], [...new Set(named)].map(textDatum)];
+  return [methods, short, [...distinct.values()], [...new Set(named)].map(textDatum)];
+}
+
+/** A message such as `Clerk.Put never returned ErrMaybe` is about the code of that method. */
+function methodsNamed(reason: string, { recording }: RunIndex): Datum[] {
+  return [...new Set(reason.match(/\w+\.\w+|\w+(?=\(\))/g))]
+    .filter((name) => recording.sites.some(({ within }) => within === name))
+    .map((name) => ({ name, isIn: (_, { within }) => within === name, isInPayload: () => false }));
 }
 
 /** In JSON, a key or the name of an operation identifies no data, but `"value":22` does. */
