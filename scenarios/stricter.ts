@@ -21,7 +21,7 @@ export const stricter: readonly string[] = [
   'a leader accepts every command',
   // Lab 4.
   'each inc request returns a different value',
-  'a request returns as soon as it has been applied',
+  'a request returns the result of its own log entry',
   // Lab 5.
   'each successful change gets its own configuration number',
   'every configuration was requested by a controller',

@@ -65,9 +65,9 @@ const rejectNodeImports = {
   },
 };
 
-/** Methods of every Zod schema that no page calls. Each one brings a kind of schema or a parser. */
+/** Methods of Zod's schemas that no page calls. Each brings a kind of schema or a parser. */
 const UNUSED_ZOD_METHOD =
-  /^ {4}(async )?(and|catch|prefault|readonly|(safeE|e)ncode\w*|(safeD|d)ecode\w*)[(:].*?^ {4}\},$/gms;
+  /^ {4}(async )?(and|catch|prefault|readonly|\w*([eE]n|[dD]e)code\w*)[(:].*?^ {4}\},$/gms;
 
 const omitUnusedCode = {
   name: 'omit-unused-code',

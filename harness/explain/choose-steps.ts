@@ -90,7 +90,8 @@ function scenarioFile(index: RunIndex): number | undefined {
 /** An event without code is kept only if it says something by itself. */
 function isTelling({ event, notes, code, state }: Moment): boolean {
   const isNotable = notes.some(({ kind }) => kind === 'crash' || kind === 'completion');
-  return code.length > 0 || state !== undefined || isNotable || isNodeStart(event);
+  const isRestart = isNodeStart(event) && event.timeUs > 0;
+  return code.length > 0 || state !== undefined || isNotable || isRestart;
 }
 
 function bestOf(lines: readonly Line[], count: number): Set<Line> {

@@ -82,13 +82,14 @@ function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined
   const other = unsaved ?? related;
   let data: Draft | undefined;
   for (const named of dataOf(result, index)) data ??= dataStory(index, named, other ? 2 : 4, shown);
+  const writeCount = (data ?? other) ? 2 : 3;
   if (result.verdict === 'violation' && other === undefined) data ??= duplicatesStory(index);
   const all = new Set([...shown, ...eventsOf(data)]);
   // Where the data's story shows a line's write, that line's last write concerns other data.
   const told = new Set(eventsOf(data).flatMap(({ steps }) => steps.map(([site]) => site)));
   const isRare = (step: Step): boolean =>
     index.countOf(step) <= Math.max(20, index.events.length / 20);
-  const writes = writesStory(index, eventsOf(causes), isRare, (data ?? other) ? 1 : 3, all, told);
+  const writes = writesStory(index, eventsOf(causes), isRare, writeCount, all, told);
   return [unsaved, related, data, writes, causes];
 }
 

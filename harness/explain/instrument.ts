@@ -198,7 +198,7 @@ class Rewriter {
     return `${R}.set(${site},${old},${before}${place}${after}${change})`;
   }
 
-  /** Returns the arguments with which `hold` reads a private field. It reads no key that is `{}`. */
+  /** Returns the arguments with which `hold` reads a private field. With `{}`, it reads nothing. */
   private privateKey(name: string): string {
     const isAccessor = this.code.includes(`get ${name}(`) || this.code.includes(`set ${name}(`);
     return isAccessor ? '{}' : `0,(o)=>o.${name}`;

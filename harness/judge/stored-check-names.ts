@@ -126,7 +126,7 @@ export const RENAMED_CHECKS: Renames = {
   'a request leaves no memory behind': 'memory use does not grow with the number of requests',
   'a request leaves no work behind': 'the work per request does not grow over time',
   'a request is answered when it is carried out':
-    'a request returns as soon as it has been applied',
+    'a request returns the result of its own log entry',
   'requests are carried out in order': 'requests are applied in log order',
   'a request that is carried out is answered': 'a request that has been applied returns its result',
   'replicas answer alike': 'all replicas compute the same result for each request',

@@ -244,7 +244,7 @@ const rsmCases: readonly BrokenCase[] = [
     broken: 'a leader that matches requests by index only',
     scenario: 'rsm/leader-partition',
     layers: rsm({ isSame: () => true }),
-    check: 'a request returns as soon as it has been applied',
+    check: 'a request returns the result of its own log entry',
     says: /^s\d returned OK for .*"dec".* with index \d+, but the request applied .*"inc"/,
   },
   {

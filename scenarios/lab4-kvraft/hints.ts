@@ -7,7 +7,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       "an inc request returns the counter's new value",
-      'a request returns as soon as it has been applied',
+      'a request returns the result of its own log entry',
       'a request that has been applied returns its result',
       'each inc request returns a different value',
       'a request that was reported as rejected is never applied',

@@ -88,7 +88,7 @@ export class StateMachineJudge {
       if (result.err !== 'OK') return result;
       const { index } = result;
       const [asked, done] = [toJsonText(request), this.firsts[index]?.request ?? 'nothing'];
-      this.t.expect('a request returns as soon as it has been applied', asked === done, () => {
+      this.t.expect('a request returns the result of its own log entry', asked === done, () => {
         const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
         return {
           kind: `${what}, where ${brief(done)} was carried out`,
@@ -228,11 +228,12 @@ export class StateMachineJudge {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
       const there = `${first.node} did ${brief(first.request)} there`;
       const answers = excerptsAtDifference(mine.answer, first.answer);
+      const other = first.node === node ? 'before a restart it' : first.node;
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
         message:
           `replicas differ at index ${index}: ${node} applied ${brief(mine.request)} and ` +
-          `returned ${answers[0]}, but ${first.node} applied ${brief(first.request)} and ` +
+          `returned ${answers[0]}, but ${other} applied ${brief(first.request)} and ` +
           `returned ${answers[1]}`,
       };
     });

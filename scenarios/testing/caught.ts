@@ -293,8 +293,8 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
     ],
   },
   K1: {
-    'rsm/leader-partition': [1, /^a request returns as soon as it has been applied$/],
-    'kvraft/chaos-5': [3, /^a request returns as soon as it has been applied$/, 3],
+    'rsm/leader-partition': [1, /^a request returns the result of its own log entry$/],
+    'kvraft/chaos-5': [3, /^a request returns the result of its own log entry$/, 3],
   },
   K3: {
     'rsm/deposed-under-way': [1, /^a request that was reported as rejected is never applied$/],
