@@ -160,7 +160,7 @@ export function confirmedOutcome(
 ): Omit<SeedOutcome, 'seed'> {
   if (real.status === 'passed') return { ...real, pacedFailure: slowed };
   const note = real.status === 'failed' ? 'also fails' : 'is inconclusive';
-  const reason = `${slowed.reason}; with clients at their real speed, the seed ${note}`;
+  const reason = `${slowed.reason}; the seed ${note} if Faultlab does not slow the clients down`;
   return { ...slowed, status: real.status, reason };
 }
 

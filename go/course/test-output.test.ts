@@ -54,7 +54,7 @@ test('a timeout with slowed clients counts only if the seed fails at their real 
   );
   expect(outcomes).toMatchObject([
     { status: 'passed', pacedFailure: slowed },
-    { status: 'failed', reason: expect.stringMatching(/^too late; .* also fails$/) as string },
+    { status: 'failed', reason: expect.stringMatching(/^too late; .* also fails if /) as string },
     { status: 'inconclusive', reason: expect.stringMatching(/^too late; /) as string },
   ]);
 });

@@ -90,8 +90,9 @@ function scenarioFile(index: RunIndex): number | undefined {
 /** An event without code is kept only if it says something by itself. */
 function isTelling({ event, notes, code, state }: Moment): boolean {
   const isNotable = notes.some(({ kind }) => kind === 'crash' || kind === 'completion');
-  const isRestart = isNodeStart(event) && event.timeUs > 0;
-  return code.length > 0 || state !== undefined || isNotable || isRestart;
+  const hasCall = notes.some(({ kind }) => kind === 'invocation');
+  const isStart = isNodeStart(event) && (event.timeUs > 0 || hasCall);
+  return code.length > 0 || state !== undefined || isNotable || isStart;
 }
 
 function bestOf(lines: readonly Line[], count: number): Set<Line> {

@@ -13,7 +13,7 @@ export interface RunEvent {
 
 /** Matches a call that changes a collection or a file, and captures its name. */
 const MUTATION =
-  /(?!this\b)(?<![\w$#])([\w$#]+)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
+  /([\w$#]+)(?<!this)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
 
 /** The start of a node lasts until its first message, but no longer than this. */
 const START_US = 50_000;

@@ -24,7 +24,10 @@ function eventWords(event: TraceRecord): string {
   if (kind === 'start') return `starts the task "${label}"`;
   if (from === undefined || (kind !== 'message' && kind !== 'answer')) return wordsOf(event);
   // The label of an HTTP message already has its method and path, or its status.
-  const content = httpOf(payload)?.body ?? segmentData(payload) ?? payload ?? '';
+  const data = segmentData(payload);
+  // A head that is split between segments cannot be parsed.
+  const isHead = typeof data === 'string' && /\bHTTP\/1\.\d\b|\r\n[\w-]+: /.test(data);
+  const content = httpOf(payload)?.body ?? (isHead ? '' : data) ?? payload ?? '';
   // The size of a binary payload says nothing. The handler's lines show its values.
   const isBinary = typeof content === 'string' && content.includes('\0');
   const text = content === '' || isBinary ? '' : ` ${compact(content, PAYLOAD_ROOM)}`;
