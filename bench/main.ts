@@ -80,6 +80,7 @@ addBenchmark(
   () => import('./shrink.ts'),
 )
   .argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1)
+  .option('--scenario <name>', 'take only the bugs that this scenario catches')
   .option('--every <n>', 'take only every nth bug', parsePositiveInteger, 1);
 addBenchmark('property', 'measure property tests and regressions', () => import('./property.ts'));
 addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(

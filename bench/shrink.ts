@@ -28,7 +28,7 @@ async function shrinkFailures(bug: string, scenario: string, wanted: number): Pr
     catalogue: new URL('../scenarios/node-on-demand.js', import.meta.url),
     signal: new AbortController().signal,
   });
-  const { sizes } = await workers.open({ scenario, bug, overrides: {} });
+  const { sizes, lighterParams } = await workers.open({ scenario, bug, overrides: {} });
   const report = async (job: Job): Promise<JobReport> => (await workers.run(job))!;
   const run: RunPlan = async (plan, how) => {
     const { result, fates } = await report({ from: { plan }, isTraced: false, ...how });
@@ -40,7 +40,7 @@ async function shrinkFailures(bug: string, scenario: string, wanted: number): Pr
     const { signature, ...failed } = result;
     if (signature === undefined || plan === undefined) continue;
     const startedAt = performance.now();
-    const failure = { plan, failed: { ...failed, signature }, run, sizes };
+    const failure = { plan, failed: { ...failed, signature }, run, sizes, lighterParams };
     const shrunk = await shrinkPlan(failure);
     samples.push({ shrunk, wallMs: performance.now() - startedAt });
   }
@@ -75,13 +75,22 @@ function meetsGoal({ shrunk: { after }, wallMs }: Sample): boolean {
   return after.faults <= 3 && after.intents <= 20 && wallMs <= 20_000;
 }
 
+interface Options {
+  readonly every: number;
+  /** If set, only the bugs that this scenario catches are shrunk, and in this scenario. */
+  readonly scenario?: string | undefined;
+}
+
 /** Shrinks up to `count` failing seeds of each known bug, or of every nth one. */
-export async function run(count: number, { every }: { every: number }): Promise<Table[]> {
+export async function run(count: number, options: Options): Promise<Table[]> {
+  const { every, scenario: only } = options;
   const rows = [];
   const all: Sample[] = [];
-  const bugs = new Registry(packs).bugs.filter((_, index) => index % every === 0);
+  const bugs = new Registry(packs).bugs
+    .filter(({ scenarios }) => only === undefined || scenarios.includes(only))
+    .filter((_, index) => index % every === 0);
   for (const { id, scenarios } of bugs) {
-    const scenario = scenarios[0]!;
+    const scenario = only ?? scenarios[0]!;
     const samples = await shrinkFailures(id, scenario, count);
     rows.push(row(`${id} ${scenario}`, samples));
     console.error(rows.at(-1)!.join('  '));

@@ -59,7 +59,8 @@ export class DistinctFailures {
       if (!isAsExpected(trial.result) && isOther) this.add(trial);
       return { ...trial.result, fates: trial.fates };
     };
-    const failure = { plan, failed: { ...result, signature }, run, sizes: scenario.sizes ?? [] };
+    const { sizes = [], lighterParams } = scenario;
+    const failure = { plan, failed: { ...result, signature }, run, sizes, lighterParams };
     const shrunk = await shrinkPlan(failure, { isStopped: () => this.hasHang });
     return await runInTest(scenario, shrunk.plan, code);
   }

@@ -11,7 +11,7 @@ import type { Check, Probe } from '../judge/check.ts';
 import type { AutoFaults } from './auto-faults.ts';
 import { recordOrigin } from './origin.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
-import type { ClientPlan, Decisions, Plan } from './plan.ts';
+import type { ClientPlan, Decisions, JsonObject, Plan } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import type { CheckTitles } from '../judge/check-titles.ts';
@@ -116,6 +116,11 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
    */
   readonly sizes?: readonly string[] | undefined;
+  /**
+   * Changes of parameters that remove background activity, such as `{ pumpMs: 0 }`. Shrinking keeps
+   * those with which the same failure takes fewer events. Correct code must pass with each of them.
+   */
+  readonly lighterParams?: readonly JsonObject[] | undefined;
   /**
    * Draws the profiles, faults and clients of a plan.
    * @param turn 0 for seed 1, 1 for seed 2, and so on. `cases[turn % cases.length]` gives every

@@ -55,6 +55,7 @@ export interface TargetInfo {
   readonly expect: Verdict;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
+  readonly lighterParams?: Scenario['lighterParams'];
   /** The scenario's limits on the faults that Faultlab chooses. */
   readonly autoFaults?: AutoFaults | undefined;
   /** Hash of all user code in the target. Undefined if there is none. */

@@ -111,6 +111,7 @@ export class Target {
     const identity = {
       codeHash,
       autoFaults: scenario.autoFaults,
+      lighterParams: scenario.lighterParams,
       ...(runtime && { runtime }),
     };
     this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };

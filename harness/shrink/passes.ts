@@ -1,4 +1,4 @@
-import type { Plan } from '../define/plan.ts';
+import type { JsonObject, Plan } from '../define/plan.ts';
 import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
 import { minimise } from './minimise.ts';
 import type { Trials } from './trials.ts';
@@ -43,6 +43,23 @@ export function fewerNodes(sizes: readonly string[]): Pass {
       }
     }
     return smallest;
+  };
+}
+
+/**
+ * Returns a pass that applies each change of parameters with which the run has fewer events.
+ * @param maxEvents the number of events in the original run
+ */
+export function fewerEvents(changes: readonly JsonObject[], maxEvents: number): Pass {
+  return async (plan, trials) => {
+    const eventsOf = (one: Plan): number => trials.reproductionOf(one)?.events ?? maxEvents;
+    let lightest = plan;
+    for (const change of changes) {
+      const candidate = { ...lightest, params: { ...lightest.params, ...change } };
+      const isLighter = (await trials.fails(candidate)) && eventsOf(candidate) < eventsOf(lightest);
+      if (isLighter) lightest = candidate;
+    }
+    return lightest;
   };
 }
 

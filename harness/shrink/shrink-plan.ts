@@ -1,10 +1,11 @@
-import type { Plan } from '../define/plan.ts';
+import type { JsonObject, Plan } from '../define/plan.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import { minimise, minimiseCoarsely } from './minimise.ts';
 import { onlyClients, lessNoise } from './noise.ts';
 import { earlierIntents, earlierOverrides, simplerOverrides } from './overrides.ts';
 import {
   fewerClients,
+  fewerEvents,
   fewerFaults,
   fewerIntents,
   fewerNodes,
@@ -64,6 +65,8 @@ export interface Failure {
   readonly run: RunPlan;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
+  /** Changes of parameters that may save events. Default: none. */
+  readonly lighterParams?: readonly JsonObject[] | undefined;
 }
 
 /**
@@ -71,7 +74,7 @@ export interface Failure {
  * change.
  */
 export async function shrinkPlan(
-  { plan, failed, run, sizes }: Failure,
+  { plan, failed, run, sizes, lighterParams = [] }: Failure,
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;
@@ -90,7 +93,9 @@ export async function shrinkPlan(
       seen({ runs: runs + 1, maxRuns, size });
     },
   });
-  const passes = [...fewerThings(sizes), ...smallerNumbers];
+  // Lighter parameters come late, because a simple plan depends less on the order of simultaneous
+  // events, and because background activity can take the place of clients that are then removed.
+  const passes = [...fewerThings(sizes), fewerEvents(lighterParams, events), ...smallerNumbers];
   let smallest = await repeat(plan, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
   const last = trials.reproductionOf(smallest) ?? failed;

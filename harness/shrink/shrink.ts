@@ -25,6 +25,7 @@ export async function shrink(
   };
   const { signature, ...failed } = await run(plan, {});
   if (signature === undefined) return undefined;
-  const { sizes = [] } = scenario;
-  return await shrinkPlan({ plan, failed: { ...failed, signature }, run, sizes }, options);
+  const { sizes = [], lighterParams } = scenario;
+  const failure = { plan, failed: { ...failed, signature }, run, sizes, lighterParams };
+  return await shrinkPlan(failure, options);
 }

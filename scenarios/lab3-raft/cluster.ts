@@ -90,6 +90,8 @@ export class Cluster {
   readonly chosen: Chosen = new Chosen();
   /** Hook for test scripts. Called with each message that a server sends or receives. */
   whenSpoken: (id: string, message: ObservedMessage) => void = () => {};
+  /** Called after a server has sent or received a message, or has applied an entry. */
+  readonly listeners: Set<() => void> = new Set();
   private readonly snapshotEvery: number;
   private readonly applyMs: number;
   private readonly snapshotMs: number;
@@ -133,7 +135,10 @@ export class Cluster {
     this.ids = serverIds(servers);
     this.outside = new BlackBoxJudge(beyondCourse(t), this.chosen);
     const watch = new Watch(t, this.ids, options.promises);
-    const heard = (id: string, message: ObservedMessage): void => this.whenSpoken(id, message);
+    const heard = (id: string, message: ObservedMessage): void => {
+      this.whenSpoken(id, message);
+      for (const listener of this.listeners) listener();
+    };
     const starts = options.promises === 'figure 3' ? undefined : new StartCheck(beyondCourse(t));
     this.watchers = { watch, outside: this.outside, starts, heard, looksInside: view };
     const { isSynchronous = false } = this.makeOf(t.declaredLayers());
@@ -347,6 +352,7 @@ export class Cluster {
   private take(env: Env, message: ApplyMessage): void {
     const { raft, service } = this.up.get(env.id)!;
     service.take(message);
+    for (const listener of this.listeners) listener();
     const { lastApplied } = service;
     if (message.kind === 'command') this.outside.applied(message.index);
     const every = this.snapshotEvery;

@@ -11,13 +11,13 @@ export async function shrinkRuns(
   interrupted: AbortSignal,
 ): Promise<Shrunk> {
   const status = new StatusLine();
-  const { name, sizes } = runs.info;
+  const { name, sizes, lighterParams } = runs.info;
   const run: RunPlan = async (plan, how) => {
     const report = await runs.run({ from: { plan }, isTraced: false, ...how });
     return report && { ...report.result, fates: report.fates };
   };
   const shrunk = await shrinkPlan(
-    { ...failure, run, sizes },
+    { ...failure, run, sizes, lighterParams },
     {
       maxRuns,
       isStopped: () => interrupted.aborted,

@@ -7,7 +7,8 @@ import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { viewField } from '../../../harness/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
-import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
+import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
+import { pollsField } from './waiter.ts';
 import { Cluster, raftLayers } from '../cluster.ts';
 import {
   budgetOf,
@@ -91,6 +92,7 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
         'maximum pause between extra commands, which are sent to all servers so that deposed ' +
           'leaders also get some; 0 sends none',
       ),
+      polls: pollsField,
       view: viewField,
       ...everythingFields,
       faults: everythingFields.faults
@@ -101,6 +103,7 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
     layers: raftLayers,
     checks: [logIsLinearizable],
     sizes: ['servers'],
+    lighterParams,
     budget: budgetOf,
     plan: (stream, params) => ({
       ...drawEverything(stream, params),

@@ -11,6 +11,7 @@ import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { viewField } from '../../../harness/define/params.ts';
 import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
+import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 
 const intent = z.object({ op: z.literal('append'), thinkMs: z.int().min(0) });
@@ -35,6 +36,14 @@ export const snapshotInstalled: Probe = {
 const POLL_MS = 10;
 const TIMEOUT_MS = 4000;
 const LOOK_FOR_LEADER_MS = 50;
+
+/** Settings that remove events from a failing run: no polling, and fewer or no extra commands. */
+export const lighterParams: Scenario['lighterParams'] = [
+  { polls: false },
+  { pumpMs: 0 },
+  { pumpMs: 1000 },
+  { pumpMs: 200 },
+];
 
 export const logIsLinearizable: Check = linearizable(logModel, {
   description:
@@ -73,6 +82,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
         'maximum pause between extra commands, which are sent to all servers so that deposed ' +
           'leaders also get some; 0 sends none',
       ),
+      polls: pollsField,
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
@@ -87,6 +97,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
       { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
     sizes: ['servers'],
+    lighterParams,
     selectors: { leader },
     plan: drawRaftChaos,
     setup: (t) => new Cluster(t, t.params),
@@ -160,11 +171,21 @@ async function pump(t: Run, cluster: Cluster): Promise<void> {
   const { warmUpMs, chaosMs, pumpMs } = t.params;
   const random = t.world.streams.stream('pump');
   if (pumpMs === 0) return;
-  for (let n = 0; t.now() < warmUpMs + chaosMs; n++) {
-    for (const i of cluster.ids.keys()) {
-      await startUnasked(cluster, 'pump', i, `${cluster.ids[i]}.${n}`);
+  const waiter = new Waiter(cluster);
+  const endMs = warmUpMs + chaosMs;
+  for (let n = 0; t.now() < endMs; n++) {
+    for (const [i, id] of cluster.ids.entries()) {
+      if (waiter.shouldAsk(i)) await startUnasked(cluster, 'pump', i, `${id}.${n}`);
     }
-    await t.sleep(random.between(1, pumpMs));
+    const startMs = t.now();
+    let pauseMs = random.between(1, pumpMs);
+    if (!waiter.hasCandidate() && startMs < endMs) {
+      await t.inTime(endMs - startMs, waiter.until(waiter.hasCandidate));
+      // Skip the rounds in which no server would have accepted a command.
+      for (; startMs + pauseMs < t.now(); n++) pauseMs += random.between(1, pumpMs);
+      pauseMs += startMs - t.now();
+    }
+    await t.sleep(Math.max(0, pauseMs));
   }
 }
 
@@ -188,9 +209,11 @@ async function append(
   cluster: Cluster,
   value: string,
 ): Promise<{ readonly index: number } | typeof NO_EFFECT | typeof NO_ANSWER> {
-  const { t } = cluster;
+  const { t, chosen } = cluster;
+  const waiter = new Waiter(cluster);
   for (;;) {
     for (const i of cluster.ids.keys()) {
+      if (!waiter.shouldAsk(i)) continue;
       const isUp = cluster.server(i) !== undefined;
       const started = await cluster.start(i, value);
       // The server crashed during `start`. It may have persisted the command first, so the outcome
@@ -198,14 +221,12 @@ async function append(
       if (isUp && started === undefined) return NO_ANSWER;
       if (started?.isLeader !== true) continue;
       const { index } = started;
-      for (let waited = 0; waited < TIMEOUT_MS; waited += POLL_MS) {
-        const chosen = cluster.chosen.commands[index];
-        if (chosen !== undefined) return chosen === JSON.stringify(value) ? { index } : NO_EFFECT;
-        await t.sleep(POLL_MS);
-      }
-      return NO_ANSWER;
+      const isChosen = (): boolean => chosen.commands[index] !== undefined;
+      if (!(await waiter.poll(isChosen, POLL_MS, TIMEOUT_MS))) return NO_ANSWER;
+      return chosen.commands[index] === JSON.stringify(value) ? { index } : NO_EFFECT;
     }
-    await t.sleep(LOOK_FOR_LEADER_MS);
+    if (waiter.hasCandidate()) await t.sleep(LOOK_FOR_LEADER_MS);
+    else await waiter.poll(waiter.hasCandidate, LOOK_FOR_LEADER_MS, TIMEOUT_MS);
   }
 }
 
@@ -218,15 +239,13 @@ export async function agreeOnAll(
   cluster: Cluster,
   remaining: () => readonly string[] = () => cluster.ids,
 ): Promise<void> {
-  const { t, ids } = cluster;
+  const { ids } = cluster;
   for (;;) {
     const result = await append(cluster, 'the end');
     if (typeof result === 'symbol') continue;
-    for (let waited = 0; waited < TIMEOUT_MS; waited += POLL_MS) {
-      const places = remaining().map((id) => ids.indexOf(id));
-      const applied = places.map((i) => cluster.server(i)?.service.lastApplied ?? 0);
-      if (Math.min(...applied) >= result.index) return;
-      await t.sleep(POLL_MS);
-    }
+    const hasApplied = (id: string): boolean =>
+      (cluster.server(ids.indexOf(id))?.service.lastApplied ?? 0) >= result.index;
+    const haveAll = (): boolean => remaining().every(hasApplied);
+    if (await new Waiter(cluster).poll(haveAll, POLL_MS, TIMEOUT_MS)) return;
   }
 }

@@ -7,7 +7,8 @@ import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
 import { viewField } from '../../../harness/define/params.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
-import { logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
+import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
+import { pollsField } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 
@@ -40,6 +41,7 @@ export function raftHunt(servers: number): Scenario {
         'maximum pause between extra commands, which are sent to all servers so that deposed ' +
           'leaders also get some; 0 sends none',
       ),
+      polls: pollsField,
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
@@ -54,6 +56,7 @@ export function raftHunt(servers: number): Scenario {
       { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
     sizes: ['servers'],
+    lighterParams,
     selectors: { leader },
     plan: (stream, params) => ({
       ...drawWorld(stream, { profiles: PROFILES, disks: DISKS.persister }),
