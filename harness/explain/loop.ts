@@ -37,7 +37,7 @@ export function loopStory(
   const clients = new Set(
     index.events.filter((event) => hasNote(event, 'invocation')).map(({ node }) => node),
   );
-  // What a client does with a reply decides whether it retries.
+  // A client decides whether to retry when it handles a reply.
   const isRetry = ({ record, node }: RunEvent): boolean =>
     record.kind === 'answer' && clients.has(node);
   const loops = [...groupBy(shown, (event) => index.pathOf(event)).values()]
