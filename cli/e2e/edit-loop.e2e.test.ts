@@ -1,13 +1,12 @@
 /** Tests what `test` and `grade` remember between two commands: builds and failures. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { courseTests, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
-import { MAIN, run, start } from '../testing/built-command.ts';
+import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -100,18 +99,14 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
 
   test('--watch runs again after an edit', async () => {
     const { module, setLimit } = failingModule();
-    const child = spawn(process.execPath, [MAIN, 'test', module, '--watch', '--run', 'Limit2C'], {
-      cwd,
-    });
-    let out = '';
+    const { child, done } = start(['test', module, '--watch', '--run', 'Limit2C'], { cwd });
     let waits = 0;
-    child.stdout.on('data', (chunk) => (out += String(chunk)));
-    child.stderr.on('data', (chunk) => {
+    child.stderr!.on('data', (chunk) => {
       if (!String(chunk).includes('Waiting for a change')) return;
       if (++waits === 1) setLimit(1);
       else child.kill('SIGINT');
     });
-    await once(child, 'close');
+    const { out } = await done;
     expect(verdicts(out)).toEqual(['FAIL TestLimit2C', 'pass TestLimit2C']);
   });
 });
