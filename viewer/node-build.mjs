@@ -42,7 +42,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [rejectNodeImports, omitUnusedCode],
+    plugins: [rejectNodeImports, omitUnusedCode, omitHelpTexts],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -99,11 +99,26 @@ const omitUnusedCode = {
     return code
       .replace(/^ {4}email\(params\) \{$.*?^(?=\}\);$)/ms, '')
       .replace(UNUSED_ZOD_METHOD, '')
+      .replaceAll('processors.aggregateChecks(inst)', '({})')
       .replace('core.config({ memoizer: core.memoizer() });', ';')
       .replace('core.$ZodObjectJIT.init(', 'core.$ZodObject.init(')
       .replace(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
       .replace(/create(Standard|To)JSONSchemaMethod\(this, [^)]*\)/g, 'undefined');
   },
+};
+
+/** Matches a string literal without interpolation, or a sum of such literals. */
+const TEXT = String.raw`(?:\s*(?:'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*")(?: \+)?)+`;
+const HELP_TEXT = new RegExp(
+  String.raw`(\.describe\(|settableMs\(\s*\w+,\s*\w+,|^ +guarantee:)${TEXT}(?=[,)])`,
+  'gm',
+);
+
+/** Empties the descriptions of parameters and the guarantees of bugs, which no page shows. */
+const omitHelpTexts = {
+  name: 'omit-help-texts',
+  enforce: 'pre',
+  transform: (code, id) => (id.endsWith('.ts') ? code.replace(HELP_TEXT, "$1''") : undefined),
 };
 
 function write(name, content) {
@@ -114,20 +129,35 @@ function write(name, content) {
 
 const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-async function writePages() {
+/** Returns a page's CSS. Only the page without a simulator shows histories and the checker. */
+async function styleOf(page) {
   const { TOKENS } = await importBuilt('report/page/tokens.ts');
   const { SITE_BAR_STYLE } = await importBuilt('report/page/site-links.ts');
-  const shared = ['page', 'parts/playback-bar', 'run/source', 'history/history', 'live/live'];
-  const sheets = [...shared, 'cluster/cluster', 'play/play'];
+  const hasChecker = page === 'page';
+  const sheets = [
+    'page',
+    'parts/playback-bar',
+    'run/source',
+    'parts/operations',
+    'live/live',
+    ...(hasChecker ? ['history/history', 'live/check'] : []),
+    'cluster/cluster',
+    'play/play',
+  ];
   const rules = sheets.map((name) => fs.readFileSync(path.join(folder, `${name}.css`), 'utf8'));
   const { code: style } = await transform(TOKENS + SITE_BAR_STYLE + rules.join(''), {
     loader: 'css',
     minify: true,
   });
+  return style;
+}
+
+async function writePages() {
   const html = fs.readFileSync(path.join(folder, 'page.html'), 'utf8');
   const { scriptId, TIMELINE_SCRIPT } = await importBuilt('report/page/playground-config.ts');
   const pages = { page: [await bundleOne('main.ts', 'es')], 'live-page': await bundleLivePage() };
   for (const [name, codes] of Object.entries(pages)) {
+    const style = await styleOf(name);
     // The scripts are inlined, so they must not contain a closing tag.
     const scripts = codes.map((code) => code.replaceAll('</script', String.raw`<\/script`));
     const [script, later] = scripts;
