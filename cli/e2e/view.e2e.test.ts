@@ -1,11 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { createInterface } from 'node:readline';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { MAIN, run, type Outcome } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-view-'));
@@ -73,6 +75,30 @@ test('--serve serves one page to this machine only, until Ctrl-C', async () => {
   expect(await answerOf(url, { method: 'POST' })).toMatch(/^404 /);
   // If the server listened on every address, this port would be taken here too.
   expect(await listenOn('127.0.0.2', Number(port))).not.toBe('EADDRINUSE');
+  child.kill('SIGINT');
+  expect(await once(child, 'exit')).toEqual([0, null]);
+});
+
+const OWN_RUN = ['raft/quiet', '--seed', '1', '--impl', packageFile('examples/raft-async.ts')];
+
+test("without a display, a user's run is written to a file, with advice", async () => {
+  const { code, out, err } = await view(...OWN_RUN);
+  expect([code, out.trim()]).toEqual([0, '.faultlab/raft/quiet/1/page.html']);
+  expect(err).toMatch(/add --serve.*Open this file in a browser/s);
+});
+
+test("on a desktop, a user's run is also served, so that it can be changed", async () => {
+  const cwd = mkdtempSync(path.join(folder, 'desktop-'));
+  writeFileSync(path.join(cwd, 'terminal.cjs'), 'process.stdout.isTTY = true;');
+  // This PATH has no program that could open a real browser.
+  const env = { ...process.env, DISPLAY: 'none', PATH: cwd };
+  const words = ['--require', './terminal.cjs', MAIN, 'view', ...OWN_RUN];
+  const child = spawn(process.execPath, words, { cwd, env });
+  onTestFinished(() => void child.kill());
+  const lines: string[] = [];
+  for await (const line of createInterface(child.stdout)) if (lines.push(line) === 2) break;
+  expect(existsSync(path.join(cwd, lines[0]!))).toBe(true);
+  expect(lines[1]).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/\w{32}\//);
   child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([0, null]);
 });

@@ -43,6 +43,7 @@ export function runPage(
   report: JobReport,
   views: readonly View[],
   remarks: readonly string[] = [],
+  whyReadOnly?: string,
 ): Uint8Array {
   const { plan, result, history, trace, spans, picture } = report;
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
@@ -64,6 +65,7 @@ export function runPage(
     records: trace.numbers.event.length,
     strings: trace.strings,
     remarks: [...remarks, ...misfits, ...cluster.problems],
+    whyReadOnly,
     explanation,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));

@@ -22,6 +22,8 @@ export interface RunAbout {
   /** Number of records in the trace. */
   readonly records: number;
   readonly strings: readonly string[];
+  /** The explanation that a page without a simulator gives if the user tries to change the run. */
+  readonly whyReadOnly?: string | undefined;
   /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
   readonly explanation: PageExplanation;

@@ -49,7 +49,7 @@ export async function servePage(
   });
   const url = `http://${LOOPBACK}:${(server.address() as AddressInfo).port}${root}`;
   print(`${url}   (press Ctrl-C to stop)`);
-  if (isOpened) openInBrowser(url);
+  if (isOpened) openInBrowser(new URL(url));
   if (!interrupted.aborted) {
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
   }

@@ -14,7 +14,7 @@ import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { recordRun, withoutRecording } from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { openInBrowser } from './open-in-browser.ts';
+import { canOpenBrowser, openInBrowser } from './open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { isRecorded, recordedRun } from '../../options/recorded-run.ts';
 import { Runs } from '../../runs.ts';
@@ -48,6 +48,12 @@ interface ViewedRun {
 /** Maximum number of trace records for which a page offers to rerun the simulation. */
 const MAX_LIVE_RECORDS = 500_000;
 
+const NEEDS_SERVER =
+  'A file cannot run your code. Open the run with "faultlab view --serve" to inject faults.';
+const COURSE_TEST =
+  "The course's tests do not use the simulated network. To inject faults into your code, use " +
+  '"faultlab play --impl FOLDER".';
+
 const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
 const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
 
@@ -79,11 +85,6 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   } finally {
     await runs.close();
   }
-  if (options.serve === true && page.local !== undefined) {
-    const { strict: isStrict, source, open = true } = options;
-    const played = forkable(page.report.plan!, { isStrict, hidesSource: source === false });
-    return await serveCode({ ...page.local, ...played }, interrupted, open);
-  }
   const outOf = (): string => options.out ?? defaultOut(page.report, file);
   return await showPage(page, outOf, options, interrupted);
 }
@@ -101,16 +102,43 @@ async function withRecording(runs: Runs, report: JobReport): Promise<JobReport |
   return withoutRecording(report, recorded);
 }
 
-/** Serves a page, or writes it to the file that `outOf` returns. */
+/**
+ * Serves a page, or writes it to the file that `outOf` returns. A file cannot run a user's code, so
+ * a run of such code is also served if a browser is about to show it.
+ */
 async function showPage(
-  { html, report, local }: ViewedRun,
+  page: ViewedRun,
   outOf: () => string,
   options: ViewCommandOptions,
   interrupted: AbortSignal = onInterrupt(),
 ): Promise<number> {
-  if (options.serve === true)
-    return await servePage(() => html, interrupted, options.open !== false);
+  if (options.serve === true) return await serveRun(page, options, interrupted);
   const out = outOf();
+  writePage(page, out, options);
+  if (options.open === false || options.json === true) return ExitCode.asExpected;
+  if (page.local !== undefined && options.out === undefined && canOpenBrowser()) {
+    try {
+      return await serveRun(page, options, interrupted);
+    } catch (error) {
+      if (interrupted.aborted) return ExitCode.interrupted;
+      process.stderr.write(`This run cannot be changed: ${(error as Error).message}\n`);
+    }
+  } else if (page.local !== undefined) process.stderr.write(`${SERVE_NOTE}\n`);
+  openInBrowser(out);
+  return ExitCode.asExpected;
+}
+
+function serveRun(
+  { html, report, local }: ViewedRun,
+  { strict: isStrict, source, open = true }: ViewCommandOptions,
+  interrupted: AbortSignal,
+): Promise<number> {
+  if (local === undefined) return servePage(() => html, interrupted, open);
+  const played = forkable(report.plan!, { isStrict, hidesSource: source === false });
+  return serveCode({ ...local, ...played }, interrupted, open);
+}
+
+function writePage({ html, report }: ViewedRun, out: string, options: ViewCommandOptions): void {
   writeExport(out, [html]);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
@@ -120,10 +148,7 @@ async function showPage(
   } else {
     print(out);
     if (hasSource) process.stderr.write(`${SOURCE_NOTE}\n`);
-    if (local !== undefined && options.open !== false) process.stderr.write(`${SERVE_NOTE}\n`);
   }
-  if (options.open !== false && options.json !== true) openInBrowser(out);
-  return ExitCode.asExpected;
 }
 
 function pageOf(
@@ -140,18 +165,29 @@ function pageOf(
   const registry = new Registry(packs);
   const views = ownViews ?? registry.viewsOf(scenario);
   const title = `${spelled(verdict)} ${scenario} seed ${seed}`;
-  // A page cannot rerun a run that was recorded with different code, or one that is too long.
-  const isLive = remarks.length === 0 && length <= MAX_LIVE_RECORDS && report.plan !== undefined;
-  const again = isLive ? specOfPlan(registry, report.plan) : undefined;
-  const data = runPage(report, views, remarks);
-  // A run without a digest has killed its worker, so it has no trace in which to place a fault.
-  const isLocal =
-    isLive && ownViews === undefined && report.result.digest !== '' && hasUserCode(report.plan);
+  const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
+  const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
+  const isLocal = obstacle === undefined && hasUserCode(report.plan!);
+  const data = runPage(report, views, remarks, isLocal ? NEEDS_SERVER : obstacle);
   return {
     html: htmlPage(title, data, { again }),
     report,
     local: isLocal ? { title, data } : undefined,
   };
+}
+
+/** Returns the reason why no page can change a simulated run, or undefined if there is none. */
+function obstacleToChanges(
+  { plan, result, trace }: JobReport,
+  remarks: readonly string[],
+): string | undefined {
+  if (remarks.length > 0)
+    return 'The current code no longer gives the saved run. Run it again first.';
+  if (plan === undefined || result.digest === '')
+    return 'Its code hung or crashed, so it left no trace in which to place a fault.';
+  if (trace.numbers.event.length > MAX_LIVE_RECORDS)
+    return `It has more than ${MAX_LIVE_RECORDS} trace records. Shrink or shorten it first.`;
+  return undefined;
 }
 
 /**
