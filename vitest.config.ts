@@ -28,7 +28,7 @@ const slow = [
   'scenarios/{lessons,planted-bugs,questions,system-examples}.test.ts',
   'systems/!(parts)/*.test.ts',
   'sim/node/memory.test.ts',
-  'viewer/{live/edits,model/message-labels}.test.ts',
+  'viewer/{play/spec-changes,model/message-labels}.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
 const buildAndCleanUp = ['./cli/bootstrap.mjs', './go/testing/node-temporary.ts'];

@@ -39,6 +39,9 @@ async function view(spec: RunSpec): Promise<ViewedRun> {
     ...cluster.sentences.map(([, text]) => text),
   ];
   expect([...run.remarks, ...cluster.problems]).toEqual([]);
+  // The simulator accepts any name in the partition of a move, so a typo would go unnoticed.
+  const split = run.drawn.faults.flatMap((fault) => ('groups' in fault ? fault.groups.flat() : []));
+  expect(split.filter((node) => !run.report.trace.strings.includes(node))).toEqual([]);
   expect(labels.find((label) => /undefined|NaN|\[object /.test(label))).toBeUndefined();
   return { ...run, cluster };
 }

@@ -85,7 +85,7 @@ async function makeMove(page: Page, challenge: Challenge, move: Move): Promise<v
   if (isMessageMove(move)) {
     await openMenu(page, `[data-message="${move.from} ${move.to} ${move.type} ${move.n}"]`);
     await page.getByLabel('Delay in ms').fill(String(move.delayMs ?? DEFAULT_DELAY_MS));
-  } else if (move.do !== 'heal') {
+  } else if ('node' in move) {
     await openMenu(page, `[data-node="${move.node}"]`);
   }
   if (move.do === 'timeout') return await clickButton(page, 'Time out');

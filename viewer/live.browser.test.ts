@@ -76,6 +76,36 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await start.waitFor({ state: 'detached' });
   });
 
+  test('both views offer the same moves, and list those of the other', async () => {
+    const page = await opened('Try');
+    await page.goto(`${page.url().split('#')[0]}#scenario=raft/quiet&t=100`);
+    await says(page, '.clock', '100.0 ms');
+    await page.keyboard.press('x');
+    await page.locator('.menu').waitFor();
+    const offered = await page.locator('.menu button').allInnerTexts();
+    await clickButton(page, 'Partition');
+    await clickButton(page, 'Split');
+    await page.getByRole('tab', { name: 'Try' }).click();
+    await page.getByLabel(/^Start of partition/).fill('0.7');
+    await page.keyboard.press('Tab');
+    await says(page, '.moves', 'to 700.0 ms');
+
+    await clickButton(page, 'Cluster');
+    expect(await page.locator('.moves li').count()).toBe(2);
+    await clickButton(page, 'Take back move 1');
+    await page.locator('.moves').waitFor({ state: 'detached' });
+    await page.locator('[data-node=s0]').click();
+    await page.locator('dialog').waitFor();
+    const inCluster = await page.locator('dialog button, .move-buttons button').allInnerTexts();
+    expect(offered.toSorted()).toEqual(inCluster.toSorted());
+  });
+
+  test.each([1024, 1366])('no tab is clipped at %i px', async (width) => {
+    const page = await pages.open(html, { width });
+    const last = (await page.getByRole('tab', { name: 'Learn' }).boundingBox())!;
+    expect(last.x + last.width).toBeLessThanOrEqual(width);
+  });
+
   test('enabling a bug finds a run that exposes it', async () => {
     const page = await opened('Try');
     await page.getByLabel('Known bug').selectOption('R13');

@@ -4,8 +4,9 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { packageFile } from '../harness/files/node-package-file.ts';
 import { folderWith, serve } from './testing/node-own-code.ts';
-import { describePages } from './testing/node-pages.ts';
+import { describePages, TIMEOUT_MS } from './testing/node-pages.ts';
 import { clickButton, waitForText } from './testing/node-playground.ts';
 
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -67,6 +68,27 @@ describePages("a user's code", (pages) => {
     await waitForText(page, '.moves', 'when the test heals all faults');
     await page.getByRole('button', { name: 'A split vote' }).click();
     await waitForText(page, '.story-outcome', 'Could not be set up');
+  });
+
+  test('a page in a file says why its run cannot be changed, in both views', async () => {
+    const cwd = join(folderWith('examples/orders'), 'orders');
+    const args = ['view', 'orders.scenario.ts', '--seed', '11', '--out', 'run.html'];
+    spawnSync(process.execPath, [packageFile('dist/cli/main.js'), ...args], { cwd });
+    const page = await pages.open(join(cwd, 'run.html'));
+    await clickButton(page, 'Cluster');
+    await page.locator('[data-node=shop]').click();
+    await waitForText(page, '.notices', 'faultlab view --serve');
+    await clickButton(page, 'Dismiss');
+    await clickButton(page, 'Timeline');
+    await expect
+      .poll(
+        async () => {
+          await page.keyboard.press('x');
+          return await page.locator('.notices').innerText();
+        },
+        { timeout: TIMEOUT_MS },
+      )
+      .toContain('A file cannot run your code');
   });
 
   test('view changes a run of a Node.js service, and repeats it after an edit', async () => {

@@ -37,7 +37,11 @@ const fields = {
   reorder: { ...messages, windowMs: z.int().min(1), ppm: ppm.optional() },
   priorities: { ...messages, windowMs: z.int().min(1) },
   corrupt: { ...messages, ppm },
-  partition: { groups: z.array(z.array(nodeId)).min(2), flapMs },
+  partition: {
+    groups: z.array(z.array(nodeId)).min(2),
+    flapMs,
+    allowsLateNodes: z.boolean().optional(),
+  },
   cut: { ...messages, flapMs },
   clog: messages,
   capacity: { ...messages, messages: z.int().min(1) },

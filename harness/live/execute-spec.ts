@@ -6,7 +6,14 @@ import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { runJob, type JobReport, type Platform } from '../run/job.ts';
 import { makePlan, type PlanOverrides } from '../run/make-plan.ts';
-import { applyMoves, isMessageMove, MOVE_ID, moveId, withLateClients } from './moves.ts';
+import {
+  applyMoves,
+  isFaultMove,
+  isMessageMove,
+  MOVE_ID,
+  moveId,
+  withLateClients,
+} from './moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
 
 const NO_LATE_CLIENTS: ReadonlyMap<string, number> = new Map();
@@ -200,14 +207,15 @@ function overBudget({ budget }: Scenario, { faults, params }: Plan): string | un
 /** Returns warnings for the user's faults that had no effect. */
 function idleRemarks(
   { faults }: Plan,
-  { edits }: RunSpec,
+  { edits, moves = [] }: RunSpec,
   { idleFaults, result, trace }: JobReport,
 ): [id: string, remark: string][] {
   const own = new Set(edits?.faults?.map(({ id }) => id));
+  const rescheduled = new Set(moves.filter(isFaultMove).map(({ fault }) => fault));
   // A move whose fault has started is kept even if it disturbed nothing, such as a partition that
   // no message has tried to cross, because a later move may depend on it.
   const isUnstartedMove = (id: string): boolean =>
-    id.startsWith(MOVE_ID) && !trace.strings.includes(id);
+    (id.startsWith(MOVE_ID) || rescheduled.has(id)) && !trace.strings.includes(id);
   const idle = faults.filter(
     ({ id }) => (own.has(id) || isUnstartedMove(id)) && idleFaults.includes(id),
   );

@@ -8,7 +8,8 @@ import type { Scenario } from '../define/scenario.ts';
  * moment. A crash, pause or partition lasts until a later move ends it, or until the scenario ends
  * its fault phase and heals everything.
  */
-export type Move = NodeMove | TimeoutMove | PartitionMove | HealMove | MessageMove | RequestMove;
+export type Move =
+  NodeMove | TimeoutMove | PartitionMove | HealMove | MessageMove | RequestMove | FaultMove;
 
 /** Crashes or pauses a node, or ends a crash or pause. */
 export interface NodeMove {
@@ -62,6 +63,17 @@ export interface RequestMove {
   readonly atMs: number;
 }
 
+/** Removes a fault of the plan or of an earlier move, or gives it new times. */
+export interface FaultMove {
+  readonly do: 'remove' | 'reschedule';
+  /** The ID of the fault. */
+  readonly fault: string;
+  /** The start of the fault. For `reschedule`, its new start. */
+  readonly atMs: number;
+  /** For `reschedule`, the new end. Default: the fault has no end. */
+  readonly untilMs?: number | undefined;
+}
+
 export const DEFAULT_DELAY_MS = 100;
 
 /** The time that a `timeout` move skips. It is longer than any timeout that a view draws. */
@@ -88,14 +100,31 @@ export function isMessageMove(move: Move): move is MessageMove {
   return !('atMs' in move);
 }
 
-/** Applies moves to a plan in order of time. */
+export function isFaultMove(move: Move): move is FaultMove {
+  return 'fault' in move;
+}
+
+/**
+ * Returns the moves that have a time, with their indexes, in the order in which they apply. That is
+ * the order of time, but a {@link FaultMove} stays between the faults that were added before and
+ * after it, because it refers to the run that the user saw.
+ */
+function inOrder(moves: readonly Move[]): { move: Exclude<Move, MessageMove>; i: number }[] {
+  let stage = 0;
+  const timed = moves.flatMap((move, i) => {
+    if (moves.slice(Math.max(0, i - 1), i + 1).some(isFaultMove)) stage++;
+    return isMessageMove(move) ? [] : [{ move, i, stage: move.do === 'request' ? 0 : stage }];
+  });
+  return timed.toSorted((a, b) => a.stage - b.stage || a.move.atMs - b.move.atMs);
+}
+
+/** Applies moves to a plan. */
 export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
   let faults = plan.faults;
   const clients = [...plan.clients];
   const starts = new Map<string, number>();
   const warnings = new Map<string, string>();
-  const timed = moves.flatMap((move, i) => (isMessageMove(move) ? [] : [{ move, i }]));
-  for (const { move, i } of timed.toSorted((a, b) => a.move.atMs - b.move.atMs)) {
+  for (const { move, i } of inOrder(moves)) {
     if (move.do === 'request') {
       const client = newClient(clients, move);
       if (client === undefined)
@@ -104,11 +133,12 @@ export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
       continue;
     }
     const changed = faultsAfter(faults, move, moveId(i));
+    const verb = isFaultMove(move) ? 'change' : 'end';
     if (changed !== undefined) faults = changed;
     else
       warnings.set(
         moveId(i),
-        `"${describeMove(move)}" had no effect, because it found no fault to end.`,
+        `"${describeMove(move)}" had no effect, because it found no fault to ${verb}.`,
       );
   }
   const overrides = new Map<string, MessageOverride>();
@@ -125,12 +155,12 @@ export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string 
 }
 
 /**
- * Returns the list of faults with the move applied. Returns undefined if the move ends a fault (a
- * restart, resume or heal), but no matching fault is active.
+ * Returns the list of faults with the move applied. Returns undefined if the move ends or changes a
+ * fault, but there is no such fault.
  */
 function faultsAfter(
   faults: readonly FaultAction[],
-  move: NodeMove | TimeoutMove | PartitionMove | HealMove,
+  move: Exclude<Move, MessageMove | RequestMove>,
   id: string,
 ): readonly FaultAction[] | undefined {
   const { atMs } = move;
@@ -160,14 +190,23 @@ function faultsAfter(
     }
     case 'partition': {
       const earlier = end((fault) => fault.kind === 'partition' && fault.id.startsWith(MOVE_ID));
-      return [...(earlier ?? faults), { id, kind: 'partition', groups: move.sides, atMs }];
+      // The user chooses among all nodes of the run, and some of them are added after its start.
+      const split = { id, groups: move.sides, atMs, allowsLateNodes: true };
+      return [...(earlier ?? faults), { ...split, kind: 'partition' }];
     }
     case 'heal':
       return end(({ kind }) => kind === 'partition' || kind === 'cut');
+    case 'remove':
+    case 'reschedule': {
+      const at = faults.findIndex((fault) => fault.id === move.fault);
+      if (at < 0) return undefined;
+      if (move.do === 'remove') return faults.toSpliced(at, 1);
+      return faults.with(at, { ...faults[at]!, atMs, untilMs: move.untilMs });
+    }
   }
 }
 
-export function overrideOf(move: MessageMove): MessageOverride {
+function overrideOf(move: MessageMove): MessageOverride {
   const { from, to, type, n, delayMs = DEFAULT_DELAY_MS } = move;
   const fate = move.do === 'delay' ? { delayUs: Math.round(delayMs * 1000) } : move.do;
   return { link: `${from}>${to}`, type, n, fate };
@@ -225,6 +264,9 @@ export function describeMove(move: Move): string {
       return 'Heal the network';
     case 'request':
       return 'Send a request';
+    case 'remove':
+    case 'reschedule':
+      return `${verb} a fault`;
     default:
       return `${verb} ${move.node}`;
   }

@@ -23,6 +23,12 @@ const move = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('partition'), sides: z.tuple([nodes, nodes]), atMs }),
   z.strictObject({ do: z.literal('heal'), atMs }),
   z.strictObject({
+    do: z.enum(['remove', 'reschedule']),
+    fault: z.string(),
+    atMs,
+    untilMs: atMs.optional(),
+  }),
+  z.strictObject({
     do: z.enum(['drop', 'delay', 'duplicate']),
     from: z.string(),
     to: z.string(),

@@ -16,11 +16,14 @@ export interface RunSpec {
   readonly params?: JsonObject | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
-  /** The user's actions in the cluster view. They are applied after `edits`. */
+  /** The user's actions, in either view. They are applied after `edits`. */
   readonly moves?: readonly Move[] | undefined;
 }
 
-/** A user's changes to the plan that a seed produces. */
+/**
+ * The changes with which a lesson or a playground prepares the plan of a seed. Links of versions up
+ * to 0.4.0 also store a user's changes here.
+ */
 export interface Edits {
   /** If true, removes all faults that were drawn from the seed. */
   readonly withoutFaults?: boolean | undefined;

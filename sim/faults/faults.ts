@@ -177,6 +177,7 @@ export class Faults {
   }
 
   private checkTargets(action: FaultAction, reject: (field: string, why: string) => never): void {
+    if (action.kind === 'partition' && action.allowsLateNodes === true) return;
     const nodes = this.world.targets();
     const selections = this.world.selections();
     for (const { field, target } of targetsOf(action)) {

@@ -11,6 +11,8 @@ export interface Partition extends FaultBase {
   readonly groups: readonly (readonly string[])[];
   /** If set, the network alternates between partitioned and connected for these durations. */
   readonly flapMs?: FlapMs | undefined;
+  /** If true, the groups may name nodes that do not exist yet, such as a late client. */
+  readonly allowsLateNodes?: boolean | undefined;
 }
 
 export const partition: FaultKind<Partition> = {

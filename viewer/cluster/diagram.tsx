@@ -18,8 +18,7 @@ export type Picked = { readonly node: string } | { readonly message: DrawnMessag
 
 interface DiagramProps {
   readonly player: Player;
-  /** If undefined, nodes and messages cannot be clicked. */
-  readonly onPick: ((picked: Picked, target: Element) => void) | undefined;
+  readonly onPick: (picked: Picked, target: Element) => void;
 }
 
 /** The width, height and area that the layout needs at least, in px and px². */
@@ -61,7 +60,7 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
       nowMs: player.cursorUs / 1000,
       ring: rings.get(id),
       width,
-      onPick: onPick && ((target) => onPick({ node: id }, target)),
+      onPick: (target) => onPick({ node: id }, target),
     };
   });
   const nodeBoxes = new Map(nodes.map((node) => [node.id, boxesOf(node)]));
@@ -91,7 +90,7 @@ export function Diagram({ player, onPick }: DiagramProps): VNode {
             nodeBoxes={nodeBoxes}
             isStill={!player.state.isPlaying}
             named={named}
-            onPick={onPick && ((message, target) => onPick({ message }, target))}
+            onPick={(message, target) => onPick({ message }, target)}
           >
             {nodes.map((node) => (
               <NodeMark key={node.id} {...node} />

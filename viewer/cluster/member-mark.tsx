@@ -24,7 +24,7 @@ export interface NodeProps {
   readonly ring: Ring | undefined;
   /** The width of the whole diagram, in px. Captions are kept inside this width. */
   readonly width: number;
-  readonly onPick: ((target: Element) => void) | undefined;
+  readonly onPick: (target: Element) => void;
 }
 
 /** The attributes of an SVG rectangle that follows a node's shape. */
@@ -81,14 +81,7 @@ export function NodeMark(props: NodeProps): VNode {
       {ring !== undefined && (
         <rect class={ring.isBad ? 'ring is-bad' : 'ring'} {...outline(isClient ? 5 : 10)} />
       )}
-      <rect
-        class="body"
-        {...outline(0)}
-        data-node={id}
-        {...(onPick === undefined
-          ? { role: 'img', 'aria-label': label }
-          : buttonProps(label, onPick))}
-      />
+      <rect class="body" {...outline(0)} data-node={id} {...buttonProps(label, onPick)} />
       {look.timer !== undefined && status !== 'down' && (
         <TimerArc timer={look.timer} nowMs={nowMs} outline={outline(5.5)} />
       )}

@@ -40,7 +40,7 @@ interface MarksProps {
    */
   readonly children: ComponentChildren;
   readonly named: (text: string) => string;
-  readonly onPick: ((message: DrawnMessage, target: Element) => void) | undefined;
+  readonly onPick: (message: DrawnMessage, target: Element) => void;
 }
 
 /** A message with its place on screen. */
@@ -105,7 +105,7 @@ function Label({ mark, named, onPick }: MarksProps & { readonly mark: Mark }): V
       class={`message-mark ${classOf(mark)}`}
       transform={`translate(${x} ${y})`}
       data-message={`${from} ${to} ${type} ${n}`}
-      {...(onPick && buttonProps(name, (target) => onPick(message, target)))}
+      {...buttonProps(name, (target) => onPick(message, target))}
     >
       <title>{name}</title>
       <circle class="target" r={13} />

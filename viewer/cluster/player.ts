@@ -111,7 +111,8 @@ export class Player {
 
   /** The index of the last trace record that has happened at the current playback position. */
   get record(): number {
-    return this.scene.pacing.recordAt(this.state.position);
+    const { view, position } = this.state;
+    return view === 'timeline' ? this.app.state.at : this.scene.pacing.recordAt(position);
   }
 
   get isAtEnd(): boolean {

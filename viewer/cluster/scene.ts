@@ -12,16 +12,20 @@ import { Pacing } from './pacing.ts';
 const MAX_SERVERS = 36;
 const MAX_CLIENTS = 8;
 
+interface Animation {
+  readonly messages: readonly DrawnMessage[];
+  readonly notes: readonly Note[];
+  readonly pacing: Pacing;
+}
+
 /** The nodes, messages, narration and animation timing with which the cluster view plays a run. */
 export class Scene {
   readonly model: RunModel;
   readonly cluster: ClusterData;
   readonly servers: readonly ClusterNode[];
   readonly clients: readonly ClusterNode[];
-  /** The messages between the nodes in the diagram, in the order in which they were sent. */
-  readonly messages: readonly DrawnMessage[];
-  readonly notes: readonly Note[];
-  readonly pacing: Pacing;
+  private readonly spanUs: number;
+  private cachedAnimation: Animation | undefined = undefined;
   private readonly cuts: readonly Cut[];
   /**
    * Caches the last parsed value of each track (a value that changes during the run). Returning the
@@ -39,10 +43,30 @@ export class Scene {
     // the end of the list.
     this.clients = cluster.nodes.filter(({ isClient }) => isClient).slice(-MAX_CLIENTS);
     this.cuts = cutsOf(model.faults);
+    this.spanUs = spanUs;
+  }
+
+  /** The messages between the nodes in the diagram, in the order in which they were sent. */
+  get messages(): readonly DrawnMessage[] {
+    return this.animation.messages;
+  }
+
+  get notes(): readonly Note[] {
+    return this.animation.notes;
+  }
+
+  get pacing(): Pacing {
+    return this.animation.pacing;
+  }
+
+  /** Computed on first use, because the timeline's menu needs only the nodes and their state. */
+  private get animation(): Animation {
+    if (this.cachedAnimation !== undefined) return this.cachedAnimation;
     const drawn = new Set([...this.servers, ...this.clients].map(({ id }) => id));
-    this.messages = drawnMessages(model, drawn);
-    this.notes = narrationOf(model, this.messages, this.cuts, drawn);
-    this.pacing = new Pacing(model.data, this.messages, this.notes, spanUs);
+    const messages = drawnMessages(this.model, drawn);
+    const notes = narrationOf(this.model, messages, this.cuts, drawn);
+    const pacing = new Pacing(this.model.data, messages, notes, this.spanUs);
+    return (this.cachedAnimation = { messages, notes, pacing });
   }
 
   /** Returns the value that a time-varying `track` has after a trace record, if it has one yet. */

@@ -9,23 +9,12 @@ export interface Spot {
   readonly us: number;
 }
 
-/**
- * A message that the user clicked. It is identified by its link, its type and its sequence number
- * `n`, as in the message overrides of a fault plan.
- */
-export interface AimedMessage {
-  readonly link: string;
-  readonly type: string;
-  readonly n: number;
-  /** The message's latency, in µs. */
-  readonly tookUs: number;
-}
-
 /** The target of the timeline's fault injection menu: a node at some time, a message or a fault. */
 export interface Aim {
   readonly us: number;
   readonly node?: string | undefined;
-  readonly message?: AimedMessage | undefined;
+  /** The index of the message in `RunModel.flights`. */
+  readonly flight?: number | undefined;
   /** The ID of the fault that the user clicked, if any. */
   readonly fault?: string | undefined;
 }
@@ -53,20 +42,10 @@ export function plainUs(diagram: DiagramFrame, x: number): number {
 
 /**
  * Returns the target of the fault injection menu for a trace record. The target is the record's
- * node just after the event, and the message that was sent or delivered, if any.
+ * node, and the message that was sent or delivered, if any.
  */
-export function aimAt({ data, flights }: RunModel, record: number): Aim {
-  const us = (data.timeUs[record] as number) + 1;
+export function aimAt({ data, flights }: RunModel, record: number): Omit<Aim, 'us'> {
   const node = data.string(data.node[record] as number);
   const flight = flights.endedBy(record) ?? flights.begunBy(record)[0];
-  if (flight === undefined) return { us, node };
-  const sent = flights.sent[flight] as number;
-  const name = (column: Uint32Array): string => data.string(column[sent] as number);
-  const message = {
-    link: `${name(data.from)}>${name(data.to)}`,
-    type: name(data.label),
-    n: data.n[sent] as number,
-    tookUs: (flights.untilUs[flight] as number) - (flights.fromUs[flight] as number),
-  };
-  return { us, node, message };
+  return { node, flight };
 }

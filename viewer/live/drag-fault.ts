@@ -2,15 +2,16 @@ import type { FaultAction } from '../../sim/index.ts';
 import { xOf } from '../canvas/frame.ts';
 import type { Grip } from '../canvas/surface.ts';
 import type { Session } from '../play/session.ts';
+import { withMove } from '../play/spec-changes.ts';
 import { hitAt } from '../run/hit.ts';
 import type { DiagramFrame } from '../run/diagram-frame.ts';
 import { plainUs } from './aim.ts';
-import { editable, withFault } from './edits.ts';
 
 /** Dragging within this many px of either end of a fault's bar resizes it instead of moving it. */
 const END_PX = 5;
 
 type Part = 'start' | 'end' | 'all';
+type Times = Pick<FaultAction, 'atMs' | 'untilMs'>;
 
 /** Starts to drag the fault at a point, if there is one. The run is recomputed during the drag. */
 export function gripAt(
@@ -28,23 +29,25 @@ export function gripAt(
   const isWide = until - from > 3 * END_PX;
   const part = isWide && x - from < END_PX ? 'start' : isWide && until - x < END_PX ? 'end' : 'all';
   const startUs = plainUs(diagram, x);
-  const target = editable(session.state.spec, session.state.faults, id);
-  let { spec } = target;
+  // A fault without an end gets one if the user drags the end of its bar.
+  const drawnEndMs = Math.min(untilUs, diagram.model.data.endUs) / 1000;
+  const untilMs = fault.untilMs ?? (part === 'end' ? drawnEndMs : undefined);
+  const before = session.state.spec;
+  let spec = before;
   return {
     // Convert pixels to time with the axis from the start of the drag. The simulation reruns during
     // the drag, and each new run may have a different axis.
     move(to) {
-      spec = withFault(
-        spec,
-        moved({ ...fault, id: target.id }, part, (plainUs(diagram, to.x) - startUs) / 1000),
-      );
+      const byMs = (plainUs(diagram, to.x) - startUs) / 1000;
+      const times = moved({ atMs: fault.atMs, untilMs }, part, byMs);
+      spec = withMove(before, { do: 'reschedule', fault: id, ...times });
       void session.show(spec, session.activityWith(spec), 'preview');
     },
     drop: () => void session.change(spec),
   };
 }
 
-function moved(fault: FaultAction, part: Part, byMs: number): FaultAction {
+function moved(fault: Times, part: Part, byMs: number): Times {
   const { atMs, untilMs } = fault;
   const later = (ms: number, least: number): number => Math.max(least, rounded(ms + byMs));
   if (part === 'end') return { ...fault, untilMs: later(untilMs ?? atMs, atMs + 1) };

@@ -1,37 +1,28 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { MessageOverride } from '../../sim/index.ts';
+import type { Move } from '../../harness/live/moves.ts';
 import { useStore, useValues } from '../app/hooks.ts';
 import { AXIS_PX } from '../canvas/time-axis.ts';
 import type { Session } from '../play/session.ts';
-import { clockText } from '../time/clock-text.ts';
-import { lengthText } from '../time/ticks.ts';
+import { MessageActions, NodeMenu } from '../play/move-menus.tsx';
+import { MoveButtons, useMenu } from '../play/use-menu.tsx';
 import { toX } from '../time/time-window.ts';
-import type { Aim, AimedMessage } from './aim.ts';
-import {
-  editable,
-  NODE_FAULTS,
-  withMessage,
-  withNodeFault,
-  withoutFault,
-  type NodeFaultKind,
-} from './edits.ts';
+import type { Aim } from './aim.ts';
 import { em } from '../canvas/scale.ts';
 
-/** The delays that the menu offers for a message, in µs. */
-const DELAYS_US = [10_000, 100_000, 1_000_000];
-
-/** How long an injected node fault lasts, in ms. It is capped at a quarter of the run's length. */
-const FAULT_MS = 1000;
-
 /** The approximate height of the menu, in px. */
-const MENU_PX = 74;
+const MENU_PX = 108;
 
-/** The menu of faults for the node, message or fault that the user clicked in the timeline. */
+/** The menu of moves for the node, message or fault that the user clicked in the timeline. */
 export function Menu({ session }: { readonly session: Session }): VNode | null {
   const { aim, isMenuFocused } = useStore(session.store, 'aim', 'isMenuFocused');
   const { app } = session.player;
-  useValues(app.store, () => [app.state.window, app.state.scroll, app.rows]);
+  useValues(app.store, () => [
+    app.state.window,
+    app.state.scroll,
+    app.rows,
+    aim?.us === app.cursorUs,
+  ]);
   const menu = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (isMenuFocused) menu.current?.querySelector('button')?.focus();
@@ -44,85 +35,67 @@ export function Menu({ session }: { readonly session: Session }): VNode | null {
     return () => document.removeEventListener('keydown', onKey);
   }, []);
   const place = aim && placeOf(session, aim);
-  if (aim === undefined || place === undefined) return null;
+  // A move is made at the cursor, so the menu applies only while the cursor is on its target.
+  if (aim?.us !== app.cursorUs || place === undefined) return null;
   return (
     <div ref={menu} class="menu" role="group" aria-label="Inject a fault" style={place}>
-      {aim.fault !== undefined && <FaultActions session={session} fault={aim.fault} />}
-      {aim.message !== undefined && <MessageActions session={session} message={aim.message} />}
-      {aim.node !== undefined && (
-        <p>
-          <b>{app.named(aim.node)}</b> <span class="dim">{clockText(aim.us)}</span>
-          {NODE_FAULTS.map((kind) => (
-            <button key={kind} type="button" onClick={() => addNodeFault(session, kind, aim)}>
-              {kind[0]!.toUpperCase() + kind.slice(1)}
-            </button>
-          ))}
-        </p>
+      {aim.fault === undefined ? (
+        <Moves session={session} aim={aim} />
+      ) : (
+        <FaultActions session={session} aim={aim} />
       )}
     </div>
   );
 }
 
-function addNodeFault(session: Session, kind: NodeFaultKind, { node = '', us }: Aim): void {
-  const { app } = session.player;
-  const atMs = Math.round(us) / 1000;
-  const untilMs = atMs + Math.min(FAULT_MS, Math.ceil(app.model.data.endUs / 4000));
-  const spec = withNodeFault(session.state.spec, { kind, node, atMs, untilMs });
-  void session.change(spec).then(() => {
-    // If the fault ends outside the visible time range, adjust the range to show its effects.
-    if (app.state.window.untilUs < untilMs * 1000)
-      app.setWindow({ ...app.state.window, untilUs: untilMs * 1000 });
-  });
+interface AimProps {
+  readonly session: Session;
+  readonly aim: Aim;
 }
 
-function FaultActions({
-  session,
-  fault,
-}: {
-  readonly session: Session;
-  readonly fault: string;
-}): VNode {
-  const { spec, id } = editable(session.state.spec, session.state.faults, fault);
+function Moves({ session, aim: { node, flight } }: AimProps): VNode {
+  const { player } = session;
+  const { data, flights } = player.app.model;
+  const [open, popover] = useMenu({ player, session });
+  const apply = (move: Move): void => void session.move(move);
+  const hasUnknownTimers = session.config.local !== undefined;
+  const sent = flight === undefined ? undefined : data.record(flights.sent[flight]!);
   return (
-    <p>
-      <span class="dim">Drag the fault or its ends to move it.</span>
-      <button type="button" onClick={() => void session.change(withoutFault(spec, id))}>
-        Remove
-      </button>
-    </p>
+    <>
+      {sent !== undefined && (
+        <div>
+          <p>
+            <b>{sent.label}</b> <span class="dim">{player.named(`${sent.from} → ${sent.to}`)}</span>
+          </p>
+          <MessageActions key={flight} flight={flight!} {...{ player, apply }} />
+        </div>
+      )}
+      {node !== undefined && (
+        <div>
+          <NodeMenu {...{ player, apply, node, hasUnknownTimers }} />
+        </div>
+      )}
+      <div>
+        <p class="dim">Cluster</p>
+        <MoveButtons session={session} open={open} />
+      </div>
+      {popover}
+    </>
   );
 }
 
-interface MessageProps {
-  readonly session: Session;
-  readonly message: AimedMessage;
-}
-
-function MessageActions({ session, message: { tookUs, ...message } }: MessageProps): VNode {
-  const setFate = (fate: MessageOverride['fate']): void => {
-    void session.change(withMessage(session.state.spec, { ...message, fate }));
-  };
+function FaultActions({ session, aim }: AimProps): VNode {
+  const fault = session.state.faults.find(({ id }) => id === aim.fault);
+  if (fault === undefined)
+    return <p class="dim">The scenario's script injects this fault, so it cannot be changed.</p>;
+  const { id, atMs } = fault;
   return (
-    <p>
-      <b>{message.type}</b>{' '}
-      <span class="dim">{session.player.named(message.link.replace('>', ' → '))}</span>
-      <button type="button" onClick={() => setFate('drop')}>
-        Drop
+    <div>
+      <p class="dim">Drag the fault or its ends to move it.</p>
+      <button type="button" onClick={() => void session.move({ do: 'remove', fault: id, atMs })}>
+        Remove
       </button>
-      <button type="button" onClick={() => setFate('duplicate')}>
-        Duplicate
-      </button>
-      {DELAYS_US.map((us) => (
-        <button
-          key={us}
-          type="button"
-          title={`Delay the message by ${lengthText(us)}`}
-          onClick={() => setFate({ delayUs: Math.round(tookUs) + us })}
-        >
-          +{us >= 1_000_000 ? `${us / 1_000_000} s` : `${us / 1000} ms`}
-        </button>
-      ))}
-    </p>
+    </div>
   );
 }
 
@@ -137,7 +110,8 @@ function placeOf(
   const { window, scroll, viewHeight } = app.state;
   const x = toX(us, window, 1);
   if (x < 0 || x > 1) return undefined;
-  const side = x > 0.5 ? { right: `${(1 - x) * 100}%` } : { left: `${x * 100}%` };
+  // Shifting the menu by the same share of its own width keeps it inside the diagram.
+  const side = { left: `${x * 100}%`, translate: `${-x * 100}%` };
   const row = app.rows.find(({ kind, title }) =>
     node === undefined ? kind === 'faults' : kind === 'lane' && title === node,
   );

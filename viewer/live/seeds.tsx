@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import { isFailure, SEED_BATCH, trySeeds } from '../play/seed-search.ts';
 import type { Session } from '../play/session.ts';
-import { withSeed } from './edits.ts';
+import { withSeed } from '../play/spec-changes.ts';
 
 /** Controls for changing the seed. Also shows a pass or fail dot for each seed that was tried. */
 export function Seeds({ session }: { readonly session: Session }): VNode {

@@ -8,7 +8,9 @@ import {
 } from '../../harness/live/moves.ts';
 import { clockText } from '../time/clock-text.ts';
 import { operationText } from '../model/operations.ts';
+import { faultText } from '../model/fault-text.ts';
 import type { Session } from './session.ts';
+import { withoutMoves } from './spec-changes.ts';
 
 /** Describes an action that the user took in a run, such as `Crash s0 at 510.0 ms`. */
 function moveText({ player }: Session, move: Move): string {
@@ -18,6 +20,12 @@ function moveText({ player }: Session, move: Move): string {
     const drawn = player.scene.messageOf(move);
     const text = describeMove({ ...move, type: `“${drawn?.label ?? type}”` });
     return player.named(move.do === 'delay' ? `${text} by ${delayMs} ms` : text);
+  }
+  if (move.do === 'reschedule') {
+    const fault = player.app.model.faults.find(({ id }) => id === move.fault);
+    const name = fault === undefined ? 'a fault' : `“${player.named(faultText(fault))}”`;
+    const end = move.untilMs === undefined ? '' : `, until ${clockText(move.untilMs * 1000)}`;
+    return `Move ${name} to ${clockText(move.atMs * 1000)}${end}`;
   }
   const time = ` at ${clockText(move.atMs * 1000)}`;
   if (move.do !== 'request' || move.intent === undefined) {
@@ -53,6 +61,8 @@ export function MoveList({ session, title = 'Your moves' }: ListProps): VNode | 
   const moves = session.userMoves;
   if (moves.length === 0) return null;
   const prepared = session.state.spec.moves!.length - moves.length;
+  const takeBack = (index: number): void =>
+    void session.change(withoutMoves(session.state.spec, (_move, i) => i === index));
   return (
     <>
       <h3 class="eyebrow">{title}</h3>
@@ -61,6 +71,17 @@ export function MoveList({ session, title = 'Your moves' }: ListProps): VNode | 
           <li key={i}>
             {moveText(session, move)}
             <span class="dim">{healingText(session, prepared + i)}</span>
+            {session.state.activity.kind !== 'challenge' && (
+              <button
+                type="button"
+                class="link"
+                aria-label={`Take back move ${i + 1}`}
+                title="Take back this move"
+                onClick={() => takeBack(prepared + i)}
+              >
+                ✕
+              </button>
+            )}
           </li>
         ))}
       </ol>

@@ -1,4 +1,4 @@
-/** The menus in which the user injects faults into the cluster view, such as crashing a node. */
+/** The menus in which the user makes moves, such as crashing a node. Both views use them. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NodeLook } from '../../harness/define/cluster-view.ts';
@@ -47,10 +47,9 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
   const atMs = moveTime(player);
   const others = scene.cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
   const status = scene.statusAfter(node, record);
-  const { looks } = scene.cluster.nodes.find(({ id }) => id === node)!;
-  const hasTimer =
-    status === 'up' &&
-    (hasUnknownTimers || scene.valueAfter<NodeLook>(looks, record)?.timer !== undefined);
+  const { looks } = scene.cluster.nodes.find(({ id }) => id === node) ?? {};
+  const look = looks && scene.valueAfter<NodeLook>(looks, record);
+  const hasTimer = status === 'up' && (hasUnknownTimers || look?.timer !== undefined);
   return (
     <>
       <p>
@@ -82,11 +81,8 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
 
 export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage }): VNode {
   const { player, apply, message } = props;
-  const { from, to, type, n, label, sent, fate } = message;
+  const { from, to, type, label, sent, flight } = message;
   const { data } = player.scene.model;
-  const [delayMs, setDelayMs] = useState(() => suggestedDelayMs(player, message));
-  const change = (kind: MessageMove['do']): void =>
-    apply({ do: kind, from, to, type, n, ...(kind === 'delay' && { delayMs }) });
   return (
     <>
       <p>
@@ -99,33 +95,48 @@ export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage 
           named={(text) => player.named(text)}
         />
       </div>
-      {fate === 'lost' ? (
-        <p class="dim">This message is lost.</p>
-      ) : (
-        <p class="actions">
-          <button type="button" autofocus onClick={() => change('drop')}>
-            Drop
-          </button>
-          <button type="button" onClick={() => change('duplicate')}>
-            Duplicate
-          </button>
-          <button type="button" disabled={!(delayMs >= 0)} onClick={() => change('delay')}>
-            Delay
-          </button>
-          <label>
-            <input
-              type="number"
-              min="0"
-              step="any"
-              aria-label="Delay in ms"
-              value={delayMs}
-              onInput={({ currentTarget }) => setDelayMs(currentTarget.valueAsNumber)}
-            />{' '}
-            ms
-          </label>
-        </p>
-      )}
+      <MessageActions {...{ player, apply, flight }} hasFocus />
     </>
+  );
+}
+
+interface MessageProps extends MenuProps {
+  /** The index of the message in `RunModel.flights`. */
+  readonly flight: number;
+  readonly hasFocus?: boolean;
+}
+
+/** The buttons that drop, duplicate or delay a message. */
+export function MessageActions({ player, apply, flight, hasFocus = false }: MessageProps): VNode {
+  const { data, flights } = player.app.model;
+  const { from = '', to = '', label: type, n = 0 } = data.record(flights.sent[flight]!);
+  const [delayMs, setDelayMs] = useState(() => suggestedDelayMs(player, flight));
+  const change = (kind: MessageMove['do']): void =>
+    apply({ do: kind, from, to, type, n, ...(kind === 'delay' && { delayMs }) });
+  if (flights.fateOf(flight) === 'lost') return <p class="dim">This message is lost.</p>;
+  return (
+    <p class="actions">
+      <button type="button" autofocus={hasFocus} onClick={() => change('drop')}>
+        Drop
+      </button>
+      <button type="button" onClick={() => change('duplicate')}>
+        Duplicate
+      </button>
+      <button type="button" disabled={!(delayMs >= 0)} onClick={() => change('delay')}>
+        Delay
+      </button>
+      <label>
+        <input
+          type="number"
+          min="0"
+          step="any"
+          aria-label="Delay in ms"
+          value={delayMs}
+          onInput={({ currentTarget }) => setDelayMs(currentTarget.valueAsNumber)}
+        />{' '}
+        ms
+      </label>
+    </p>
   );
 }
 
@@ -133,7 +144,7 @@ export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage 
  * Returns the delay to offer for a message: the shortest of 10, 100 and 1000 ms that is more than
  * four times the message's latency and more than 1/30 of the run's length.
  */
-function suggestedDelayMs({ scene }: Player, { flight }: DrawnMessage): number {
+function suggestedDelayMs({ scene }: Player, flight: number): number {
   const { data, flights } = scene.model;
   const tookMs = (flights.untilUs[flight]! - flights.fromUs[flight]!) / 1000;
   return [10, 100, 1000].find((ms) => ms > 4 * tookMs && ms * 30_000 > data.endUs) ?? 1000;

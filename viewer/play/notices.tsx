@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
+import { Notice } from '../parts/notice.tsx';
 import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';
 
@@ -17,14 +18,14 @@ export function Notices({ session }: { readonly session: Session }): VNode {
     session.store.set({ notices: notices.filter((other) => other !== text) });
   return (
     <div class="notices" role="status">
-      {view === 'timeline' && sameUntilUs !== undefined && <p>{comparisonText(sameUntilUs)}</p>}
+      {view === 'timeline' && sameUntilUs !== undefined && (
+        <Notice
+          text={comparisonText(sameUntilUs)}
+          dismiss={() => session.store.set({ sameUntilUs: undefined })}
+        />
+      )}
       {notices.map((text) => (
-        <p key={text}>
-          {session.player.named(text)}
-          <button type="button" aria-label="Dismiss" onClick={() => dismiss(text)}>
-            ✕
-          </button>
-        </p>
+        <Notice key={text} text={session.player.named(text)} dismiss={() => dismiss(text)} />
       ))}
       {isTryingSeeds && <p class="busy">Trying other seeds…</p>}
       {isBusy && (

@@ -1,5 +1,5 @@
 /** Reruns the current simulation with many seeds, for example to find one that exposes a bug. */
-import { withSeed } from '../live/edits.ts';
+import { withSeed } from './spec-changes.ts';
 import type { BugInfo } from '../../report/live/protocol.ts';
 import { FREE_PLAY } from './activity.ts';
 import type { Session } from './session.ts';

@@ -1,7 +1,7 @@
 import { groupBy } from '../../harness/group-by.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { attemptSpec, gradeAttempt } from '../../harness/live/challenge.ts';
-import { isMessageMove, type Move } from '../../harness/live/moves.ts';
+import { isFaultMove, isMessageMove, type Move } from '../../harness/live/moves.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
 import { PageFile } from '../../report/page/page-file.ts';
 import {
@@ -34,6 +34,7 @@ import { RunData } from '../model/run-data.ts';
 import { runModel, type RunModel } from '../model/run-model.ts';
 import { FREE_PLAY, isSameSpec, namesOf, userMovesOf, type Activity } from './activity.ts';
 import { saveProgress } from './progress.ts';
+import { withMove } from './spec-changes.ts';
 
 export interface SessionState {
   /** The inputs of the run on screen, such as its scenario, its seed and the user's faults. */
@@ -304,12 +305,13 @@ export class Session {
   }
 
   /**
-   * Adds a user's action, such as a crash, to the run. Playback then resumes from the time of that
-   * action, to show its consequences.
+   * Adds a user's action, such as a crash, to the run. The cluster view then plays from the time of
+   * that action, to show its consequences.
    */
   async move(move: Move): Promise<void> {
-    const spec = { ...this.state.spec, moves: [...(this.state.spec.moves ?? []), move] };
+    const spec = withMove(this.state.spec, move);
     if (!(await this.change(spec, this.activityWith(spec), 'move'))) return;
+    if (this.player.state.view === 'timeline') return;
     this.rewindToMove();
     if (!prefersReducedMotion()) this.player.play();
   }
@@ -389,7 +391,10 @@ export class Session {
       const isRelated = spec.scenario === this.state.spec.scenario;
       return isRelated ? { ...activity, phase: 'done' } : FREE_PLAY;
     }
-    const attempt = attemptSpec(activity.lesson.challenge!, userMovesOf(spec, activity));
+    const moves = userMovesOf(spec, activity);
+    // Such a move could undo the faults that set the challenge up.
+    if (moves.some(isFaultMove)) return FREE_PLAY;
+    const attempt = attemptSpec(activity.lesson.challenge!, moves);
     return isSameSpec(spec, attempt) ? { kind: 'challenge', lesson: activity.lesson } : FREE_PLAY;
   }
 

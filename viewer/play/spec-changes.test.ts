@@ -1,0 +1,140 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { Registry } from '../../harness/define/registry.ts';
+import { executeSpec, type SpecOutcome } from '../../harness/live/execute-spec.ts';
+import type { Move } from '../../harness/live/moves.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { PageFile } from '../../report/page/page-file.ts';
+import { runPage } from '../../report/page/run-page.ts';
+import { packs } from '../../scenarios/catalogue.ts';
+import { Flights } from '../model/flights.ts';
+import { nodeLanes } from '../model/nodes.ts';
+import { RunData } from '../model/run-data.ts';
+import { sameUntil } from '../live/same-until.ts';
+import { withMove, withoutMoves, withSeed } from './spec-changes.ts';
+
+const registry = new Registry(packs);
+const platform = { host: nodeHost(), clockMs: () => 0 };
+
+interface Recorded extends SpecOutcome {
+  readonly data: RunData;
+}
+
+async function record(spec: RunSpec): Promise<Recorded> {
+  const run = await executeSpec(registry, spec, 'picture', platform);
+  return { ...run, data: new RunData(new PageFile(runPage(run.report, []))) };
+}
+
+/** Returns the times of the matching records of one kind, in µs. */
+function times(data: RunData, kind: string, matches: (i: number) => boolean): number[] {
+  return Array.from(data.timeUs).filter((_us, i) => data.kindAt(i) === kind && matches(i));
+}
+
+describe.each([
+  ['mapreduce/chaos-shared'],
+  ['kv/chaos'],
+  ['raft/chaos-3'],
+  ['kvraft/one-partition'],
+  ['shardkv/old-owner'],
+  ['chain/chaos'],
+])('in %s', (scenario) => {
+  const spec: RunSpec = { scenario, seed: '1' };
+  let base: Recorded;
+  beforeAll(async () => {
+    base = await record(spec);
+  });
+
+  test.each(['crash', 'pause', 'partition', 'timeout'] as const)(
+    'a node fault starts at its time: %s',
+    async (kind) => {
+      const { data } = base;
+      const node = nodeLanes(data)[0]!.id;
+      // Every scenario still allows faults at this time.
+      const atMs = 200;
+      const others = data.cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
+      const target =
+        kind === 'partition' ? { do: kind, sides: [[node], others] as const } : { do: kind, node };
+      const end = { do: 'reschedule', fault: 'move-1', atMs, untilMs: atMs + 300 } as const;
+      const changed = withMove(withMove(spec, { ...target, atMs }), end);
+      const { data: after, remarks } = await record(changed);
+      expect(remarks).toEqual([]);
+      const isMine = (i: number): boolean => after.string(after.label[i]!) === 'move-1';
+      expect(times(after, 'fault', isMine)).toEqual([atMs * 1000]);
+      expect(sameUntil(data, after)).toBe(atMs * 1000);
+    },
+  );
+
+  test.each(['drop', 'delay'] as const)('a move can %s a message', async (fate) => {
+    const { data } = base;
+    const flights = new Flights(data);
+    const middle = Array.from(flights.fate.keys()).find(
+      (i) => flights.fateOf(i) === 'delivered' && flights.fromUs[i]! > data.endUs / 3,
+    )!;
+    const sent = flights.sent[middle]!;
+    const { from = '', to = '', label: type, n = 0 } = data.record(sent);
+    const changed = withMove(spec, { do: fate, from, to, type, n, delayMs: 77.777 });
+    const { data: after, remarks } = await record(changed);
+    expect(remarks).toEqual([]);
+    expect(sameUntil(data, after)).toBeGreaterThanOrEqual(flights.fromUs[middle]!);
+    const now = new Flights(after);
+    const flight = now.begunBy(sent)[0]!;
+    expect(now.fromUs[flight]).toBe(flights.fromUs[middle]);
+    if (fate === 'drop') expect(now.fateOf(flight)).toBe('lost');
+    else expect(now.untilUs[flight]! - now.fromUs[flight]!).toBe(77_777);
+  });
+
+  test('removing an added fault restores the run', async () => {
+    const { report } = base;
+    const crashed = withMove(spec, { do: 'crash', node: nodeLanes(base.data)[0]!.id, atMs: 100 });
+    const again = withMove(crashed, { do: 'remove', fault: 'move-1', atMs: 100 });
+    expect((await record(again)).report.result.digest).toBe(report.result.digest);
+  });
+});
+
+test('a planned fault can be moved or removed, and another seed discards such moves', async () => {
+  const spec: RunSpec = { scenario: 'raft/chaos-3', seed: '1' };
+  const { drawn } = await record(spec);
+  const [first, ...others] = drawn.faults;
+  const target = { fault: first!.id, atMs: first!.atMs };
+  const later = withMove(spec, { do: 'reschedule', ...target, untilMs: first!.untilMs! + 50 });
+  expect((await record(later)).drawn.faults[0]).toEqual({
+    ...first,
+    untilMs: first!.untilMs! + 50,
+  });
+  expect((await record(withMove(later, { do: 'remove', ...target }))).drawn.faults).toEqual(others);
+  expect(withSeed(later, '2')).toEqual({ ...spec, seed: '2' });
+});
+
+describe('a fault that was added and then rescheduled', () => {
+  const moves: Move[] = [
+    { do: 'drop', from: 's0', to: 's1', type: 'RequestVote', n: 0 },
+    { do: 'crash', node: 's0', atMs: 500 },
+    { do: 'restart', node: 's0', atMs: 800 },
+    { do: 'reschedule', fault: 'move-2', atMs: 300, untilMs: 900 },
+  ];
+  const spec: RunSpec = { scenario: 'raft/quiet', seed: '1', moves };
+  const timesOf = async (changed: RunSpec): Promise<unknown[]> =>
+    (await record(changed)).drawn.faults.map(({ atMs, untilMs }) => [atMs, untilMs]);
+
+  test('has its new times, also with another seed', async () => {
+    expect(await timesOf(spec)).toEqual([[300, 900]]);
+    expect(await timesOf(withSeed(spec, '2'))).toEqual([[300, 900]]);
+  });
+
+  test('can be ended by a later move', async () => {
+    expect(await timesOf(withMove(spec, { do: 'restart', node: 's0', atMs: 400 }))).toEqual([
+      [300, 400],
+    ]);
+  });
+
+  test('is taken back together with its new times', () => {
+    expect(withoutMoves(spec, (move) => move.do === 'crash').moves).toEqual([moves[0], moves[2]]);
+  });
+});
+
+test('a fault in a link of version 0.4.0 can be rescheduled, and survives a new seed', async () => {
+  const fault = { id: 'mine-1', kind: 'cut', between: ['s0'], atMs: 100, untilMs: 200 } as const;
+  const old: RunSpec = { scenario: 'raft/quiet', seed: '1', edits: { faults: [fault] } };
+  const moved = withMove(old, { do: 'reschedule', fault: 'mine-1', atMs: 100, untilMs: 700 });
+  expect((await record(withSeed(moved, '2'))).drawn.faults).toEqual([{ ...fault, untilMs: 700 }]);
+});

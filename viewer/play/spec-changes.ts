@@ -1,0 +1,50 @@
+/** Functions that return a `RunSpec` (the inputs of a run) with other moves or another seed. */
+import {
+  isFaultMove,
+  isMessageMove,
+  MOVE_ID,
+  moveId,
+  type Move,
+} from '../../harness/live/moves.ts';
+import type { RunSpec } from '../../harness/live/run-spec.ts';
+
+/** The prefix of the IDs of a user's faults in links of versions up to 0.4.0. */
+const OLD_USER_FAULT = 'mine-';
+
+export function withMove(spec: RunSpec, move: Move): RunSpec {
+  return { ...spec, moves: [...(spec.moves ?? []), move] };
+}
+
+/** Removes the matching moves, and all later moves that change their faults. */
+export function withoutMoves(
+  { moves = [], ...spec }: RunSpec,
+  matches: (move: Move, index: number) => boolean,
+): RunSpec {
+  const remaining: Move[] = [];
+  // A move's ID is its position, so references to it must be renumbered.
+  const newIds = new Map<string, string>();
+  for (const [i, move] of moves.entries()) {
+    if (matches(move, i)) continue;
+    newIds.set(moveId(i), moveId(remaining.length));
+    if (!isFaultMove(move) || !move.fault.startsWith(MOVE_ID)) remaining.push(move);
+    else if (newIds.has(move.fault)) remaining.push({ ...move, fault: newIds.get(move.fault)! });
+  }
+  return remaining.length === 0 ? spec : { ...spec, moves: remaining };
+}
+
+/**
+ * Changes the seed. Keeps the faults that the user added, but drops changes to single messages and
+ * to the old seed's faults, because the new run does not have those.
+ */
+export function withSeed({ edits, plan: _plan, ...spec }: RunSpec, seed: string): RunSpec {
+  const { withoutFaults, clients } = edits ?? {};
+  const faults = edits?.faults?.filter(({ id }) => isUserFault(id));
+  return withoutMoves(
+    { ...spec, seed, ...(edits && { edits: { withoutFaults, clients, faults } }) },
+    (move) => isMessageMove(move) || (isFaultMove(move) && !isUserFault(move.fault)),
+  );
+}
+
+function isUserFault(id: string): boolean {
+  return id.startsWith(MOVE_ID) || id.startsWith(OLD_USER_FAULT);
+}
