@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
-import { bugsOf, type Pack } from '../../harness/define/pack.ts';
+import type { Pack } from '../../harness/define/pack.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { suiteOf } from '../../harness/grade/suite.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { inOrder } from '../../harness/workers/in-order.ts';
@@ -49,10 +50,10 @@ const JOBS = 1;
 const PACKS_AT_ONCE = 2;
 
 /**
- * The known bug that the demo finds, the scenario that triggers it, and the seeds to try. The bug
- * is an edit of a file in examples/, so the report cites its lines as it would cite a user's.
+ * The scenario in which the demo finds a bug, and the number of seeds to try. The explanation
+ * quotes the code under test, so that code must not be a solution of a lab.
  */
-const BUG = { id: 'R20', scenario: 'raft/chaos-5', seeds: 5 };
+const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 5 };
 
 const NEXT_STEPS = `
 Next steps:
@@ -60,7 +61,7 @@ Next steps:
   2. Test your own lab solution      npx faultlab grade ~/6.5840
   3. Open the playground             npx faultlab play`;
 
-/** `demo` (`npm start`): tests the labs, and then finds, shrinks and explains a known bug. */
+/** `demo` (`npm start`): tests the labs, and then finds, shrinks and explains a bug. */
 export async function demoCommand({ all = false }: DemoOptions): Promise<number> {
   const interrupted = onInterrupt();
   const labsText = all
@@ -220,7 +221,7 @@ async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): 
   const { verdict, signature = '', events } = found.result;
   const failure = { plan: found.plan, failed: { verdict, signature, events } };
   const { plan, before, after } = await shrinkRuns(runs, failure, MAX_RUNS, interrupted);
-  const folder = runFolder(BUG.scenario, `${seed}-shrunk`);
+  const folder = runFolder(runs.info.name, `${seed}-shrunk`);
   const report = await runs.run({
     from: { plan, file: join(folder, 'plan.json') },
     isTraced: true,
@@ -235,21 +236,22 @@ async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): 
   return true;
 }
 
-/** Enables a known bug to show what a violation looks like. */
+/** Tests an example that has a bug, to show what a violation looks like. */
 async function demonstrateBug(interrupted: AbortSignal): Promise<number> {
-  const bug = packs.flatMap((pack) => bugsOf(pack)).find(({ id }) => id === BUG.id);
-  const intro = `Now a Raft runs with known bug ${BUG.id} enabled: ${bug?.title}.`;
+  const intro =
+    'Now Faultlab crashes an ordinary Node.js HTTP service while clients place orders. The ' +
+    'service has a bug: it keeps its idempotency keys only in memory.';
   print(wrap(intro, '', textWidth()).join('\n'));
-  const runs = await Runs.open(BUG.scenario, { bug: BUG.id }, interrupted, JOBS);
+  const runs = await Runs.open(packageFile(EXAMPLE.file), {}, interrupted, JOBS);
   try {
-    const { summary } = await sweep(runs, firstSeeds(BUG.seeds), interrupted, {});
+    const { summary } = await sweep(runs, firstSeeds(EXAMPLE.seeds), interrupted, {});
     if (interrupted.aborted) return ExitCode.interrupted;
     const [group] = summary.groups;
     if (group === undefined) {
-      print(pc.red(`${BUG.scenario} did not catch ${BUG.id}. This is a bug in Faultlab.`));
+      print(pc.red(`No seed of ${EXAMPLE.file} failed. This is a bug in Faultlab.`));
       return ExitCode.violation;
     }
-    print(`${summary.failures} of ${summary.seeds} seeds of ${BUG.scenario} failed.`);
+    print(`${summary.failures} of ${summary.seeds} seeds failed.`);
     if (!(await printShrunk(runs, group.smallest.seed, interrupted))) return ExitCode.interrupted;
     print(NEXT_STEPS);
     return ExitCode.asExpected;

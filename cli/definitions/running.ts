@@ -104,7 +104,7 @@ export function addList(root: Command): void {
 export function addDemo(root: Command): void {
   root
     .command('demo')
-    .description('test the labs, then find and explain a known bug (npm start)')
+    .description('test the labs, then find and explain a bug (npm start)')
     .option('--all', 'also run the official tests and every system, which takes about a minute')
     .action(async (options) => {
       const { demoCommand } = await import('../commands/demo.ts');

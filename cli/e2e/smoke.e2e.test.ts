@@ -11,7 +11,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 /** Later commands read the files of earlier ones. */
 const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [
-  ['demo', 0, /^ 5 Sharded.*pass$[^]*^VIOLATION [^]*raft-async\.ts:\d+[^]*^Next steps:/m],
+  ['demo', 0, /^ 5 Sharded.*pass$[^]*^VIOLATION [^]*orders\/server\.js:\d+[^]*^Next steps:/m],
   ['run kv/chaos', 0, /^pass/],
   ['check .faultlab/kv/chaos/1/history.jsonl', 0, /^pass +\d+ operations/],
   ['sweep lock/chaos --bug LK1 --count 5 --jobs 1', 1, /VIOLATION/],
