@@ -126,3 +126,13 @@ test('init takes the prefix of a system, and grade finds the solution in a folde
   expect(err).toMatch(/two-phase-commit\.ts does not export makeCommitCoordinator/);
   expect((await run('init 3pc x', { cwd: folder })).err).toMatch(/there is no lab "3pc"; choose/);
 });
+
+test("a skeleton's grade starts with the failure that needs no fault", async () => {
+  await run('init paxos my-paxos', { cwd: folder });
+
+  const { out } = await run('grade my-paxos --count 1 --jobs 1', { cwd: folder });
+
+  const [, first, second] = out.split(/^ \d {2}/m);
+  expect(first).toContain('Does a server reply to every kind of request?');
+  expect(second).toContain('clients finish while a tolerated failure lasts');
+});

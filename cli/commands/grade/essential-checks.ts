@@ -6,9 +6,9 @@
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import { ESSENTIAL_ONLY, ESSENTIAL_COUNTER } from '../../../harness/run/scenario-tester.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
-import { packs } from '../../packs.ts';
 import { MAX_FAILURES } from './limits.ts';
 import { hintFor } from './shrink-failures.ts';
+import { isOfSystem } from './system-scenarios.ts';
 import type { TestResults, TestRunner } from './test-runner.ts';
 
 /** The outcome of {@link decideEssentialChecks}. */
@@ -24,13 +24,6 @@ export interface EssentialResults {
 /** Returns true if a run failed a check on the idea that defines its protocol. */
 export function failsEssentialCheck(result: RunResult): boolean {
   return !isAsExpected(result) && hintFor(result)?.isEssential === true;
-}
-
-/** Returns true if `defineSystem` made a scenario. Only such a scenario has essential checks. */
-export function isOfSystem(name: string): boolean {
-  return packs.some(({ scenarios }) =>
-    scenarios.some((one) => one.name === name && one.essentialChecks !== undefined),
-  );
 }
 
 /** Repeats the first failed seeds of a test with only the essential checks, if that is needed. */

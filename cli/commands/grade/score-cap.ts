@@ -5,7 +5,7 @@ import {
   type ScoreCap,
 } from '../../../report/grade/grade-rows.ts';
 import { packs } from '../../packs.ts';
-import { isOfSystem } from './essential-checks.ts';
+import { isOfSystem, isQuietScenario } from './system-scenarios.ts';
 
 /**
  * Returns the limit on the score of a system's solution that no essential check accounts for.
@@ -18,7 +18,7 @@ export function capOf(
 ): ScoreCap | undefined {
   const ofSystems = rows.filter(({ scenario }) => isOfSystem(scenario));
   // Code that does nothing passes the tests that only forbid something, and must earn no points.
-  const quiet = ofSystems.find(({ scenario }) => scenario.endsWith('/quiet'));
+  const quiet = rows.find(({ scenario }) => isQuietScenario(scenario));
   if (quiet !== undefined && quiet.ran > 0 && quiet.passed === 0) {
     return { score: 0, reason: `${quiet.test} fails with every seed, although it has no faults` };
   }

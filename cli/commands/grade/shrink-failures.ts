@@ -9,6 +9,7 @@ import type { FailureKind } from '../../../report/grade/grade-rows.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { keptFolder } from './class/kept.ts';
 import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
+import { isQuietScenario } from './system-scenarios.ts';
 import { explanationOf } from '../../terminal/explanation.ts';
 import { Runs } from '../../runs.ts';
 import { shrinkRuns } from '../shrink/shrink-runs.ts';
@@ -34,13 +35,15 @@ export async function shrinkFailures(
   listener: GradeListener,
 ): Promise<readonly FailureKind[]> {
   const isEssential = ({ hint }: FailureKind): number => Number(hint?.isEssential === true);
+  // Advice on tolerating faults would mislead while the code fails without any, as a skeleton does.
+  const needsNoFault = ({ tests }: FailureKind): number => Number(tests.some(isQuietScenario));
   const kept = kinds
     .map((kind): FailureKind => ({ ...kind, hint: hintFor(kind.smallest) }))
-    .toSorted((a, b) => isEssential(b) - isEssential(a));
+    .toSorted((a, b) => needsNoFault(b) - needsNoFault(a) || isEssential(b) - isEssential(a));
   const wanted = kept.filter(({ smallest: { digest } }) => digest !== '').slice(0, job.maxShrunk);
   // Shrink the most informative failure last, so that `.faultlab/latest` points to it.
   for (const kind of wanted.toReversed()) {
-    listener.progress?.(`shrinking ${kind.signature}`);
+    listener.progress?.(`shrinking a failure of ${kind.test.name}`);
     // The score is already known, so an error here must not end the grade.
     kept[kept.indexOf(kind)] = await shrinkFailure(kind, job, interrupted)
       .catch(unlessClosed(kind))
