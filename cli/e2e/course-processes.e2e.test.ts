@@ -50,6 +50,18 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(out).not.toMatch(/\(\{?0x/);
   });
 
+  test('missing test files are reported only for the labs that --lab names', async () => {
+    const module = withFiles(processTests, {
+      'kvsrv1/server.go': 'package kvsrv\nfunc (kv *KVServer) Get() { kv.gets++ }',
+    });
+    const outputOf = async (...args: string[]): Promise<string> =>
+      (await faultlab('test', module, '--bail', '1', ...args)).out;
+
+    expect(await outputOf()).toContain('these files are missing: main/kvsrv1d.go');
+    for (const lab of ['3', '3A'])
+      expect(await outputOf('--lab', lab)).toMatch(/^Testing .*\n(pass|FAIL) /);
+  });
+
   test('a program that the student has added to the tests is built too', () => {
     const module = withFiles(processTests, {
       'main/store1d.go': 'package main',

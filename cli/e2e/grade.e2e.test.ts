@@ -83,7 +83,7 @@ test('every file gets its output and its CSV row, even if other files are broken
   const line = ['grade', '*.ts', '--lab', '3A', '--count', '1', '--csv', 'grades.csv'];
   const { code, out, err } = await grade(line);
 
-  expect({ code, err: err.replace(/^running: .*\n/gm, '') }).toEqual({ code: 1, err: '' });
+  expect({ code, err }).toEqual({ code: 1, err: '' });
   const csv = readFileSync(join(folder, 'grades.csv'), 'utf8');
   expect(csv).toMatch(/^\uFEFFfile,code,/);
   const blocks = new Map(

@@ -22,27 +22,13 @@ export function pageWidth(): number {
   return Number.isInteger(columns) && columns > 0 ? Math.min(Math.max(columns, 60), 240) : 100;
 }
 
-/** The time between two progress lines of a long command whose stderr is not a terminal, in ms. */
-export const PIPED_PROGRESS_MS = 30_000;
-
 /** A progress line on stderr that is overwritten in place, if stderr is a terminal. */
 export class StatusLine {
-  private readonly isOn = process.stderr.isTTY;
-  private readonly pipedEveryMs: number;
+  protected readonly isOn: boolean = process.stderr.isTTY;
   private lastMs = 0;
-  private pipedMs = performance.now();
-
-  /** @param pipedEveryMs how often to print a plain line if there is no terminal. Default: never */
-  constructor(pipedEveryMs: number = Infinity) {
-    this.pipedEveryMs = pipedEveryMs;
-  }
 
   /** Updates the line at most ten times per second, because a terminal is slower than a run. */
   show(text: string): void {
-    if (!this.isOn && performance.now() - this.pipedMs >= this.pipedEveryMs) {
-      this.pipedMs = performance.now();
-      process.stderr.write(`running: ${text}\n`);
-    }
     if (!this.isOn || performance.now() - this.lastMs < 100) return;
     this.lastMs = performance.now();
     const width = (process.stderr.columns ?? 80) - 1;
@@ -51,5 +37,37 @@ export class StatusLine {
 
   clear(): void {
     if (this.isOn && this.lastMs > 0) process.stderr.write('\r\u001b[2K');
+  }
+}
+
+/** The time between two progress lines of a long command whose stderr is not a terminal, in ms. */
+const PIPED_PROGRESS_MS = 10_000;
+
+/**
+ * The status line of a long command. If stderr is not a terminal, a timer prints the latest status
+ * as a plain line, so that the command is not silent during one long step, such as a build.
+ */
+export class ProgressLine extends StatusLine {
+  private text = '';
+  private timer: NodeJS.Timeout | undefined;
+
+  /** Starts the timer, which prints `text` until {@link show} replaces it. */
+  start(text: string): void {
+    this.text = text;
+    if (this.isOn) return;
+    const printLine = (): void => void process.stderr.write(`running: ${this.text}\n`);
+    this.timer ??= setInterval(printLine, PIPED_PROGRESS_MS).unref();
+  }
+
+  override show(text: string): void {
+    this.text = text;
+    super.show(text);
+  }
+
+  /** Stops the timer, and clears the line on a terminal. */
+  stop(): void {
+    clearInterval(this.timer);
+    this.timer = undefined;
+    this.clear();
   }
 }

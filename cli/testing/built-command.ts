@@ -29,6 +29,11 @@ export interface StartOptions {
 const wordsOf = (line: string | readonly string[]): readonly string[] =>
   typeof line === 'string' ? line.split(' ') : line;
 
+/** Removes the periodic progress lines, whose number depends on the speed of the machine. */
+function withoutProgress(outcome: Outcome): Outcome {
+  return { ...outcome, err: outcome.err.replaceAll(/^running: .*\n/gm, '') };
+}
+
 /** Returns an environment without colours or a terminal width. */
 const plainEnv = (): NodeJS.ProcessEnv => ({
   ...process.env,
@@ -57,7 +62,7 @@ export function start(
   child.stdin.end(input);
   const done = new Promise<Outcome>((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (code) => resolve({ code, out, err }));
+    child.on('close', (code) => resolve(withoutProgress({ code, out, err })));
   });
   return { child, done };
 }
@@ -94,7 +99,7 @@ async function callHost(call: object): Promise<Outcome> {
   host.send(call);
   try {
     const [outcome] = await Promise.race([once(host, 'message', ended), exit]);
-    return outcome as Outcome;
+    return withoutProgress(outcome as Outcome);
   } finally {
     exit.catch(() => {});
     ended.abort();

@@ -9,7 +9,7 @@ import {
 import { quoted } from '../../../report/shell-word.ts';
 import { clean, visible } from '../../../report/text/fold.ts';
 import { seconds, wrap } from '../../../report/text/run.ts';
-import { pageWidth, PIPED_PROGRESS_MS, print, StatusLine } from '../../terminal/output.ts';
+import { pageWidth, print, ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob, GradeListener } from './job.ts';
 import type { GradeReporter } from './reporters.ts';
 
@@ -33,7 +33,7 @@ const FAILURE_LABELS: Partial<Readonly<Record<RowStatus, string>>> = {
 
 /** Prints a quick grade: each failure as soon as it is found, and one line per lab and stage. */
 export class QuickReporter implements GradeReporter {
-  private readonly status = new StatusLine(PIPED_PROGRESS_MS);
+  private readonly status = new ProgressLine();
   private readonly printedProblems = new Set<string>();
   /** The rows for the next summary line: one lab's official tests, or its scenarios. */
   private group: GradeRow[] = [];
@@ -42,6 +42,7 @@ export class QuickReporter implements GradeReporter {
   private groupSizes = new Map<string, number>();
 
   listen({ name }: GradeJob): GradeListener {
+    this.status.start(`loading ${name}`);
     return {
       begin: (tests, { about }, notes) => {
         for (const test of tests) {
@@ -66,7 +67,7 @@ export class QuickReporter implements GradeReporter {
   }
 
   end(grade: Grade): void {
-    this.status.clear();
+    this.status.stop();
     if (grade.error !== undefined) {
       process.stderr.write(`faultlab: ${visible(grade.error)}\n`);
       return;

@@ -2,13 +2,7 @@ import { statusOf, type Grade } from '../../../report/grade/grade-rows.ts';
 import { clean, visible, widthOf } from '../../../report/text/fold.ts';
 import { classHeading, classLines, GradeTable } from '../../../report/text/grade.ts';
 import { seconds } from '../../../report/text/run.ts';
-import {
-  pageWidth,
-  PIPED_PROGRESS_MS,
-  print,
-  printJson,
-  StatusLine,
-} from '../../terminal/output.ts';
+import { pageWidth, print, printJson, ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob, GradeListener } from './job.ts';
 
 /** Prints the progress and the result of each solution that is graded. */
@@ -19,7 +13,7 @@ export interface GradeReporter {
 
 /** Prints one line of JSON per test, and one per solution. */
 export class JsonReporter implements GradeReporter {
-  private readonly status = new StatusLine(PIPED_PROGRESS_MS);
+  private readonly status = new ProgressLine();
 
   listen({ name }: GradeJob): GradeListener {
     return combined(progressListener(name, this.status), {
@@ -28,7 +22,7 @@ export class JsonReporter implements GradeReporter {
   }
 
   end(grade: Grade): void {
-    this.status.clear();
+    this.status.stop();
     printJson({ grade });
   }
 }
@@ -67,7 +61,7 @@ export class TableReporter implements GradeReporter {
 
 /** Prints the table of one solution on the terminal, with a status line. */
 export class TerminalReporter implements GradeReporter {
-  private readonly status = new StatusLine(PIPED_PROGRESS_MS);
+  private readonly status = new ProgressLine();
   private readonly table = new TableReporter((text) => {
     this.status.clear();
     print(text);
@@ -78,7 +72,7 @@ export class TerminalReporter implements GradeReporter {
   }
 
   end(grade: Grade): void {
-    this.status.clear();
+    this.status.stop();
     if (grade.error === undefined) this.table.end(grade);
     else process.stderr.write(`faultlab: ${visible(errorOf(grade))}\n`);
   }
@@ -90,7 +84,7 @@ function errorOf({ file, error = '' }: Grade): string {
 
 /** Prints a few lines for each solution of a class. */
 export class ClassReporter implements GradeReporter {
-  private readonly status = new StatusLine(PIPED_PROGRESS_MS);
+  private readonly status = new ProgressLine();
   private readonly nameWidth: number;
   private readonly startedMs = performance.now();
   private remaining: number;
@@ -112,7 +106,7 @@ export class ClassReporter implements GradeReporter {
   }
 
   end(grade: Grade): void {
-    this.status.clear();
+    this.status.stop();
     if (!this.hasHeading) print(classHeading(this.nameWidth));
     this.hasHeading = true;
     print(classLines(grade, this.nameWidth, pageWidth()));
@@ -141,7 +135,8 @@ export function combined(...listeners: readonly GradeListener[]): GradeListener 
   };
 }
 
-function progressListener(name: string, status: StatusLine): GradeListener {
+function progressListener(name: string, status: ProgressLine): GradeListener {
+  status.start(`loading ${name}`);
   let total = 0;
   let done = 0;
   return {

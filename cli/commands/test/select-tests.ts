@@ -10,6 +10,8 @@ import { assignLabs } from '../../../go/build/node-copies.ts';
 import { findModule, findModules, type LabModule } from '../../../go/build/node-module.ts';
 import { UsageError } from '../../terminal/errors.ts';
 
+const LABS = [1, 2, 3, 4, 5];
+
 /** The options that select tests. */
 export interface TestFilter {
   readonly lab?: readonly string[];
@@ -23,6 +25,8 @@ export interface Selection {
   readonly tests: readonly CourseTest[];
   /** The packages that are left out because they are still the course's skeleton. */
   readonly unstarted: readonly string[];
+  /** The whole labs that `--lab` names, in the current numbering. Undefined without `--lab`. */
+  readonly namedLabs: readonly number[] | undefined;
 }
 
 /** @throws UsageError if no test is selected, or if the tests cannot run on a virtual clock */
@@ -30,8 +34,7 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
   const modules = findModules(path);
   const labs = (filter.lab ?? []).flatMap((names) => names.toLowerCase().split(','));
   const pattern = parsePattern(filter.run ?? '');
-  const copies =
-    modules.length === 1 ? [{ module: modules[0]!, labs: [1, 2, 3, 4, 5] }] : assignLabs(modules);
+  const copies = modules.length === 1 ? [{ module: modules[0]!, labs: LABS }] : assignLabs(modules);
   const available = copies.map(({ module, labs: assigned }) => {
     const reason = whyUnsupported(module);
     if (reason !== undefined) {
@@ -61,7 +64,10 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
   const selections = available.map(({ suite, tests }) => {
     const selected = tests.filter(isSelected);
     const unstarted = new Set(selected.filter((test) => !isRun(test)).map(({ folder }) => folder));
-    return { suite, tests: selected.filter(isRun), unstarted: [...unstarted] };
+    const isNamed = (lab: number): boolean =>
+      labs.includes(String(labNumberIn(suite.module.edition, lab)));
+    const namedLabs = labs.length === 0 ? undefined : LABS.filter(isNamed);
+    return { suite, tests: selected.filter(isRun), unstarted: [...unstarted], namedLabs };
   });
   if (selections.some(({ tests }) => tests.length > 0)) {
     return selections.filter(({ tests }) => tests.length > 0);

@@ -22,7 +22,7 @@ import {
   type EachSeedOptions,
 } from '../../options/seeds.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { PIPED_PROGRESS_MS, print, printJson, StatusLine } from '../../terminal/output.ts';
+import { print, printJson, ProgressLine } from '../../terminal/output.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { NO_STORED_FAILURE } from '../grade/stored-failures.ts';
 import { repeatOnEdit } from '../sweep/file-watch.ts';
@@ -172,7 +172,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
   const { options, invocation, last, ended } = pass;
   const { json = false, verbose = false } = options;
   const { version } = await findToolchain(selection.suite.module.root);
-  const status = new StatusLine(PIPED_PROGRESS_MS);
+  const status = new ProgressLine();
   const failures = new FailureRecorder(selection.suite, invocation);
   const session: TestSession = {
     ...sessionFor(selection, pass),
@@ -197,6 +197,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
   };
   if (!json) print(heading(selection, version, options));
   const results: TestResult[] = [];
+  status.start('building the tests');
   try {
     for await (const result of runCourseTests(session, ended)) {
       const { test, compileErrors } = result;
@@ -212,7 +213,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
     }
     return results;
   } finally {
-    status.clear();
+    status.stop();
     failures.close();
   }
 }
@@ -231,12 +232,16 @@ function sessionFor(
   return { suite, tests, seedsOf, jobs, timeoutMs, isStress, isRaced, isVetted };
 }
 
-function heading({ suite, unstarted }: Selection, go: string, options: TestOptions): string {
+function heading(
+  { suite, unstarted, namedLabs }: Selection,
+  go: string,
+  options: TestOptions,
+): string {
   const { module } = suite;
   const tester =
     options.tests === undefined ? 'its own test files' : `the tests in ${options.tests}`;
   const isEveryLab = options.lab === undefined && options.run === undefined;
-  const untested = options.run === undefined ? missingTestFiles(suite) : '';
+  const untested = options.run === undefined ? missingTestFiles(suite, namedLabs) : '';
   const lacksLab1 = isEveryLab && module.edition < 2026 && module.started.includes('mr');
   return [
     `Testing ${relative('.', module.root) || '.'} (${aboutOf(module)}) with ${tester} and ${go}`,
