@@ -50,10 +50,25 @@ test('a failure in a test can be replayed, and its regression passes after the f
   copyExample('deposits.ts');
   const fixed = faultlab('run regressions');
   expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 nearby plans') });
+  expect(fixed.text).not.toContain('the balance is');
+  expect(swept.text + fixed.text).not.toContain(' 0 operations');
   copyExample('deposits.scenario.ts', "name: 'deposits'", "name: 'payments'");
   const orphaned = expect.stringContaining('the scenario "deposits" no longer exists');
   expect(faultlab('run regressions')).toEqual({ code: 64, text: orphaned });
   expect(vitest('deposits')).toEqual({ code: 1, text: orphaned });
+});
+
+test('the bug of "init system" is reported once, and not by the documented command', () => {
+  for (const name of ['deposits.ts', 'deposits.scenario.ts']) copyExample(name);
+  copyExample('deposits.test.ts', '(scenario)', '(scenario, { runs: 5, regressions: false })');
+  faultlab('init system my-store');
+  const manual = fs.readFileSync(join(root, 'docs/testing.md'), 'utf8');
+  const [, filter = ''] = /`npx vitest run ?(.*?)`/.exec(manual)!;
+
+  expect(vitest(filter)).toEqual({ code: 0, text: expect.stringContaining('1 passed') });
+  expect(
+    vitest('my-store', '--reporter=default').text.match(/VIOLATION .*\n[^]*?rerun/g),
+  ).toHaveLength(1);
 });
 
 test.each(['forks', 'threads'])('an endless loop fails only its own test in %s', (pool) => {

@@ -163,7 +163,7 @@ describe('a regression', () => {
 
     expect(code).toBe(0);
     expect(out).toMatch(/^pass {2}kv\/chaos/);
-    expect(out).toMatch(/The saved failure no longer occurs \(violation, signature: linearizable/);
+    expect(out).toContain('The saved failure no longer occurs.');
   });
 
   test('refers to nearby code by a relative path', async () => {

@@ -14,7 +14,9 @@ const WIDTH = 100;
 /** Summarizes a run that ended as expected. For an expected failure, this includes the reason. */
 export function runLine(result: RunResult, width: number = WIDTH): string {
   const { scenario, seed, verdict, operations, messages, events, simMs, wallMs, digest } = result;
-  const counts = `${operations} operations, ${messages} messages, ${events} events`;
+  // Clients need not record their operations, so a count of 0 does not mean that they were idle.
+  const recorded = operations === 0 ? '' : `${counted(operations, 'operation')}, `;
+  const counts = `${recorded}${messages} messages, ${events} events`;
   const heading =
     verdict === 'pass'
       ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}`]
@@ -153,6 +155,7 @@ export function sweepBlock(
   const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
   const medians = summary.activity
     .filter(({ name, median }) => median > 0 || !RARE_COUNTERS.has(name))
+    .filter(({ name, total }) => total > 0 || name !== 'operations')
     .map(({ name, median }) => [name, median] as const);
   const lines = [
     `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${scenario}  ` +

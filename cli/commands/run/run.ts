@@ -102,6 +102,7 @@ async function runOnce(
 function comparison(stored: ExpectedFailure, result: RunResult): string {
   if (isSameFailure(stored, result))
     return '   This is the same failure as when the regression was saved.';
+  if (result.verdict === 'pass') return '   The saved failure no longer occurs.';
   const { verdict, signature } = stored;
   // The failure may be the same even if its signature differs, because another version of Faultlab
   // may have worded it differently.

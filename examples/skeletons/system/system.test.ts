@@ -2,6 +2,8 @@ import { overSeeds } from 'faultlab/testing';
 import { test } from 'vitest';
 import own from './system.ts';
 
-test.each(own.scenarios)('$name ends as expected', async (scenario) => {
-  await overSeeds(scenario, { seeds: 20 });
-});
+// This test fails until you fix the deliberate bug. It stops at the first failure, because most
+// scenarios would report the same bug.
+test('every scenario of {{NAME}} ends as expected', async () => {
+  for (const scenario of own.scenarios) await overSeeds(scenario, { seeds: 20 });
+}, 300_000);
