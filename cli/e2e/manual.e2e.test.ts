@@ -76,6 +76,15 @@ function applyDiff(diff: string): void {
   writeFileSync(file, source);
 }
 
+/** Replaces the output that the tutorial has already shown, or does not discuss, with "...". */
+function abridged(command: string, out: string): string {
+  const GAP = '   ...\n';
+  if (command.startsWith('shrink')) return out.replace(/^ {3}The events that led[^]*/m, GAP);
+  if (!command.startsWith('replay')) return out.replace(/^ {3}What happened[^]*/m, GAP);
+  // The auditor has the first column, and its reads end the run.
+  return out.replace(/^ +\d+ +[\d.]+ {2}\| \S[^]*?\n(?=\n)/m, GAP).replace(/\nVIOLATION[^]*/, '');
+}
+
 test('the commands of docs/tutorial.md print what it shows, and its fix works', async () => {
   const exitCodes: (number | null)[] = [];
   let current = '';
@@ -89,10 +98,7 @@ test('the commands of docs/tutorial.md print what it shows, and its fix works', 
     // Each command needs its own process, because a process loads a pack only once.
     const { code, out, err } = await start(command[1]!, { cwd: folder }).done;
     exitCodes.push(code);
-    // Three commands explain the same failure, and the tutorial shows that only once.
-    const shown = command[1]!.startsWith('shrink')
-      ? out
-      : out.replace(/^ {3}What happened[^]*/m, '   ...\n');
+    const shown = abridged(command[1]!, out);
     current += `${command[0]}\n${err}${shown}\`\`\``.replaceAll(folder, '/path/to/faultlab');
   }
   // The commands are init, sweep, shrink, replay and view, and after the fix, replay and sweep.
