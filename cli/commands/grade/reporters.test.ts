@@ -11,7 +11,7 @@ afterEach(() => {
 });
 
 test.each([QuickReporter, TerminalReporter, JsonReporter, ClassReporter])(
-  'without a terminal, $name prints progress during a long step, until the grade ends',
+  'without a terminal, %o prints progress during a long step, until the grade ends',
   (Reporter) => {
     vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
