@@ -53,7 +53,7 @@ const PACKS_AT_ONCE = 2;
  * The scenario in which the demo finds a bug, and the number of seeds to try. The explanation
  * quotes the code under test, so that code must not be a solution of a lab.
  */
-const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 5 };
+const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 10 };
 
 const NEXT_STEPS = `
 Next steps:
