@@ -8,7 +8,9 @@ import { SiteTable } from './site-table.ts';
 import { StepLog } from './step-log.ts';
 
 /** Runs a program with and without instrumentation. The program leaves its result in `result`. */
-async function record(source: string): Promise<{ results: string[]; steps: string[] }> {
+async function record(
+  source: string,
+): Promise<{ results: string[]; steps: string[]; kinds: string[] }> {
   const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023' });
   const sites: Site[] = [];
   const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
@@ -23,6 +25,7 @@ async function record(source: string): Promise<{ results: string[]; steps: strin
   const steps = log.finish().events.flatMap((event) => event.steps);
   return {
     results,
+    kinds: steps.map(([site]) => sites[site]!.kind),
     steps: steps.map(([site, ...values]) => {
       const { line, within, text } = sites[site]!;
       return `${line} ${within} ${text} | ${values.join(' | ')}`;
@@ -58,6 +61,12 @@ describe('instrumented code computes the same result', () => {
         const f = async (n) => { o[n] = await n; seen.push(n); await null; seen.push(n); };
         const result = Promise.all([f('a'), Promise.resolve().then(() => seen.push('t')), f('b')])
           .then(() => [seen, o]);`,
+      'for await with a label': `const seen = [];
+        async function* g() { try { yield* [1, 2, 3, 4]; } finally { seen.push('closed'); } }
+        async function f() { if (seen) outer: for await (const n of g()) {
+          for (;;) if (n === 1) continue outer; else break;
+          if (seen.push(n) === 2) break; } else seen.push('else'); return seen; }
+        const result = f();`,
       'multi-line expressions': `const o = { list: [] }; o
         .list // a comment
         .length = [{ a: 1,
@@ -97,6 +106,20 @@ test('an assignment that awaits shows the value that it overwrites', async () =>
     '2 add account.balance += await n | 100 | 101',
     '2 add account.balance += await n | 101 | 102',
   ]);
+});
+
+test.each([
+  ['that never gets its second item is still waiting', 'new Promise(() => {})', 1],
+  ['that has ended is not waiting', '2', 0],
+])('a for await loop %s', async (_name, second, open) => {
+  const { kinds } = await record(`async function f() { for await (const n of [1, ${second}]); }
+    f();
+    let result = Promise.resolve(0);
+    for (let i = 0; i < 20; i++) result = result.then();`);
+  const count = (kind: string): number => kinds.filter((one) => one === kind).length;
+
+  expect(count('resume')).toBeGreaterThan(0);
+  expect(count('wait') - count('resume')).toBe(open);
 });
 
 test('a change that the short text hides is still a change', async () => {

@@ -98,7 +98,7 @@ class Rewriter {
     if (node.type === 'ThrowStatement') return this.throw(node);
     if (node.type === 'SwitchStatement') return this.switch(node);
     if (node.type === 'AwaitExpression') return this.await(node);
-    return undefined;
+    return this.forAwait(node);
   }
 
   /** Returns the node's code between two offsets, with each child rewritten. */
@@ -261,6 +261,21 @@ class Rewriter {
     const resume = this.site('resume', node);
     const promise = this.breaks(node.start, node.argument.start) + this.emit(node.argument);
     return `${R}.resume(${resume},await ${R}.wait(${wait},${resume},${promise}))`;
+  }
+
+  /** A `for await` loop waits before its first iteration, and after each one. */
+  private forAwait(node: Js.AnyNode): string | undefined {
+    // Labels must stay directly in front of the loop.
+    let loop = node;
+    while (loop.type === 'LabeledStatement') loop = loop.body;
+    if (loop.type !== 'ForOfStatement' || !loop.await) return undefined;
+    const { right, body } = loop;
+    const wait = this.site('wait', right);
+    if (wait === undefined) return undefined;
+    const resume = `${R}.values(${this.site('resume', right)})`;
+    const head = this.spliced(loop, node.start, body.start);
+    const iteration = `{${resume};try{${this.emit(body)}}finally{${R}.values(${wait})}}`;
+    return `try{${R}.values(${wait});${head}${iteration}}finally{${resume}}`;
   }
 }
 
