@@ -23,6 +23,7 @@ export class RunIndex {
   /** The events up to the failure, in order. */
   readonly events: readonly RunEvent[];
   readonly recording: Recording;
+  readonly nodes: ReadonlySet<string | undefined>;
   private readonly byNumber = new Map<number, Mutable>();
   /** For each outcome of a site, the number of events in which it occurred. */
   private readonly counts = new Map<number, number>();
@@ -54,6 +55,7 @@ export class RunIndex {
       }
     }
     this.events = [...this.byNumber.values()];
+    this.nodes = new Set(this.events.map(({ node }) => node));
   }
 
   /** Forgets an event whose code was not recorded, unless it changed the state of the run. */

@@ -1,6 +1,6 @@
 /** Finds out which data a failure is about, and which steps and messages mention it. */
-import type { Subject } from '../../sim/index.ts';
 import type { RunResult } from '../judge/result.ts';
+import { subjectEntries, type SubjectEntry } from '../judge/subject.ts';
 import type { Site, Step } from './recording.ts';
 import type { RunEvent, RunIndex } from './run-index.ts';
 
@@ -12,9 +12,6 @@ export interface Datum {
   isInPayload(text: string): boolean;
 }
 
-/** Matches a quoted string, a word followed by a number, or a word such as `ann-14`. */
-const IDENTIFIER = /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|\b([a-z][\w:/-]*\d\w*)/gi;
-
 /** A longer quotation is usually a whole result, which contains the identifier that matters. */
 const NAME_MAX = 24;
 
@@ -23,22 +20,12 @@ const NAME_MAX = 24;
  * @returns alternatives, the most promising first
  */
 export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
-  const { subject, reason = '', story = [] } = result;
-  const methods = methodsNamed(reason, index);
-  if (subject !== undefined) return [methods, dataNamed(subject)];
-  const nodes = new Set(index.events.map(({ node }) => node));
-  const text = [reason, ...story.filter((line) => line.isCulprit).map((line) => line.text)].join();
-  const data = [...withoutKeys(text).matchAll(IDENTIFIER)].flatMap(
-    ([, quoted, word, number, bare]) => {
-      if (word !== undefined) return numberDatum(word, number!);
-      return nodes.has(quoted ?? bare) ? [] : textDatum(quoted ?? bare!);
-    },
-  );
-  const distinct = new Map(data.map((datum) => [datum.name, datum]));
-  const short = [...distinct.values()].filter(({ name }) => name.length <= NAME_MAX);
+  const entries = subjectEntries(result, index.nodes);
+  const isNode = ([, value]: SubjectEntry): boolean => index.nodes.has(String(value));
+  const data = dataNamed(entries.filter((entry) => !isNode(entry)));
+  const short = data.filter(({ name }) => name.length <= NAME_MAX);
   // In "ann has 100 instead of 150", the only identifier is a client's name.
-  const named = reason.split(/[^\w.-]+/).filter((word) => nodes.has(word));
-  return [methods, short, [...distinct.values()], [...new Set(named)].map(textDatum)];
+  return [methodsNamed(result.reason ?? '', index), short, data, dataNamed(entries.filter(isNode))];
 }
 
 /** A message such as `Clerk.Put never returned ErrMaybe` is about the code of that method. */
@@ -48,15 +35,11 @@ function methodsNamed(reason: string, { recording }: RunIndex): Datum[] {
     .map((name) => ({ name, isIn: (_, { within }) => within === name, isInPayload: () => false }));
 }
 
-/** In JSON, a key or the name of an operation identifies no data, but `"value":22` does. */
-function withoutKeys(text: string): string {
-  return text.replace(/"(op|type|kind)":"\w+"/g, '').replace(/"(\w+)":/g, '$1 ');
-}
-
-function dataNamed(subject: Subject): Datum[] {
-  return Object.entries(subject).map(([name, value]) =>
+function dataNamed(entries: readonly SubjectEntry[]): Datum[] {
+  const data = entries.map(([name, value]) =>
     typeof value === 'number' ? numberDatum(name, String(value)) : textDatum(escaped(value)),
   );
+  return [...new Map(data.map((datum) => [datum.name, datum])).values()];
 }
 
 function escaped(text: string): string {

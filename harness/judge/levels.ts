@@ -17,6 +17,7 @@ import {
 import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
 import { linearizable, type LinearizableOptions, MAX_STEPS, toOperation } from './linearizable.ts';
+import { subjectOfOperations } from './subject.ts';
 import type { Finding, StoryLine } from './verdict.ts';
 
 /** Maximum number of operations that a failure report shows. */
@@ -107,6 +108,7 @@ function toFinding(
     note: describeLevel(result),
     kind: kindOf(anomaly),
     event: lines[anomaly.operations[0] ?? -1]?.event,
+    subject: subjectOfOperations(lines, anomaly.operations),
     story: storyOf(model, lines, anomaly),
   };
 }

@@ -12,6 +12,7 @@ import {
 import type { Check, FinishedRun } from './check.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import { explainViolation } from './explain-violation.ts';
+import { subjectOfOperations } from './subject.ts';
 import type { StoryLine } from './verdict.ts';
 
 /**
@@ -66,6 +67,11 @@ export function linearizable<S, I, O>(
         note: levelNote(model, operations),
         kind: violation.kind,
         event: lines[violation.index]?.event,
+        subject: subjectOfOperations(lines, [
+          violation.index,
+          ...violation.operations,
+          ...(violation.attempt?.prefix.slice(-1) ?? []),
+        ]),
         story: story(model, violation, lines),
       };
     },

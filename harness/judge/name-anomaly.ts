@@ -11,6 +11,7 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Check } from './check.ts';
 import { storyOf } from './levels.ts';
 import { toOperation } from './linearizable.ts';
+import { subjectOfOperations } from './subject.ts';
 
 /**
  * The maximum number of search steps for identifying an anomaly. The limit is low because shrinking
@@ -71,6 +72,7 @@ export function namingAnomalies<C>(check: Check<C>, view: RegisterView): Check<C
         note: [level, ...(cycle.length === 0 ? [] : ['The dependency cycle is:', ...cycle])].join(
           '\n',
         ),
+        subject: subjectOfOperations(lines, anomaly.operations),
         story: storyOf(view.model, lines, anomaly),
       };
     },

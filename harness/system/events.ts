@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { Env, Problem } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
+import { subjectOfRecords } from '../judge/subject.ts';
 
 /** The parameters that turn off some checks. Every system has them. */
 export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
@@ -117,8 +118,23 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
     for (const invariant of this.invariants) {
       const { name, missing } = invariant;
       if (missing.size > 0) missing.delete(event.type);
-      const problem = (invariant.problem ??= invariant.check(event, source));
+      const problem = (invariant.problem ??= withSubject(
+        invariant.check(event, source),
+        event,
+        source,
+      ));
       if (problem !== undefined && missing.size === 0) this.t.expect(name, false, () => problem);
     }
   }
+}
+
+/** Unless a problem names its subject, it is about the data of the event that revealed it. */
+function withSubject(
+  problem: Problem | undefined,
+  event: SystemEvent,
+  { node }: EventSource,
+): Problem | undefined {
+  if (problem === undefined) return undefined;
+  const named = typeof problem === 'string' ? { kind: problem, message: problem } : problem;
+  return { subject: subjectOfRecords([{ node }, event]), ...named };
 }

@@ -96,6 +96,7 @@ export class BlackBoxJudge {
       first === undefined || first === id,
       () => ({
         kind: `${first} has led term ${term}, and ${id} says that it leads it`,
+        subject: { node: [first!, id], term },
         message: `${first} and ${id} both claimed to be the leader of term ${term}`,
       }),
     );

@@ -31,6 +31,7 @@ export class Chosen {
       const other = `where another server applied ${shorten(chosen)}`;
       return {
         kind: `${server} applies ${shorten(text)} at index ${index}, ${other}`,
+        subject: { node: server, index },
         message:
           `${server} applied ${shorten(text)} at index ${index}, but another server applied ` +
           `${shorten(chosen)} at that index`,
@@ -101,6 +102,7 @@ export class Service {
       index === lastApplied + 1 || isAgain,
       () => ({
         kind: `${id} applies index ${index} after ${lastApplied}`,
+        subject: { node: id, index: [index, lastApplied] },
         message:
           `${id} applied index ${index} right after index ${lastApplied}; expected ` +
           `index ${lastApplied + 1}`,
@@ -122,6 +124,7 @@ export class Service {
     // deliver the snapshot from which the service has already restored its state.
     t.expect('entries are applied in index order, without gaps', index >= lastApplied, () => ({
       kind: `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`,
+      subject: { node: id, index: [index, lastApplied] },
       message:
         `${id} delivered a snapshot that ends at index ${index}, although it had already ` +
         `applied index ${lastApplied}`,
@@ -129,6 +132,7 @@ export class Service {
     this.restore(snapshot, 'delivered');
     t.expect('all servers apply the same commands', this.lastApplied === index, () => ({
       kind: `${id} is given a snapshot of ${this.lastApplied} as one of ${index}`,
+      subject: { node: id, index: [index, this.lastApplied] },
       message:
         `${id} delivered a snapshot with index ${index}, but the snapshot's content ends at ` +
         `index ${this.lastApplied}`,
@@ -153,6 +157,7 @@ export class Service {
     const [index, hash] = [Number(match?.[1]), match?.[2]];
     t.expect('all servers apply the same commands', chosen.hashes[index] === hash, () => ({
       kind: `${id} restores a snapshot of ${index} that differs from what was applied`,
+      subject: { node: id, index },
       message:
         `${id} restored a snapshot for index ${index} whose content differs from the ` +
         'commands that were applied up to that index',

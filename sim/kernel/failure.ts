@@ -10,11 +10,11 @@ export type Problem =
   | { readonly kind: string; readonly message: string; readonly subject?: Subject | undefined };
 
 /**
- * The data that a violation is about, such as `{ key: 'x' }` or `{ index: 137 }`. The explanation
- * of the failure follows it through the run. A number is found only in fields and variables whose
- * names contain its own.
+ * The data and the nodes that a violation is about, such as `{ key: 'x' }` or
+ * `{ index: 137, node: ['s0', 's2'] }`. The explanation of the failure follows them through the
+ * run. A number is found only in fields and variables whose names contain its own.
  */
-export type Subject = Readonly<Record<string, string | number>>;
+export type Subject = Readonly<Record<string, string | number | readonly (string | number)[]>>;
 
 /** The failure that ended a run early. */
 export interface Failure {

@@ -1,4 +1,5 @@
 import { groupBy } from '../../harness/group-by.ts';
+import { subjectEntries } from '../../harness/judge/subject.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';
@@ -27,7 +28,7 @@ export interface Failure {
   readonly messages: ReadonlySet<number>;
   /** The IDs of the conflicting operations. */
   readonly operations: ReadonlySet<number>;
-  /** The clients of the conflicting operations, and the nodes that the failure's message names. */
+  /** The clients of the conflicting operations, and the nodes that the failure is about. */
   readonly nodes: ReadonlySet<string>;
 }
 
@@ -70,7 +71,13 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
  */
 export function failureOf(violation: number, run: Run): Failure {
   const { data, operations } = run;
-  const { reason = '', story = [] } = data.about.result;
+  const { story = [] } = data.about.result;
+  const nodes = new Set(data.cluster.nodes.map(({ id }) => id));
+  const subject = new Set<unknown>(
+    subjectEntries(data.about.result, nodes)
+      .map(([, value]) => value)
+      .filter((value) => typeof value === 'string'),
+  );
   const [blame] = operations.blames;
   const named = story.flatMap(({ who, timeUs }) =>
     operations.all
@@ -79,15 +86,14 @@ export function failureOf(violation: number, run: Run): Failure {
   );
   const involved = [...(blame?.involved ?? []), blame?.culprit ?? -1];
   const found = [...named, ...involved.flatMap((id) => operations.get(id) ?? [])];
-  const words = new Set(reason.match(/\w+(?:[.-]\w+)*/g));
-  // The failure's text may quote a conflicting operation, in the form `c1: put(...)`.
-  const quoted = operations.clients
-    .filter((id) => reason.includes(`${id}: `) && !found.some(({ client }) => client === id))
+  // If the failure is about a client that has only one operation, it is about that operation.
+  const implied = operations.clients
+    .filter((id) => subject.has(id) && !found.some(({ client }) => client === id))
     .map((id) => operations.all.filter(({ client }) => client === id))
     .filter((own) => own.length === 1)
     .flat();
-  const writers = writersOfQuoted(reason, operations, data.timeUs[violation] ?? 0);
-  const conflicting = [...new Set([...writers, ...quoted, ...found])];
+  const writers = writersOf(subject, operations, data.timeUs[violation] ?? 0);
+  const conflicting = [...new Set([...writers, ...implied, ...found])];
   const listed = conflicting.slice(-MAX_OPERATIONS).map(({ client, line, fromUs }): Cause => {
     const timeUs = line.completedUs ?? fromUs;
     const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
@@ -100,7 +106,7 @@ export function failureOf(violation: number, run: Run): Failure {
     };
   });
   const faults = faultsBefore(violation, run);
-  const mentioned = data.cluster.nodes.map(({ id }) => id).filter((id) => words.has(id));
+  const mentioned = [...nodes].filter((id) => subject.has(id));
   return {
     causes: [...faults.slice(-MAX_FAULTS), ...listed].toSorted((a, b) => a.record - b.record),
     omittedFaults: Math.max(0, faults.length - MAX_FAULTS),
@@ -111,14 +117,17 @@ export function failureOf(violation: number, run: Run): Failure {
 }
 
 /**
- * Returns the operations that wrote a value which the failure's text quotes. A value that several
+ * Returns the operations that wrote a value which the failure is about. A value that several
  * operations wrote identifies none of them.
  */
-function writersOfQuoted(reason: string, { all }: Operations, untilUs: number): Operation[] {
+function writersOf(
+  subject: ReadonlySet<unknown>,
+  { all }: Operations,
+  untilUs: number,
+): Operation[] {
   const valueOf = ({ line }: Operation): unknown => (line.input as { value?: unknown })?.value;
-  const quoted = new Set(reason.match(/"(?:[^"\\]|\\.)+"/g));
   const writers = all.filter(
-    (operation) => operation.fromUs <= untilUs && quoted.has(JSON.stringify(valueOf(operation))),
+    (operation) => operation.fromUs <= untilUs && subject.has(valueOf(operation)),
   );
   return [...groupBy(writers, valueOf).values()].filter((same) => same.length === 1).flat();
 }

@@ -45,7 +45,12 @@ const testFile = z.object({
   /** The event that first broke an invariant or linearizability, or else the last event. */
   event: count,
   class: z.enum(['liveness', 'performance']).optional(),
-  subject: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+  subject: z
+    .record(
+      z.string(),
+      z.union([z.string(), z.number(), z.array(z.union([z.string(), z.number()]))]),
+    )
+    .optional(),
   simMs: count,
   digest: z.string(),
   repro: z.string(),

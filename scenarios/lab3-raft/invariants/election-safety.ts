@@ -11,7 +11,8 @@ export function electionSafety(): RaftInvariant {
       const leader = leaders.get(currentTerm) ?? server.id;
       leaders.set(currentTerm, leader);
       if (leader === server.id) return undefined;
-      return `two leaders in term ${currentTerm}: ${leader} and ${server.id}`;
+      const message = `two leaders in term ${currentTerm}: ${leader} and ${server.id}`;
+      return { kind: message, subject: { node: [leader, server.id], term: currentTerm }, message };
     },
   };
 }

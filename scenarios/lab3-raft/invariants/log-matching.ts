@@ -36,6 +36,7 @@ export function logMatching(): RaftInvariant {
           const entryText = `index ${snapshotIndex} is of term ${entry.term}`;
           return {
             kind: `${entryText}, and the snapshot of ${server.id} says ${snapshotTerm}`,
+            subject: { node: server.id, index: snapshotIndex },
             message:
               `the snapshot of ${server.id} ends at index ${snapshotIndex} with term ` +
               `${snapshotTerm}, but that entry is from term ${entry.term}`,
@@ -56,6 +57,7 @@ export function logMatching(): RaftInvariant {
                 kind:
                   `the log of ${server.id} up to ${indexAndTerm} ` +
                   'differs from what it was before',
+                subject: { node: server.id, index },
                 message:
                   `${server.id} has an entry at index ${index} with term ${term}, as it had ` +
                   'before, but its log up to that entry has changed',
@@ -64,6 +66,7 @@ export function logMatching(): RaftInvariant {
                 kind:
                   `the logs of ${first.id} and ${server.id} share ` +
                   `${indexAndTerm} and differ up to there`,
+                subject: { node: [first.id, server.id], index },
                 message:
                   `${first.id} and ${server.id} both have an entry at index ${index} with term ` +
                   `${term}, but their logs differ at or before that entry`,

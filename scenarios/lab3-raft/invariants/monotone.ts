@@ -1,3 +1,4 @@
+import type { Problem } from '../../../sim/index.ts';
 import type { RaftInvariant } from './invariant.ts';
 
 /**
@@ -13,13 +14,16 @@ export function monotone(): RaftInvariant {
       if (lastApplied > commitIndex)
         return {
           kind: `${id} has applied ${lastApplied} of ${commitIndex}`,
+          subject: { node: id, lastApplied, commitIndex },
           message:
             `${id} has lastApplied ${lastApplied}, which is greater than its commitIndex ` +
             `${commitIndex}`,
         };
       if (before === undefined) return undefined;
-      const down = (field: string, from: number, to: number): string =>
-        `the ${field} of ${id} went back from ${from} to ${to}`;
+      const down = (field: string, from: number, to: number): Problem => {
+        const message = `the ${field} of ${id} went back from ${from} to ${to}`;
+        return { kind: message, subject: { node: id, [field]: [from, to] }, message };
+      };
       if (currentTerm < before.currentTerm) return down('term', before.currentTerm, currentTerm);
       if (commitIndex < before.commitIndex) {
         return down('commitIndex', before.commitIndex, commitIndex);
@@ -34,6 +38,7 @@ export function monotone(): RaftInvariant {
       if (isSameTerm && before.votedFor !== undefined && votedFor !== before.votedFor) {
         return {
           kind: `${id} changed its vote in term ${currentTerm}: s${before.votedFor}, s${votedFor}`,
+          subject: { node: id, term: currentTerm },
           message:
             `${id} changed its vote in term ${currentTerm} from s${before.votedFor} ` +
             `to ${votedFor === undefined ? 'no vote' : `s${votedFor}`}`,

@@ -12,6 +12,7 @@ export const termAdoption: MessageInvariant = {
     if (message.isOwn || term === undefined || term <= view.currentTerm) return undefined;
     return {
       kind: `${id} has been told of term ${term}, and stays in term ${view.currentTerm}`,
+      subject: { node: id, term },
       message: `${id} received a message with term ${term}, but stayed in term ${view.currentTerm}`,
     };
   },
