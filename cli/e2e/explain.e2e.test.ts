@@ -93,6 +93,59 @@ test('a check that names no data gets the call that was made twice', async () =>
   expect(out).toMatch(/made twice with the same values:\n.*from client 2\n[^]*from client 3\n/);
 });
 
+/** Sweeps the manual's example with one change, and returns the report. */
+async function depositsWith(name: string, find: string, replacement: string): Promise<string> {
+  const scenario = path.join(cwd, name, 'deposits.scenario.ts');
+  cpSync(path.join(EXAMPLES, 'deposits.scenario.ts'), scenario);
+  const text = readFileSync(path.join(EXAMPLES, 'deposits.ts'), 'utf8');
+  writeFileSync(path.join(cwd, name, 'deposits.ts'), text.replace(find, replacement));
+  return (await run(['sweep', scenario, '--faults', 'auto', '--bail'], { cwd })).out;
+}
+
+test('a request that counts twice is shown, and two clients that do the same are not', async () => {
+  const out = await depositsWith('again', '> (state.last[client] ?? 0)', '!== state.last[client]');
+
+  expect(out).toMatch(/both changed balance:\n.*(receives deposit from .*)\n[^]*\1\n/);
+  expect(out).not.toContain('made twice');
+});
+
+test('a restart is shown with the save that it reads', async () => {
+  const out = await depositsWith(
+    'saves',
+    'stringify(state)',
+    'stringify({ ...state, balance: 0 })',
+  );
+
+  expect(out).toMatch(
+    /What bank last saved and restored:\n[^]*balance: 0 \}\)\)[^]*bank +restarts/,
+  );
+});
+
+test('a rare branch is shown although no message leads back to it', async () => {
+  const statement =
+    'function trim() { Object.assign(state, { sum: 0 }); } ' +
+    'if (n === 1) env.spawn("trim", async () => trim()); state.sum += n;';
+  const { out } = await run(['run', scenarioWith('rare.ts', statement), '--seed', '1'], { cwd });
+
+  expect(out).toMatch(/Other code that rarely ran:\n.*starts the task "trim"/);
+});
+
+test('a wait for a lock is shown with the code that took the lock', async () => {
+  const impl = raftWith('locks.ts', 'await this.apply(message);', 'await this.mutex.lock(); $&');
+  const { out } = await run(['run', 'raft/basic-agree', '--impl', impl], { cwd });
+
+  expect(out).toMatch(
+    /A lock that s\d is waiting for[^]*applier +await this\.mutex\.lock\(\); await/,
+  );
+});
+
+test('a stuck election shows the condition that ends each attempt', async () => {
+  const impl = raftWith('votes.ts', /2 \* votes\.size/g, 'votes.size');
+  const { out } = await run(['run', 'raft/initial-election', '--impl', impl], { cwd });
+
+  expect(out).toMatch(/votes\.size > this\.peers\.length.*false \(3, 3\)/);
+});
+
 test('a message that names a method is explained with that method', async () => {
   const file = scenarioWith('names.ts', 'state.sum = n;');
   const text = readFileSync(path.join(cwd, file), 'utf8');

@@ -1,7 +1,7 @@
 /** The story of the last few events that led to a failure. */
 import { TESTER } from '../run/scenario-tester.ts';
 import type { Candidate, Draft } from './choose-steps.ts';
-import type { RunEvent, RunIndex } from './run-index.ts';
+import { hasNote, type RunEvent, type RunIndex } from './run-index.ts';
 
 /** The search for causes that ran the user's code ends after this many events. */
 const DEPTH_MAX = 40;
@@ -26,6 +26,13 @@ export function causesStory(
   for (const event of index.causesOf(failing)) {
     if (candidates.length === count || depth++ === DEPTH_MAX) break;
     const { kind, label } = event.record;
+    // What came before one of the tester's pauses or a restart is merely earlier, and no cause.
+    const isPause = event.node === TESTER && kind === 'timer';
+    // Neither is a client's previous operation.
+    const isEarlier =
+      event.node === failing!.node && [event, failing!].every((one) => hasNote(one, 'completion'));
+    if (candidates.length > 0 && (isPause || isEarlier || index.isRestart(candidates[0]!.event)))
+      break;
     const path = kind === 'timer' ? `${event.node} ${label}` : index.pathOf(event);
     // A timer that renews itself would otherwise fill the story.
     if (paths.has(path) || (hasCode && event.steps.length === 0)) continue;
@@ -39,5 +46,24 @@ export function causesStory(
     candidates.unshift({ event, state, bonus: (step) => bonus + 4 * Number(step === last) });
   }
   if (candidates.length === 0) return undefined;
+  const request = requestOf(index, candidates.at(-1)!.event);
+  if (request !== undefined && !candidates.some(({ event }) => event === request)) {
+    candidates.push({ event: request, bonus: () => 1 });
+    candidates.sort((a, b) => a.event.record.event - b.event.record.event);
+  }
   return { kind: 'causes', title: 'The events that led to the failure', candidates };
+}
+
+/**
+ * Returns the event that received the request to which an event is the reply. A replicated server
+ * replies in a later event, whose causes are the messages of its log.
+ */
+function requestOf(index: RunIndex, { record: reply, node }: RunEvent): RunEvent | undefined {
+  if (reply.kind !== 'answer' || !index.isClient(node)) return undefined;
+  return index
+    .eventsOf(reply.from)
+    .findLast(
+      ({ record }) =>
+        record.kind === 'message' && record.from === node && record.event < reply.event,
+    );
 }

@@ -2,19 +2,22 @@
 import { groupBy } from '../group-by.ts';
 import type { Candidate, Draft } from './choose-steps.ts';
 import type { Step } from './recording.ts';
-import { hasNote, isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
+import { restartEvents } from './restart.ts';
+import { hasNote, type RunEvent, type RunIndex } from './run-index.ts';
 import { payloadText, type Datum } from './subjects.ts';
 
 /** A story follows at most this many data, those that the fewest events mention. */
 const DATA_MAX = 2;
 
-/** Returns the events that did most with the data, or undefined if none mentions them. */
-export function dataStory(
-  index: RunIndex,
-  data: readonly Datum[],
-  count: number,
-  shown: ReadonlySet<RunEvent>,
-): Draft | undefined {
+/** The data that a story follows, and the events that mention them. */
+export interface Trail {
+  readonly names: readonly string[];
+  readonly events: readonly RunEvent[];
+  readonly isAbout: (step: Step) => boolean;
+}
+
+/** Returns undefined if no event mentions the data. */
+export function trailOf(index: RunIndex, data: readonly Datum[]): Trail | undefined {
   const followed = data
     .map((datum) => ({ datum, events: mentions(index, datum) }))
     .filter(({ events }) => events.length > 0)
@@ -25,33 +28,72 @@ export function dataStory(
   const isAbout = (step: Step): boolean =>
     followed.some(({ datum }) => datum.isIn(step, index.siteOf(step)));
   const events = inOrder([...new Set(followed.flatMap((one) => one.events))]);
+  return events.length === 0
+    ? undefined
+    : { names: followed.map(({ datum }) => datum.name), events, isAbout };
+}
+
+/**
+ * Returns the events that did most with the data.
+ * @param nodes the nodes that the failure is about
+ * @param shown events that other stories show
+ */
+export function dataStory(
+  index: RunIndex,
+  { names, events, isAbout }: Trail,
+  nodes: ReadonlySet<string | undefined>,
+  count: number,
+  shown: ReadonlySet<RunEvent>,
+): Draft | undefined {
   const calls = index.events.filter((event) => hasNote(event, 'invocation'));
   const clients = new Set(calls.map(({ node }) => node));
+  const interest = (step: Step): number =>
+    Number(isAbout(step)) * (index.fieldWritten(step) === undefined ? 1 : 2);
   const chosen = distinct(index, events)
     .filter(({ event }) => !shown.has(event))
     .map((one) => ({
       one,
-      worth: worthOf(index, one.event, isAbout) - Number(clients.has(one.event.node)),
+      worth:
+        worthOf(index, one.event, isAbout) -
+        Number(clients.has(one.event.node)) +
+        Number(nodes.has(one.event.node)),
     }))
     .toSorted((a, b) => b.worth - a.worth)
     .slice(0, count)
-    .map(({ one }): Candidate => Object.assign(one, { bonus: (s: Step) => Number(isAbout(s)) }));
+    .map(({ one }): Candidate => Object.assign(one, { bonus: interest }));
   if (chosen.length === 0) return undefined;
   const own = chosen.map(({ event }) => event);
   const involved = [...own, ...shown];
   // A restart matters most between the events shown, but any since the data existed can lose it.
-  const nodes = new Set([...shown].map(({ node }) => node));
-  const restarts = [own, involved, [...shown, ...events.filter(({ node }) => nodes.has(node))]]
-    .map((some) => restartsBetween(index, inOrder(some)))
-    .find((found) => found.length > 0);
+  const isNamed = ({ node }: RunEvent): boolean => nodes.has(node);
+  const restart = [
+    own.filter(isNamed),
+    involved.filter(isNamed),
+    [...shown, ...events].filter(isNamed),
+    own,
+  ]
+    .map((some) => restartBetween(index, inOrder(some)))
+    .find((found) => found !== undefined);
+  const around =
+    restart === undefined || shown.has(restart) ? [] : restartEvents(index, restart, 0);
+  // The restart includes the tasks that it starts.
+  const restored = new Set(around.at(-1)?.event.steps);
+  const others = [...chosen, ...senderOf(index, chosen[0]!.event, involved)].filter(
+    ({ event }) => !restored.has(event.steps[0]!),
+  );
+  const numbers = new Set(others.map(({ event }) => event.record.event));
   const candidates = [
-    ...chosen,
-    ...senderOf(index, chosen[0]!.event, involved),
-    ...(restarts ?? []),
+    ...others,
+    ...around
+      .filter(({ event }) => !numbers.has(event.record.event))
+      .map(({ event, bonus }): Candidate => ({
+        event,
+        bonus: (step) => bonus!(step) + Number(isAbout(step)),
+      })),
   ];
   return {
     kind: 'data',
-    title: `What happened to ${followed.map(({ datum }) => datum.name).join(' and ')}`,
+    title: `What happened to ${names.join(' and ')}`,
     candidates: candidates.toSorted((a, b) => a.event.record.event - b.event.record.event),
   };
 }
@@ -74,7 +116,7 @@ function inOrder(events: readonly RunEvent[]): RunEvent[] {
 /** Returns the events whose code mentions a datum or, failing that, whose payloads do. */
 function mentions(index: RunIndex, datum: Datum): RunEvent[] {
   const inCode = index.events.filter(({ steps }) =>
-    steps.some((step) => datum.isIn(step, index.siteOf(step))),
+    steps.some((step) => datum.isIn(step, index.siteOf(step)) && !index.isTestCode(step)),
   );
   if (inCode.length > 0) return inCode;
   return index.events.filter((event) => datum.isInPayload(payloadText(event)));
@@ -101,29 +143,15 @@ function distinct(index: RunIndex, events: readonly RunEvent[]): Candidate[] {
 /** An event is worth more if it wrote the data, and if its path through the code is rare. */
 function worthOf(index: RunIndex, event: RunEvent, isAbout: (step: Step) => boolean): number {
   const writes = event.steps.filter((step) => index.fieldWritten(step) && isAbout(step)).length;
-  const rarest = Math.min(index.events.length, ...event.steps.map((step) => index.countOf(step)));
-  const rarity = 1 - Math.log(rarest) / Math.log(index.events.length + 1);
-  return Math.min(writes, 2) + 3 * rarity;
+  return Math.min(writes, 2) + 3 * Math.max(0, ...event.steps.map((step) => index.rarityOf(step)));
 }
 
 /** Returns the latest restart of a node between two of that node's events in the story. */
-function restartsBetween(index: RunIndex, events: readonly RunEvent[]): Candidate[] {
+function restartBetween(index: RunIndex, events: readonly RunEvent[]): RunEvent | undefined {
   const byNode = groupBy(events, ({ node }) => node);
-  const restart = index.events.findLast(({ record, node }) => {
-    const own = isNodeStart(record) ? (byNode.get(node) ?? []) : [];
+  return index.events.findLast((event) => {
+    const own = index.isRestart(event) ? (byNode.get(event.node) ?? []) : [];
     const [first, last] = [own[0]?.record.event ?? Infinity, own.at(-1)?.record.event ?? 0];
-    return first < record.event && record.event < last;
+    return first < event.record.event && event.record.event < last;
   });
-  if (restart === undefined || events.includes(restart)) return [];
-  const crash = index.events.findLast(
-    (event) =>
-      event.record.event < restart.record.event &&
-      hasNote(event, 'crash') &&
-      event.notes.some(({ kind, node }) => kind === 'crash' && node === restart.node),
-  );
-  const crashes = crash === undefined || events.includes(crash) ? [] : [crash];
-  return [
-    ...crashes.map((event) => ({ event: { ...event, node: restart.node } })),
-    { event: index.wholeStart(restart), bonus: () => -0.5 },
-  ];
 }

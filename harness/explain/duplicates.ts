@@ -1,11 +1,11 @@
-/** The story of a line that ran twice with the same values, although its values rarely repeat. */
+/** The story of something that a server did twice. It serves if the check has named no data. */
 import { groupBy } from '../group-by.ts';
-import { TESTER } from '../run/scenario-tester.ts';
 import type { Draft } from './choose-steps.ts';
 import type { Step } from './recording.ts';
 import type { RunEvent, RunIndex } from './run-index.ts';
+import { jsonText } from './subjects.ts';
 
-/** A line's values count as mostly unique if it has this many distinct ones, and this share. */
+/** Values count as mostly unique if there are this many distinct ones, and this share. */
 const DISTINCT_MIN = 3;
 const SHARE_MIN = 0.5;
 
@@ -15,30 +15,61 @@ interface Execution {
 }
 
 /**
- * Returns the first two events that passed the same values to a call, as in a lost update or a
- * repeated request. It needs no name for the data, so it serves if the check has given none.
+ * Returns two events in which one request changed a field, or else two that passed the same values
+ * to a call, as in a lost update.
+ * @param names the names that the failing code mentions
  */
-export function duplicatesStory(index: RunIndex): Draft | undefined {
-  const calls = index.events
-    .filter(({ node }) => node !== TESTER)
-    .flatMap((event) => event.steps.map((step): Execution => ({ event, step })))
-    .filter(({ step }) => index.siteOf(step).kind === 'call');
-  const [best] = [...groupBy(calls, ({ step }) => step[0]).values()]
+export function duplicatesStory(index: RunIndex, names: ReadonlySet<string>): Draft | undefined {
+  const executions = (isWanted: (step: Step, event: RunEvent) => boolean): Execution[] =>
+    index.events.flatMap((event) =>
+      event.steps
+        .filter((step) => !index.isTestCode(step) && isWanted(step, event))
+        .map((step) => ({ event, step })),
+    );
+  const writes = executions(
+    (step, { record }) =>
+      record.kind === 'message' &&
+      index.isChange(step) &&
+      names.has(index.fieldWritten(step) ?? ''),
+  );
+  const request = firstRepeat(writes, ({ event: { node, record } }) =>
+    jsonText([node, record.from, record.label, record.payload]),
+  );
+  if (request !== undefined) {
+    return storyOf(
+      `Two equal requests that both changed ${index.fieldWritten(request[0]!.step)}`,
+      request,
+    );
+  }
+  // Clients often do the same as each other.
+  const servers = new Set([...index.nodes].filter((node) => !index.isClient(node)));
+  const calls = executions(
+    (step, { node }) => servers.has(node) && index.siteOf(step).kind === 'call',
+  );
+  const call = firstRepeat(calls, ({ step }) => step.join('\n'));
+  return call && storyOf('A call that was made twice with the same values', call);
+}
+
+/** Returns the first two executions with one key, of the site whose keys repeat least. */
+function firstRepeat(
+  executions: readonly Execution[],
+  keyOf: (execution: Execution) => string,
+): Execution[] | undefined {
+  return [...groupBy(executions, ({ step }) => step[0]).values()]
     .flatMap((all) => {
-      const byValues = [...groupBy(all, ({ step }) => step.join('\n')).values()];
-      const twice = byValues.find(([a, b]) => b !== undefined && a!.event !== b.event);
-      const share = byValues.length / all.length;
-      const isUnusual = byValues.length >= DISTINCT_MIN && share >= SHARE_MIN;
+      const byKey = [...groupBy(all, keyOf).values()];
+      const twice = byKey.find(([a, b]) => b !== undefined && a!.event !== b.event);
+      const share = byKey.length / all.length;
+      const isUnusual = byKey.length >= DISTINCT_MIN && share > SHARE_MIN;
       return twice !== undefined && isUnusual ? [{ twice: twice.slice(0, 2), share }] : [];
     })
-    .toSorted((a, b) => b.share - a.share);
-  if (best === undefined) return undefined;
-  return {
-    kind: 'data',
-    title: 'A call that was made twice with the same values',
-    candidates: best.twice.map(({ event, step }) => ({
-      event,
-      bonus: (one) => (one === step ? 3 : 0),
-    })),
-  };
+    .toSorted((a, b) => b.share - a.share)[0]?.twice;
+}
+
+function storyOf(title: string, twice: readonly Execution[]): Draft {
+  const candidates = twice.map(({ event, step }) => ({
+    event,
+    bonus: (one: Step) => (one === step ? 3 : 0),
+  }));
+  return { kind: 'data', title, candidates };
 }

@@ -35,7 +35,8 @@ export interface Moment {
   readonly others?: readonly string[] | undefined;
 }
 
-export type StoryKind = 'data' | 'writes' | 'unsaved' | 'causes' | 'stopped' | 'loop' | 'waits';
+export type StoryKind =
+  'data' | 'writes' | 'unsaved' | 'restart' | 'rare' | 'causes' | 'stopped' | 'loop' | 'waits';
 
 export interface Story {
   readonly kind: StoryKind;

@@ -32,6 +32,21 @@ export function raftStage({ events }: RunIndex): string | undefined {
     .find((stage) => stage !== undefined);
 }
 
+/**
+ * Returns the files in the folder of the user's Raft, if the code of a service ran on top of it.
+ */
+export function raftFiles(index: RunIndex): Set<number> {
+  const { files, sites, events } = index.recording;
+  const folderOf = (file: number): string => files[file]!.path.replace(/[^/\\]*$/, '');
+  const raft = sites.find(({ within }) => /\bappendEntries$/i.test(within));
+  if (raft === undefined) return new Set();
+  const own = new Set([...files.keys()].filter((file) => folderOf(file) === folderOf(raft.file)));
+  const hasService = events.some(({ steps }) =>
+    steps.some((step) => !own.has(index.siteOf(step).file) && !index.isTestCode(step)),
+  );
+  return hasService ? own : new Set();
+}
+
 function stageOf(group: readonly Server[], endUs: number): string | undefined {
   const isStuck = (server: Server, field: string): boolean =>
     endUs - server.changedUs[field]! >= STUCK_US;

@@ -1,5 +1,7 @@
 /** Joins a trace with a recording, so that the stories can look up what each event did. */
 import { isEvent, topicOf, type TraceRecord } from '../../sim/index.ts';
+import { groupBy } from '../group-by.ts';
+import { TESTER } from '../run/scenario-tester.ts';
 import type { Recording, Site, Step } from './recording.ts';
 
 /** An event with its notes and its steps. */
@@ -24,10 +26,16 @@ export class RunIndex {
   readonly events: readonly RunEvent[];
   readonly recording: Recording;
   readonly nodes: ReadonlySet<string | undefined>;
+  /** The files of a layer below the failure, in which nothing is known to have gone wrong. */
+  lowerLayer: ReadonlySet<number> = new Set();
   private readonly byNumber = new Map<number, Mutable>();
   /** For each outcome of a site, the number of events in which it occurred. */
   private readonly counts = new Map<number, number>();
-
+  /** For each outcome, the number of other outcomes that had occurred before it. */
+  private readonly ranks: ReadonlyMap<number, number>;
+  private readonly byNode: ReadonlyMap<string | undefined, readonly RunEvent[]>;
+  /** The file of the test, if the code under test is in other files. */
+  private readonly testFile: number | undefined;
   private readonly fields = new Map<Site, string | undefined>();
 
   /** @param last the number of the last event to include */
@@ -55,7 +63,11 @@ export class RunIndex {
       }
     }
     this.events = [...this.byNumber.values()];
-    this.nodes = new Set(this.events.map(({ node }) => node));
+    this.byNode = groupBy(this.events, ({ node }) => node);
+    this.nodes = new Set(this.byNode.keys());
+    this.ranks = new Map([...this.counts.keys()].map((outcome, rank) => [outcome, rank]));
+    const step = this.eventsOf(TESTER).find(({ steps }) => steps.length > 0)?.steps[0];
+    this.testFile = step && recording.files.length > 1 ? this.siteOf(step).file : undefined;
   }
 
   /** Forgets an event whose code was not recorded, unless it changed the state of the run. */
@@ -71,6 +83,55 @@ export class RunIndex {
 
   siteOf(step: Step): Site {
     return this.recording.sites[step[0]]!;
+  }
+
+  eventsOf(node: string | undefined): readonly RunEvent[] {
+    return this.byNode.get(node) ?? [];
+  }
+
+  /**
+   * Returns true if a node has recorded an operation, or if the code under test handles none of its
+   * messages.
+   */
+  isClient(node: string | undefined): boolean {
+    const events = this.eventsOf(node);
+    return (
+      events.some((event) => hasNote(event, 'invocation')) ||
+      events.every(
+        ({ record, steps }) =>
+          record.kind !== 'message' || steps.every((step) => this.isTestCode(step)),
+      )
+    );
+  }
+
+  isRestart(event: RunEvent): boolean {
+    return isNodeStart(event.record) && (event.record.incarnation ?? 1) > 1;
+  }
+
+  isLowerLayer(step: Step): boolean {
+    return this.lowerLayer.has(this.siteOf(step).file);
+  }
+
+  isTestCode(step: Step): boolean {
+    return this.siteOf(step).file === this.testFile;
+  }
+
+  /** Returns a string that is equal for the steps of one function. */
+  functionOf(step: Step): string {
+    const { file, within } = this.siteOf(step);
+    return `${file} ${within}`;
+  }
+
+  functionsOf(steps: readonly Step[]): Set<string> {
+    return new Set(steps.map((step) => this.functionOf(step)));
+  }
+
+  /** Returns the names that the conditions and expressions of some steps mention. */
+  namesRead(steps: readonly Step[]): Set<string> {
+    const reads = steps
+      .map((step) => this.siteOf(step))
+      .filter(({ kind }) => kind === 'condition' || kind === 'variable' || kind === 'return');
+    return new Set(reads.flatMap(({ text }) => text.match(/[\w$#]+/g) ?? []));
   }
 
   /** Identifies a site together with the result of its condition, or whether it changed a field. */
@@ -96,6 +157,16 @@ export class RunIndex {
   /** Returns the number of events in which the step's site had the same outcome. */
   countOf(step: Step): number {
     return this.counts.get(this.outcomeOf(step)) ?? 0;
+  }
+
+  /** Returns 1 for an outcome that occurred in one event, and about 0 if it occurred in all. */
+  rarityOf(step: Step): number {
+    return 1 - Math.log(this.countOf(step)) / Math.log(this.events.length + 1);
+  }
+
+  /** Returns 0 for the first outcome that the run reached, and about 1 for the last new one. */
+  latenessOf(step: Step): number {
+    return this.ranks.get(this.outcomeOf(step))! / this.ranks.size;
   }
 
   /** Returns a string that is equal for events of one type that took one path through the code. */

@@ -23,9 +23,24 @@ export function dataOf(result: RunResult, index: RunIndex): Datum[][] {
   const entries = subjectEntries(result, index.nodes);
   const isNode = ([, value]: SubjectEntry): boolean => index.nodes.has(String(value));
   const data = dataNamed(entries.filter((entry) => !isNode(entry)));
-  const short = data.filter(({ name }) => name.length <= NAME_MAX);
+  // A string identifies data better than a number does.
+  const texts = dataNamed(
+    entries.filter((entry) => !isNode(entry) && typeof entry[1] === 'string'),
+  ).filter(({ name }) => name.length <= NAME_MAX);
   // In "ann has 100 instead of 150", the only identifier is a client's name.
-  return [methodsNamed(result.reason ?? '', index), short, data, dataNamed(entries.filter(isNode))];
+  return [
+    methodsNamed(result.reason ?? '', index),
+    texts,
+    data,
+    dataNamed(entries.filter((entry) => isNode(entry) && index.isClient(String(entry[1])))),
+  ];
+}
+
+/** Returns the nodes that a failure is about. */
+export function nodesOf(result: RunResult, { nodes }: RunIndex): string[] {
+  return subjectEntries(result, nodes)
+    .map(([, value]) => String(value))
+    .filter((name) => nodes.has(name));
 }
 
 /** A message such as `Clerk.Put never returned ErrMaybe` is about the code of that method. */
@@ -36,9 +51,12 @@ function methodsNamed(reason: string, { recording }: RunIndex): Datum[] {
 }
 
 function dataNamed(entries: readonly SubjectEntry[]): Datum[] {
-  const data = entries.map(([name, value]) =>
-    typeof value === 'number' ? numberDatum(name, String(value)) : textDatum(escaped(value)),
-  );
+  // Every counter starts at 0.
+  const data = entries
+    .filter(([, value]) => value !== 0)
+    .map(([name, value]) =>
+      typeof value === 'number' ? numberDatum(name, String(value)) : textDatum(escaped(value)),
+    );
   return [...new Map(data.map((datum) => [datum.name, datum])).values()];
 }
 
@@ -83,12 +101,15 @@ export function payloadText(event: RunEvent): string {
   if (text === undefined) {
     const shown = [event.record, ...event.notes.filter(({ kind }) => kind !== 'save')];
     const payloads = shown.flatMap(({ payload, text: line }) => payload ?? line ?? []);
-    text = payloads.length === 0 ? '' : JSON.stringify(payloads, withBigInts);
+    text = payloads.length === 0 ? '' : jsonText(payloads);
     payloadTexts.set(event, text);
   }
   return text;
 }
 
-function withBigInts(_key: string, value: unknown): unknown {
-  return typeof value === 'bigint' ? String(value) : value;
+/** Like `JSON.stringify`, but accepts a bigint. */
+export function jsonText(values: readonly unknown[]): string {
+  return JSON.stringify(values, (_, value: unknown) =>
+    typeof value === 'bigint' ? String(value) : value,
+  );
 }

@@ -1,5 +1,4 @@
 /** The story of a change that a node did not save before it crashed. */
-import { groupBy } from '../group-by.ts';
 import type { Draft } from './choose-steps.ts';
 import type { Step } from './recording.ts';
 import { fieldOf, hasNote, isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
@@ -9,8 +8,9 @@ import { fieldOf, hasNote, isNodeStart, type RunEvent, type RunIndex } from './r
  * message, and did not write to its disk.
  */
 export function unsavedStory(index: RunIndex): Draft | undefined {
-  const byNode = groupBy(index.events, ({ node }) => node);
-  const restored = new Set([...byNode.values()].flatMap((events) => restoredFields(index, events)));
+  const restored = new Set(
+    [...index.nodes].flatMap((node) => restoredFields(index, index.eventsOf(node))),
+  );
   const fieldChanged = (step: Step): string | undefined => {
     const site = index.siteOf(step);
     const field = site.kind === 'call' ? /([\w$#]+)\.[\w$]+\(/.exec(site.text)?.[1] : fieldOf(site);
@@ -19,7 +19,7 @@ export function unsavedStory(index: RunIndex): Draft | undefined {
   };
   for (const crash of index.events.filter((event) => hasNote(event, 'crash')).toReversed()) {
     for (const { node } of crash.notes.filter(({ kind }) => kind === 'crash')) {
-      const unsaved = sinceLastSave(byNode.get(node) ?? [], crash);
+      const unsaved = sinceLastSave(index.eventsOf(node), crash);
       const event = unsaved.find(({ steps }) => steps.some((step) => fieldChanged(step)));
       if (event === undefined) continue;
       if (!unsaved.slice(unsaved.indexOf(event)).some((later) => hasNote(later, 'send'))) continue;

@@ -22,12 +22,13 @@ export function writesStory(
   const fields = new Set<string>();
   const sites = new Set(told);
   // A field that is rarely written says more than a counter does.
-  for (const { event, step } of found.toSorted((a, b) => a.count - b.count)) {
+  for (const { event, step, count: times } of found.toSorted((a, b) => a.count - b.count)) {
     const isKnown = shown.has(event) || candidates.some((one) => one.event === event);
     if (isKnown || sites.has(step[0]) || candidates.length === count) continue;
     sites.add(step[0]);
     fields.add(index.fieldWritten(step)!);
-    candidates.push({ event, bonus: (one) => (one === step ? 2 : -0.5) });
+    const base = times === 0 ? 0.5 : -1;
+    candidates.push({ event, bonus: (one) => base + (one === step ? 2 : 0) });
   }
   if (candidates.length === 0) return undefined;
   return {
@@ -40,30 +41,42 @@ export function writesStory(
 interface Write {
   readonly event: RunEvent;
   readonly step: Step;
+  /** The number of events that made such a write, or 0 if the reader saw this very value. */
   readonly count: number;
 }
 
-/** Returns the last step of each site that wrote a field which the reader's code mentions. */
+/**
+ * Returns the last step of each site that wrote a field which the reader's code mentions, and the
+ * steps that stored the objects which the reader saw.
+ */
 function lastWrites(
   index: RunIndex,
   reader: RunEvent,
   isUnusual: (step: Step) => boolean,
 ): Write[] {
-  const reads = reader.steps
-    .filter(isUnusual)
-    .map((step) => index.siteOf(step))
-    .filter(({ kind }) => kind === 'condition' || kind === 'variable' || kind === 'return');
-  const names = new Set(reads.flatMap(({ text }) => text.match(/[\w$#]+/g) ?? []));
+  const names = index.namesRead(reader.steps.filter(isUnusual));
+  const values = new Set(reader.steps.flatMap(objectsOf));
   const own = new Set(reader.steps.map(([site]) => site));
   const last = new Map<number, Write>();
-  for (const event of index.events) {
+  const sources = new Map<string, Write>();
+  for (const event of index.eventsOf(reader.node)) {
     if (event.record.event >= reader.record.event) break;
     // What a node sets when it starts is only the initial state.
-    if (event.node !== reader.node || event.record.label === 'start') continue;
+    if (event.record.label === 'start') continue;
     for (const step of event.steps) {
-      if (own.has(step[0]) || !names.has(index.fieldWritten(step) ?? '')) continue;
-      last.set(step[0], { event, step, count: index.countOf(step) });
+      const field = index.fieldWritten(step);
+      if (field === undefined || own.has(step[0]) || index.isLowerLayer(step)) continue;
+      const value = step.at(-1) as string;
+      if (values.has(value)) sources.set(value, { event, step, count: 0 });
+      if (names.has(field)) last.set(step[0], { event, step, count: index.countOf(step) });
     }
   }
-  return [...last.values()];
+  return [...sources.values(), ...last.values()];
+}
+
+/**
+ * Returns the objects among a step's values. Unlike a number, an object shows where it came from.
+ */
+function objectsOf([, ...values]: Step): string[] {
+  return values.filter((value) => /^\{.+: /.test(value));
 }

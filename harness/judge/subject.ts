@@ -14,8 +14,9 @@ const ENTRIES_MAX = 24;
 const LENGTH_MAX = 80;
 const DEPTH_MAX = 5;
 
-/** Matches a quoted string, a word followed by a number, or a word such as `ann-14`. */
-const IDENTIFIER = /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|\b([a-z][\w:/-]*\d\w*)/gi;
+/** Matches a quoted string, a word followed by a number, a word such as `ann-14`, or a path. */
+const IDENTIFIER =
+  /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|(\b[a-z][\w:/-]*\d\w*|(?<!\S)\/[\w/-]+)/gi;
 
 /** Returns the strings and numbers in records such as operations, by the names of their fields. */
 export function subjectOfRecords(records: readonly unknown[]): Subject {
