@@ -432,6 +432,7 @@ export class World implements FaultWorld {
     const error = new LeakError(
       `${who} used ${globalName} at ${formatUs(now)}, which differs from run to run; ` +
         `use ${alternative} instead`,
+      globalName,
     );
     this.kernel.fail('crash', 'leak', error);
     return error;

@@ -98,8 +98,8 @@ export async function runRepeatably(
 
 /** Mentions the loader if a guard has stopped the code at a global of the host. */
 function withAdvice(run: Run): Run {
-  const { reason = '', note = ADVICE } = run.result;
-  const isGuard = reason.includes('which differs from run to run');
+  const { subject, note = ADVICE } = run.result;
+  const isGuard = subject?.['global'] !== undefined;
   return isGuard ? { ...run, result: { ...run.result, note } } : run;
 }
 

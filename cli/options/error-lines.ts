@@ -6,6 +6,7 @@ import { statSync } from 'node:fs';
 import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
 import { lineOfField } from '../../harness/files/json-position.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
+import type { ErrorDetails } from '../../harness/workers/node-protocol.ts';
 import { isUsage } from '../terminal/errors.ts';
 
 type ErrorHandler = (error: unknown) => never;
@@ -23,12 +24,10 @@ export function blaming(planFile: string | undefined): ErrorHandler {
  * or "unknown bug" error.
  */
 export function blamingNames(planFile: string | undefined): ErrorHandler {
-  return handlerFor(planFile, ({ message }, text) => {
-    const [, kind, name] = /^unknown (scenario|bug) ("[^"]*")/.exec(message) ?? [];
-    // If the plan file does not contain the unknown name, the name came from --bug instead.
-    if (name === undefined || !text.includes(name)) return undefined;
-    return kind === 'bug' ? ['code', 'specimen'] : ['scenario'];
-  });
+  // If the plan file does not contain the unknown name, the name came from --bug instead.
+  return handlerFor(planFile, (error, text) =>
+    error.given !== undefined && text.includes(`"${error.given}"`) ? fieldOf(error) : undefined,
+  );
 }
 
 /**
@@ -37,7 +36,7 @@ export function blamingNames(planFile: string | undefined): ErrorHandler {
  */
 export function blamingFaults(file: string | undefined): ErrorHandler {
   return handlerFor(file === 'none' ? undefined : file, (error) =>
-    error.message.startsWith('faults[') ? fieldOf(error) : undefined,
+    fieldOf(error)[0] === 'faults' ? fieldOf(error) : undefined,
   );
 }
 
@@ -48,7 +47,7 @@ export function blamingFaults(file: string | undefined): ErrorHandler {
  */
 function handlerFor(
   file: string | undefined,
-  find: (error: Error, text: string) => Field | undefined,
+  find: (error: Error & ErrorDetails, text: string) => Field | undefined,
 ): ErrorHandler {
   return (error) => {
     if (file === undefined || !isUsage(error)) throw error;
@@ -62,10 +61,8 @@ function handlerFor(
 }
 
 /** Returns the field of the plan that an error is about. The path is empty if none is named. */
-function fieldOf({ name, message }: Error): Field {
-  const [, profile] = /^unknown (network|disk|clock|hardware) profile/.exec(message) ?? [];
-  const [named = ''] = /^\w+(?:\[\d+\]|\.\w+)*(?=:| \()/.exec(message) ?? [];
-  const field = name === 'ParamsError' ? 'params' : (PROFILE_FIELDS[profile ?? ''] ?? named);
+function fieldOf(error: Error & ErrorDetails): Field {
+  const field = error.name === 'ParamsError' ? 'params' : (error.field ?? '');
   return (field.match(/\w+/g) ?? []).map((part) => (/^\d+$/.test(part) ? +part : part));
 }
 
@@ -76,11 +73,3 @@ function lineOf(field: Field, text: string, file: string): string {
   const inPlanFile = kindOf(value) === 'regression' ? ['plan', ...field] : field;
   return linePrefix(text, lineOfField(text, Array.isArray(value) ? field.slice(1) : inPlanFile));
 }
-
-/** The field of a plan that names each kind of profile. */
-const PROFILE_FIELDS: Readonly<Record<string, string>> = {
-  network: 'profile',
-  disk: 'disk',
-  clock: 'clocks',
-  hardware: 'hardware',
-};

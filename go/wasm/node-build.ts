@@ -2,7 +2,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { CompileError, UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { roleOf } from '../course/course-packages.ts';
 import { instrumentForRecording, ownPackage, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/node-instrument.ts';
@@ -250,5 +250,5 @@ function compileError(
       "it is valid Go, but uses something that Faultlab's simulated packages lack",
     );
   }
-  return new UserCodeError(`${root} does not compile:\n${errors}`);
+  return new CompileError(root, errors);
 }

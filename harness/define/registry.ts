@@ -8,10 +8,16 @@ import type { View } from './view.ts';
 /** Thrown for an unknown scenario or bug. `nearest` holds the most similar known names. */
 export class UnknownNameError extends Error {
   readonly nearest: readonly string[];
+  /** The field of a plan that holds such a name. */
+  readonly field: string;
+  /** The name that was not found. */
+  readonly given: string;
   constructor(what: string, name: string, nearest: readonly string[], advice: string = '') {
     super(`unknown ${what} "${name}". ${advice}Similar names: ${nearest.join(', ')}`);
     this.name = 'UnknownNameError';
     this.nearest = nearest;
+    this.field = what === 'bug' ? 'code.specimen' : what;
+    this.given = name;
   }
 }
 

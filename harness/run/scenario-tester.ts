@@ -221,7 +221,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   addClient(id: string, program: Program, options?: NodeOptions): void {
     const i = this.plan.clients.findLastIndex((client) => client.id === id);
     if (i >= 0 && (id === TESTER || this.world.nodeIds().includes(id))) {
-      throw new PlanError(`clients[${i}].id: another node is called "${id}"`);
+      throw new PlanError(`clients[${i}].id: another node is called "${id}"`, `clients[${i}].id`);
     }
     this.programs.push(this.world.addNode(id, tracked(program, this), options));
   }
@@ -427,8 +427,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 function read<S extends z.ZodType>(schema: S, value: unknown, place: string): z.output<S> {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map((issue) =>
-    [place, ...issue.path.map(String)].join('.').concat(`: ${describeIssue(issue, value)}`),
-  );
-  throw new PlanError(problems.join('; '));
+  const { issues } = parsed.error;
+  const fields = issues.map(({ path }) => [place, ...path.map(String)].join('.'));
+  const problems = issues.map((issue, i) => `${fields[i]}: ${describeIssue(issue, value)}`);
+  throw new PlanError(problems.join('; '), fields[0]);
 }

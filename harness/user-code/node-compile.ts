@@ -31,8 +31,11 @@ interface CompileOptions {
   readonly isStrict: boolean;
 }
 
-/** Matches the errors that do not occur when code is bundled for Node.js. */
-const NEEDS_NODE = /^(cannot import|Could not resolve|No loader is configured)/;
+/** Identifies the error for an import of one of Node's modules. */
+const NODE_IMPORT = 'node-import';
+
+/** Matches esbuild's errors that do not occur when code is bundled for Node.js. */
+const NEEDS_NODE = /^(Could not resolve|No loader is configured)/;
 
 /**
  * Compiles a file. Code that uses only `env` is bundled without any part of Node.js.
@@ -48,7 +51,11 @@ export async function compile(
   const maySimulate = !isStrict && edit === undefined;
   try {
     const plain = await bundle(file, modules, edit, maySimulate).catch((error: unknown) => {
-      if (maySimulate && errorsOf(error).some(({ text }) => NEEDS_NODE.test(text))) return;
+      if (
+        maySimulate &&
+        errorsOf(error).some(({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text))
+      )
+        return;
       throw error;
     });
     return plain === undefined || (maySimulate && usesNode(plain.code))
@@ -200,6 +207,7 @@ function resolution(modules: UserModules, imported: Set<string>): Plugin {
           ? {
               errors: [
                 {
+                  detail: NODE_IMPORT,
                   text:
                     `cannot import "${path}": simulated nodes must use their env, not Node.js ` +
                     'modules',

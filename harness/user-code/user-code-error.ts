@@ -5,3 +5,12 @@ export class UserCodeError extends Error {
     this.name = 'UserCodeError';
   }
 }
+
+/** Thrown if a solution in Go does not compile, as opposed to one that Faultlab cannot run. */
+export class CompileError extends UserCodeError {
+  readonly compilerOutput: string;
+  constructor(folder: string, compilerOutput: string) {
+    super(`${folder} does not compile:\n${compilerOutput}`);
+    this.compilerOutput = compilerOutput;
+  }
+}

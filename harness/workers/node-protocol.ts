@@ -39,8 +39,18 @@ export type PlanlessReport = Omit<JobReport, 'plan'>;
  */
 export type Settled = Pick<Plan, 'params' | 'faults'>;
 
+/** The optional fields of a usage error that the command acts on. */
+export interface ErrorDetails {
+  /** The path of a field in a plan, such as `faults[2].node`. */
+  readonly field?: string | undefined;
+  /** A name that was not found. */
+  readonly given?: string | undefined;
+  /** The compiler's output, if the user's Go code does not compile. */
+  readonly compilerOutput?: string | undefined;
+}
+
 /** An error in a form that can cross threads. Its name determines the exit code. */
-export interface PortableError {
+export interface PortableError extends ErrorDetails {
   readonly name: string;
   readonly message: string;
   readonly stack?: string | undefined;

@@ -11,10 +11,11 @@ import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import { isInBundle } from '../user-code/node-user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 
-/** An error that was thrown in a worker. It keeps the name of the original error. */
+/** An error that was thrown in a worker. It keeps the name and details of the original error. */
 export class WorkerError extends Error {
-  constructor({ name, message, stack }: PortableError) {
+  constructor({ name, message, stack, ...details }: PortableError) {
     super(message);
+    Object.assign(this, details);
     this.name = name;
     if (stack !== undefined) this.stack = stack;
   }

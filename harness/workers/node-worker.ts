@@ -5,7 +5,8 @@ import type { Pack } from '../define/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import { Registry } from '../define/registry.ts';
-import type { Answer, Order } from './node-protocol.ts';
+import { propertyValue } from '../explain/node-value-text.ts';
+import type { Answer, Order, ErrorDetails } from './node-protocol.ts';
 import { inspectCode, Target } from '../run/node-target.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
@@ -114,7 +115,7 @@ async function handleRequest(order: Order): Promise<Answer> {
     const { plan, ...report } = await target.run(order.job, { planned, monitor, judging });
     return { kind: 'done', report, settled: { params: plan.params, faults: plan.faults } };
   } catch (error) {
-    return { kind: 'failed', error: describeThrown(error) };
+    return { kind: 'failed', error: { ...describeThrown(error), ...detailsOf(error) } };
   } finally {
     watchdog.idle();
   }
@@ -123,3 +124,12 @@ async function handleRequest(order: Order): Promise<Answer> {
 parentPort?.on('message', (order: Order) => {
   void handleRequest(order).then((answer) => parentPort?.postMessage(answer));
 });
+
+/** Copies only strings and calls no getter, because the user's code can throw anything. */
+function detailsOf(error: unknown): ErrorDetails {
+  const read = (name: keyof ErrorDetails): string | undefined => {
+    const value = propertyValue(error, name);
+    return typeof value === 'string' ? value : undefined;
+  };
+  return { field: read('field'), given: read('given'), compilerOutput: read('compilerOutput') };
+}

@@ -40,7 +40,8 @@ export function checkBudget(actions: readonly FaultAction[], budget: FaultBudget
   for (const [i, action] of actions.entries()) {
     const excess = ledger.excess(action);
     if (excess !== undefined) {
-      throw new PlanError(`faults[${i}].${excess.field} (${action.id}): ${excess.why}`);
+      const field = `faults[${i}].${excess.field}`;
+      throw new PlanError(`${field} (${action.id}): ${excess.why}`, field);
     }
     ledger.spend(action);
   }

@@ -149,7 +149,7 @@ export class Faults {
   private check(action: FaultAction, i: number, ids: Set<string>): Planned {
     const { id, atMs, untilMs } = action;
     const reject = (field: string, why: string): never => {
-      throw new PlanError(`faults[${i}].${field} (${id}): ${why}`);
+      throw new PlanError(`faults[${i}].${field} (${id}): ${why}`, `faults[${i}].${field}`);
     };
     if (!faultKinds.includes(action.kind)) {
       reject('kind', `unknown fault kind "${action.kind}"; use one of: ${faultKinds.join(', ')}`);

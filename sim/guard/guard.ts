@@ -175,7 +175,10 @@ export function leaveAllGuards(): void {
 
 function leakErrorFactory(who: string): LeakErrorFactory {
   return (globalName, alternative) =>
-    new LeakError(`${who} used ${globalName}, which differs from run to run; use ${alternative}`);
+    new LeakError(
+      `${who} used ${globalName}, which differs from run to run; use ${alternative}`,
+      globalName,
+    );
 }
 
 /**

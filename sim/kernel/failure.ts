@@ -80,9 +80,12 @@ export function kindOfError(thrown: unknown): string | undefined {
 
 /** Thrown when node code uses something outside the simulation, such as the host's clock. */
 export class LeakError extends Error {
-  constructor(message: string) {
+  /** The host's global that the code used, if that was the leak. */
+  readonly global: string | undefined;
+  constructor(message: string, global?: string) {
     super(message);
     this.name = 'LeakError';
+    this.global = global;
   }
 }
 

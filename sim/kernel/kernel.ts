@@ -398,6 +398,7 @@ export class Kernel {
       message: messageOf(rule, reason),
       problemKind: isA(reason, InvariantViolation) ? reason.kind : uncaughtKind,
       ...(isA(reason, InvariantViolation) && reason.subject && { subject: reason.subject }),
+      ...(isA(reason, LeakError) && reason.global && { subject: { global: reason.global } }),
       node: owner?.id,
       incarnation: owner?.incarnation,
       timeUs: this.now,

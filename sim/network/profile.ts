@@ -265,7 +265,10 @@ export function profileWith(name: string, settings: NetworkSettings = {}): Netwo
     const [text, fits] = forms.get(field) ?? [undefined, () => false];
     if (fits(value)) continue;
     const validValues = text ?? `one of ${[...forms.keys()].join(', ')}`;
-    throw new PlanError(`network: ${field}: expected ${validValues}, got ${JSON.stringify(value)}`);
+    throw new PlanError(
+      `network: ${field}: expected ${validValues}, got ${JSON.stringify(value)}`,
+      'network',
+    );
   }
   return { ...profile, ...settings };
 }

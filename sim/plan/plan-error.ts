@@ -1,7 +1,10 @@
 /** Thrown for an invalid plan. The message names the offending entry and field. */
 export class PlanError extends Error {
-  constructor(message: string) {
+  /** The path of the offending field, such as `faults[2].node`, if it is known. */
+  readonly field: string | undefined;
+  constructor(message: string, field?: string) {
     super(message);
     this.name = 'PlanError';
+    this.field = field;
   }
 }

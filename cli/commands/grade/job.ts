@@ -1,3 +1,4 @@
+import type { ErrorDetails } from '../../../harness/workers/node-protocol.ts';
 import type { SeedRange } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
@@ -68,7 +69,7 @@ export interface LastRun {
  * error. Returns false for an error from saving a run, which must not turn a failed test into an
  * unsupported one.
  */
-export function isAboutSolution(error: unknown): error is Error {
+export function isAboutSolution(error: unknown): error is Error & ErrorDetails {
   return isUsage(error) && error.name !== 'FileError';
 }
 

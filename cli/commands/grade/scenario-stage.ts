@@ -156,7 +156,7 @@ export class ScenarioRunner {
       if (!isGoCode(file) || !isAboutSolution(error)) throw error;
       // Only an official test can blame a compile error on the solution. Faultlab's own scenarios
       // run after the official tests have compiled, so their errors mean "unsupported".
-      return test.isOfficial && error.message.includes('does not compile')
+      return test.isOfficial && error.compilerOutput !== undefined
         ? { verdict: 'crash', compileErrors: error.message }
         : { unsupported: error.message };
     }

@@ -48,7 +48,7 @@ const testFile = z.object({
   subject: z
     .record(
       z.string(),
-      z.union([z.string(), z.number(), z.array(z.union([z.string(), z.number()]))]),
+      z.union([z.string(), z.number(), z.array(z.union([z.string(), z.number()])).readonly()]),
     )
     .optional(),
   simMs: count,
