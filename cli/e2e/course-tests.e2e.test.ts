@@ -40,7 +40,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     const source = readFileSync(path.join(courseTests, '../gob-cache/cache_test.go'), 'utf8');
     const module = withFiles(courseTests, { 'raft/cache_test.go': source });
     const { out } = await faultlab('test', module, '--run', 'GobCache');
-    expect(out).toMatch(/^3 passed;/m);
+    expect(out).toMatch(/^4 passed;/m);
   });
 
   test('a memory test has time for millions of goroutine switches', async () => {

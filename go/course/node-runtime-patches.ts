@@ -133,6 +133,10 @@ const GOB_PATCHES: readonly Patch[] = [
     edits: [
       [/^type Encoder struct \{$/m, '$& faultlabWork int; faultlabState *faultlabSent'],
       atStartOf(String.raw`\(enc \*Encoder\) writeMessage`, 'enc.faultlabWrote(b.Len())'),
+      atStartOf(
+        String.raw`\(enc \*Encoder\) EncodeValue`,
+        'if enc.faultlabEncodeFlat(value) { return nil }',
+      ),
       ['enc.sent = make(map[reflect.Type]typeId)', 'enc.faultlabStart()'],
       ['enc.byteBuf.Reset()', 'enc.faultlabBorrowBuffer(); defer enc.faultlabReturnBuffer(); $&'],
       ['Encoder) sendTypeDescriptor(', 'Encoder) faultlabSendTypeDescriptor('],
@@ -157,6 +161,10 @@ const GOB_PATCHES: readonly Patch[] = [
         /dec\.wireType = make.*\n.*decoderCache = .*\n.*ignorerCache = .*/,
         'dec.faultlabStart()\n\n',
       ],
+      atStartOf(
+        String.raw`\(dec \*Decoder\) DecodeValue`,
+        'if dec.faultlabDecodeFlat(v) { return nil }',
+      ),
       ['Decoder) recvType(', 'Decoder) faultlabRecvType('],
     ],
   },

@@ -3,6 +3,9 @@ package raft
 import (
 	"bytes"
 	"encoding/gob"
+	"fmt"
+	"io"
+	"math/rand"
 	"reflect"
 	"testing"
 )
@@ -146,4 +149,48 @@ func TestGobCacheOfDefinitions(t *testing.T) {
 			t.Fatalf("round %d: sent %+v, received %+v and %+v", round, sent, whole, part)
 		}
 	}
+}
+
+type envelope struct {
+	Tag    uint32
+	ID     int64
+	Small  int8
+	Method string
+	Data   []byte
+	Ok     bool
+}
+
+// TestGobCacheOfFlatStructs compares the shortcut for flat structs, which needs a bytes.Buffer, with
+// gob's engine, which any other writer or reader selects.
+func TestGobCacheOfFlatStructs(t *testing.T) {
+	random := rand.New(rand.NewSource(1))
+	number := func() int64 { return int64(random.Uint64()) >> random.Intn(70) }
+	for i := 0; i < 5000; i++ {
+		data := make([]byte, random.Intn(3)*random.Intn(400))
+		random.Read(data)
+		sent := &envelope{uint32(number()), number(), int8(number()), "Raft.Vote"[i%10:], data, i%3 == 0}
+		var fast, slow bytes.Buffer
+		for _, encoder := range []*gob.Encoder{gob.NewEncoder(&fast), gob.NewEncoder(io.MultiWriter(&slow))} {
+			encoder.Encode(sent)
+			encoder.Encode(&envelope{Tag: 1})
+		}
+		encoded := fast.Bytes()
+		if !bytes.Equal(encoded, slow.Bytes()) {
+			t.Fatalf("the encodings of %+v differ", sent)
+		}
+		if i%2 == 1 {
+			encoded[random.Intn(120)%len(encoded)] = byte(number())
+		}
+		if got, want := decodeTwo(bytes.NewBuffer(encoded)), decodeTwo(bytes.NewReader(encoded)); got != want {
+			t.Fatalf("decoded %s instead of %s", got, want)
+		}
+	}
+}
+
+// decodeTwo describes the next two envelopes, and the errors from decoding them.
+func decodeTwo(reader io.Reader) string {
+	var first, second envelope
+	decoder := gob.NewDecoder(reader)
+	errors := []error{decoder.Decode(&first), decoder.Decode(&second)}
+	return fmt.Sprint(errors, first, second)
 }
