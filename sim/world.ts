@@ -65,8 +65,8 @@ export class World implements FaultWorld {
     this.plan = { ...quietPlan(String(seed)), ...options.plan };
     this.host = options.host;
     this.streams = new Streams(this.plan.streamSeed);
-    const { streams } = this;
-    const drawn = (place: string): number => streams.stream(`ties/${place}`).uint32();
+    const tiesOf = this.streams.withPrefix('ties');
+    const drawn = (place: string): number => tiesOf(place).uint32();
     const { metrics, trace } = options;
     if (metrics !== undefined) metrics.next = trace;
     this.kernel = new Kernel({

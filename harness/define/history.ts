@@ -75,15 +75,15 @@ export class History {
     toOutput: (result: T) => unknown = (result) => result,
     incarnation: number = 1,
   ): Promise<T> {
-    const line: HistoryLine = {
-      id: this.lines.length,
-      client,
-      ...(incarnation > 1 && { incarnation }),
-      invoked: this.sequence++,
-      status: 'pending',
-      input: pack(input).value,
-      invokedUs: this.kernel.now,
-    };
+    const id = this.lines.length;
+    const invoked = this.sequence++;
+    const { value } = pack(input);
+    const invokedUs = this.kernel.now;
+    // Two literals are several times as fast as one with a spread.
+    const line: HistoryLine =
+      incarnation > 1
+        ? { id, client, incarnation, invoked, status: 'pending', input: value, invokedUs }
+        : { id, client, invoked, status: 'pending', input: value, invokedUs };
     this.lines.push(line);
     this.kernel.tell({ kind: 'invocation', node: client, label: 'invoke', payload: line.input });
     this.watcher?.called(line);

@@ -33,8 +33,18 @@ export class DamagedState extends Error {
  * bytes.
  */
 export function writeRecord(record: StateRecord): string {
-  const text = JSON.stringify(record);
+  const text = toJson(record);
   return `${seal(ALL_ASCII.test(text) ? text : text.replace(NOT_ASCII, escape))}\n`;
+}
+
+/** Equals `JSON.stringify`, but is faster for the usual record, which adds a single entry. */
+function toJson(record: StateRecord): string {
+  const { v, l, s } = record;
+  if (v !== undefined || s !== undefined || l?.[1].length !== 1) return JSON.stringify(record);
+  const entry = l[1][0]!;
+  // A corrupted message can put any value in place of a number.
+  if (!Number.isFinite(l[0]) || !Number.isFinite(entry[0])) return JSON.stringify(record);
+  return `{"l":[${l[0]},[[${entry[0]},${JSON.stringify(entry[1]) ?? 'null'}]]]}`;
 }
 
 /**

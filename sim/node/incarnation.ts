@@ -10,6 +10,7 @@ import type { BlockedMutex } from './blocked-mutex.ts';
 import type { CallRecorder, Reached, Trap } from './code-point.ts';
 import { CrashSignal } from './crash-signal.ts';
 import type { Timer } from './timer.ts';
+import { ShortSet } from './short-set.ts';
 
 const WAKE = eventLabel('wake');
 const COMPUTE = eventLabel('compute');
@@ -63,7 +64,7 @@ export class Incarnation implements Owner {
   hardware: NodeHardware | undefined = undefined;
   endsBy: ((error: unknown) => boolean) | undefined = undefined;
   /** Called once, at the crash, in order of registration. */
-  readonly crashListeners: Set<CrashListener> = new Set();
+  readonly crashListeners: ShortSet<CrashListener> = new ShortSet();
   /** The crash points that are armed for this incarnation. Undefined if there are none. */
   traps: readonly Trap[] | undefined = undefined;
   recorder: CallRecorder | undefined = undefined;
@@ -267,8 +268,7 @@ export class Incarnation implements Owner {
     this.diedUs = this.kernel.now;
     this.kernel.bury(this);
     this.hardware?.drop();
-    const listeners = [...this.crashListeners];
-    this.crashListeners.clear();
+    const listeners = this.crashListeners.takeAll();
     for (const listener of listeners) listener.ownerDied(this);
   }
 

@@ -24,6 +24,19 @@ export class Streams {
     return random;
   }
 
+  /**
+   * Returns a function that finds the stream `<prefix>/<name>`. It is faster than {@link stream},
+   * for which the caller must build, and the engine must hash, the whole name each time.
+   */
+  withPrefix(prefix: string): (name: string) => AleaRandom {
+    const byName = new Map<string, AleaRandom>();
+    return (name) => {
+      let random = byName.get(name);
+      if (random === undefined) byName.set(name, (random = this.stream(`${prefix}/${name}`)));
+      return random;
+    };
+  }
+
   /** Creates a stream without caching it, for one-off uses such as a single crash. */
   once(name: string): AleaRandom {
     return new AleaRandom(alea(`${this.seed}/${name}`));
