@@ -73,6 +73,11 @@ addBenchmark('go', "time the course's own Go tests on a solution", () => import(
   .argument('<folder>', "a solution with the course's test files")
   .argument('[labs...]', 'the labs or parts to run (default: all)')
   .option('--baseline <file>', 'compare with the dist/cli/main.js of another version');
+addBenchmark('chaos', "time the labs' chaos scenarios", () => import('./chaos.ts')).argument(
+  '<folder>',
+  'a built checkout of the version to compare with',
+);
+addBenchmark('edit', 'time `faultlab play` from a save to the new run', () => import('./edit.ts'));
 addBenchmark('sweep', 'measure the overhead of `faultlab sweep`', () => import('./sweep.ts'));
 addBenchmark(
   'shrink',

@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import {
   checkOperations,
   linearizationInfo,
@@ -21,7 +21,7 @@ import { Target } from '../harness/run/node-target.ts';
 import { versionedKvHistory } from './checker-workloads.ts';
 import { measureLive } from './live-pages.ts';
 import { median, withTempFolder } from './measure.ts';
-import { openPage } from './open-page.ts';
+import { openPage, withBrowser } from './open-page.ts';
 import { measurePlayground } from './playground.ts';
 import type { Cell, Table } from './table.ts';
 
@@ -199,11 +199,7 @@ export async function run(filter: string): Promise<Table[]> {
   if (!names.some((name) => name.includes(filter))) {
     throw new Error(`no page name contains "${filter}"; the pages are: ${names.join('; ')}`);
   }
-  const executablePath = process.env['FAULTLAB_CHROMIUM'] ?? '/usr/bin/chromium';
-  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
-  try {
-    return await withTempFolder((folder) => measurePages(browser, folder, filter));
-  } finally {
-    await browser.close();
-  }
+  return await withBrowser((browser) =>
+    withTempFolder((folder) => measurePages(browser, folder, filter)),
+  );
 }
