@@ -22,6 +22,16 @@ test('records round-trip in order', () => {
   expect(readRecords('f', '')).toEqual([]);
 });
 
+test.each([
+  [3, { op: 'put' }],
+  [3, undefined],
+  [NaN, 'x'],
+])('a record of one entry is plain JSON: term %d, command %j', (term, command) => {
+  const record = { l: [7, [[term, command]]] } as const;
+  const json = JSON.stringify(record);
+  expect(writeRecord(record)).toBe(`${checksum(json)} ${json}\n`);
+});
+
 test('the checksum is CRC-32', () => {
   expect(checksum('123456789')).toBe('cbf43926');
   expect(checksum('')).toBe('00000000');
