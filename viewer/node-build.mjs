@@ -92,6 +92,12 @@ const omitUnusedCode = {
       return code
         .replace(/^\s*beyond: \[$.*?^ {2}\],$/ms, '')
         .replace(/^ {2}(courseCatches|figures: \[\w+\]|stories: \w+),$/gm, '');
+    // A page saves no results, so it does not need the earlier names of the packs' checks.
+    if (id.endsWith('stored-check-names.ts'))
+      return code.replace(
+        /(?<=const RENAMED_CHECKS: Renames = )\{.*?^\}/ms,
+        'RENAMED_COMMON_CHECKS',
+      );
     // A page has only the catalogue's packs, which were checked when this script imported them.
     if (/define[\\/](define-pack|registry)\.ts$/.test(id))
       return code.replace(/^ *checkPacks\(.*\);$/m, '');
