@@ -185,6 +185,11 @@ func (child *faultlabChild) takeTurn() (sleepNs int64, isAlive bool) {
 	faultlabEachMessage(payload, func(message faultlabMessage) { faultlabRoute(child.pid, message) })
 	if !isAlive {
 		child.reap()
+		// If the user has quit the debugger, the test must not fail for the lack of this server.
+		if !child.state.Exited() && Getenv("FAULTLAB_DEBUG") != "" {
+			print("\nfaultlab: the test ends, because process ", child.name, " was killed\n")
+			syscall.Exit(0)
+		}
 		if !child.state.Success() {
 			print("\nfaultlab: process ", child.name, " ended with ", child.state.String(), "\n")
 		}
