@@ -108,18 +108,30 @@ export class FailureRecorder {
   private readonly suite: TestSuite;
   private readonly invocation: TestInvocation;
   private readonly root: string | undefined;
+  private readonly output: string | undefined;
   private readonly tracer: RunTracer;
   private readonly details = new Map<CourseTest, string[]>();
   /** The test that has first failed in each way. */
   private readonly explained = new Map<string, CourseTest>();
+  /** The tests whose details are those of a seed that failed only with pacing. */
+  private readonly onlyPaced = new Set<CourseTest>();
   private readonly reportedRaces = new Set<string>();
 
-  /** @param root the folder below which runs are saved. Default: `.faultlab` */
-  constructor(suite: TestSuite, invocation: TestInvocation, root?: string) {
+  /**
+   * @param root the folder below which runs are saved. Default: `.faultlab`
+   * @param output the folder that has the link `latest`. Default: `.faultlab`
+   */
+  constructor(suite: TestSuite, invocation: TestInvocation, root?: string, output?: string) {
     this.suite = suite;
     this.invocation = invocation;
     this.root = root;
+    this.output = output;
     this.tracer = new RunTracer(suite, watchRaft);
+  }
+
+  /** Returns true for a test's first failure. A seed that really fails replaces a paced one. */
+  isFirst(test: CourseTest, run: SeedOutcome): boolean {
+    return !this.details.has(test) || (this.onlyPaced.has(test) && isUnsuccessful(run));
   }
 
   /** @param source the run's temporary folder */
@@ -131,7 +143,9 @@ export class FailureRecorder {
   ): Promise<void> {
     const outcome = failedRun(run);
     if (outcome === undefined) return;
-    const isFirst = !this.details.has(test);
+    const isFirst = this.isFirst(test, run);
+    if (isUnsuccessful(run)) this.onlyPaced.delete(test);
+    else if (isFirst) this.onlyPaced.add(test);
     const races = (outcome.races ?? []).filter((race) => !this.reportedRaces.has(raceKey(race)));
     if (!isFirst && races.length === 0) return;
     for (const race of races) this.reportedRaces.add(raceKey(race));
@@ -147,7 +161,7 @@ export class FailureRecorder {
     }
     const kind = kindOf(test, outcome);
     const earlier = this.explained.get(kind);
-    if (earlier !== undefined && races.length === 0) {
+    if (earlier !== undefined && earlier !== test && races.length === 0) {
       this.details.set(test, [
         `Fails like ${earlier.name}. Repeat this test alone to have it explained.`,
         output,
@@ -156,7 +170,7 @@ export class FailureRecorder {
     }
     this.explained.set(kind, test);
     // Even without a trace, `view` must not open an older failure instead.
-    pointTo(folder);
+    pointTo(folder, this.output);
     const traced = isTraceable(test, outcome)
       ? await this.trace(test, outcome, folder, signal)
       : [];

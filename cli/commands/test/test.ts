@@ -182,7 +182,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       if (verbose)
         (json ? process.stderr : process.stdout).write(readFileSync(join(folder, OUTPUT_FILE)));
       if (failedRun(outcome) === undefined) return;
-      const printed = failures.detailsOf(test).length;
+      const printed = failures.isFirst(test, outcome) ? 0 : failures.detailsOf(test).length;
       // Print the verdict at once, because the explanation takes seconds.
       if (printed === 0 && !json) print(describeFailure(test, outcome));
       await failures.record(test, outcome, folder, ended);
