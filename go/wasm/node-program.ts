@@ -83,7 +83,7 @@ function connect(recorder: RecordingSink, { files, sites }: RecordedCode): Progr
     },
     warn(node, text) {
       // Many servers repeat the same warning, so only its last occurrence is reported.
-      recorder.findings.set(text, `${node} ${text}.`);
+      recorder.findings.set(text, { text: `${node} ${text}.`, event: recorder.log.event });
     },
   };
 }

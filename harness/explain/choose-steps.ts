@@ -58,8 +58,8 @@ const DECLARED = /^(?:(?:const|let|var) )?([\w$]+)[\w$, ]* :?= /;
 /** A line with a lower score is left out even if there is room. */
 const SCORE_MIN = 1.5;
 
-/** Matches a statement that only copies, imports or prints something, such as `{ log } = this`. */
-const COPY = /^(return|[^=]+ =) ([\w$.#]+|"[^"]*"|require\(.*)$|^console\.|^[\w.]+\.on\(/;
+/** Matches a statement that only copies or prints something, such as `{ log } = this`. */
+const COPY = /^(return|[^=]+ =) ([\w$.#]+|"[^"]*")$|^console\.|^[\w.]+\.on\(/;
 
 /** One source line in one event. */
 interface Line {
@@ -230,6 +230,7 @@ function shareWithInputs(index: RunIndex, lines: readonly Line[]): void {
 /** A step is more interesting if it changes a field, and if its outcome is rare in the run. */
 function interestOf(index: RunIndex, step: Step): number {
   const { kind, text } = index.siteOf(step);
+  if (kind === 'variable' && /= require\(/.test(text)) return -Infinity;
   // A constructor that stores a function or a service tells nothing about the data.
   const isWiring =
     kind !== 'condition' && /^(function|[A-Z]\w*)$|: function\b/.test(step.at(-1) as string);

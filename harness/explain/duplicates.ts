@@ -18,8 +18,13 @@ interface Execution {
  * Returns two events in which one request changed a field, or else two that passed the same values
  * to a call, as in a lost update.
  * @param names the names that the failing code mentions
+ * @param named the nodes that the check has named. If one is a server, other servers are ignored
  */
-export function duplicatesStory(index: RunIndex, names: ReadonlySet<string>): Draft | undefined {
+export function duplicatesStory(
+  index: RunIndex,
+  names: ReadonlySet<string>,
+  named: readonly string[],
+): Draft | undefined {
   const executions = (isWanted: (step: Step, event: RunEvent) => boolean): Execution[] =>
     index.events.flatMap((event) =>
       event.steps
@@ -42,9 +47,12 @@ export function duplicatesStory(index: RunIndex, names: ReadonlySet<string>): Dr
     );
   }
   // Clients often do the same as each other.
-  const servers = new Set([...index.nodes].filter((node) => !index.isClient(node)));
+  const all = [...index.nodes].filter((node) => !index.isClient(node));
+  const servers = new Set(named.some((node) => all.includes(node)) ? named : all);
+  // Values that were shortened may differ in the part that is missing.
   const calls = executions(
-    (step, { node }) => servers.has(node) && index.siteOf(step).kind === 'call',
+    (step, { node }) =>
+      servers.has(node) && index.siteOf(step).kind === 'call' && !step.join().includes('…'),
   );
   const call = firstRepeat(calls, ({ step }) => step.join('\n'));
   return call && storyOf('A call that was made twice with the same values', call);

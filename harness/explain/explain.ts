@@ -109,7 +109,8 @@ function violationDrafts(index: RunIndex, result: RunResult): (Draft | undefined
   const other = unsaved ?? related;
   let data = trail && dataStory(index, trail, nodes, other ? 2 : 4, shown);
   const writeCount = (data ?? other) ? 2 : 3;
-  if (result.verdict === 'violation' && other === undefined) data ??= duplicatesStory(index, names);
+  if (result.verdict === 'violation' && other === undefined)
+    data ??= duplicatesStory(index, names, nodesOf(result, index));
   const all = new Set([...shown, ...eventsOf(data)]);
   // Where the data's story shows a line's write, that line's last write concerns other data.
   const told = new Set(eventsOf(data).flatMap(({ steps }) => steps.map(([site]) => site)));

@@ -10,8 +10,9 @@ import { StepLog } from './step-log.ts';
 /** Runs a program with and without instrumentation. The program leaves its result in `result`. */
 async function record(
   source: string,
+  keepNames = false,
 ): Promise<{ results: string[]; steps: string[]; kinds: string[] }> {
-  const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023' });
+  const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023', keepNames });
   const sites: Site[] = [];
   const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
   expect(instrumented.split('\n')).toHaveLength(code.split('\n').length);
@@ -120,6 +121,14 @@ test.each([
 
   expect(count('resume')).toBeGreaterThan(0);
   expect(count('wait') - count('resume')).toBe(open);
+});
+
+test.each([false, true])('an arrow function has its name (keepNames: %s)', async (keepNames) => {
+  const source = `const routes = { '/free': () => 3 }, twice = (n) => 2 * n;
+    const result = twice(routes['/free']());`;
+  const { steps } = await record(source, keepNames);
+
+  expect(steps).toEqual(expect.arrayContaining(['1 /free 3 | 3', '1 twice 2 * n | 6']));
 });
 
 test('a change that the short text hides is still a change', async () => {

@@ -22,8 +22,8 @@ export class CodeRecorder {
   readonly log: StepLog;
   /** Why some code could not be recorded. */
   readonly problems: string[] = [];
-  /** One sentence for each kind of finding. */
-  readonly findings: Map<string, string> = new Map();
+  /** One sentence for each kind of finding, with the event that it is about. */
+  readonly findings: Map<string, { readonly text: string; readonly event: number }> = new Map();
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
   private readonly indexes = new Map<string, number | undefined>();
@@ -47,8 +47,9 @@ export class CodeRecorder {
 
   finish(): Recording {
     const { files, sites, problems } = this;
-    const findings = [...this.findings.values()].slice(0, FINDINGS_MAX);
-    return { files, sites, problems, findings, ...this.log.finish() };
+    const kept = [...this.findings.values()].slice(0, FINDINGS_MAX);
+    const [findings, related] = [kept.map(({ text }) => text), kept.map(({ event }) => event)];
+    return { files, sites, problems, findings, related, ...this.log.finish() };
   }
 
   private rewrite(bundle: BundleText): RewrittenCode | undefined {

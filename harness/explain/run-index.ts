@@ -15,7 +15,10 @@ export interface RunEvent {
 
 /** Matches a call that changes a collection or a file, and captures its name. */
 const MUTATION =
-  /([\w$#]+)(?<!this)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
+  /([\w$#]+)(?<!this|env)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
+
+/** Matches a built-in function of Go that changes a collection, and captures its name. */
+const GO_MUTATION = /^(?:delete|clear|copy)\([\w.]*?(\w+)[,)[]/;
 
 /** The start of a node lasts until its first message, but no longer than this. */
 const START_US = 50_000;
@@ -66,8 +69,10 @@ export class RunIndex {
     this.byNode = groupBy(this.events, ({ node }) => node);
     this.nodes = new Set(this.byNode.keys());
     this.ranks = new Map([...this.counts.keys()].map((outcome, rank) => [outcome, rank]));
+    const { files } = recording;
+    const scenario = files.findIndex(({ text }) => /\bdefineScenario\b/.test(text));
     const step = this.eventsOf(TESTER).find(({ steps }) => steps.length > 0)?.steps[0];
-    this.testFile = step && recording.files.length > 1 ? this.siteOf(step).file : undefined;
+    if (files.length > 1) this.testFile = step ? this.siteOf(step).file : scenario;
   }
 
   /** Forgets an event whose code was not recorded, unless it changed the state of the run. */
@@ -149,7 +154,12 @@ export class RunIndex {
     const site = this.siteOf(step);
     if (site.kind === 'assignment' && !this.isChange(step)) return undefined;
     if (!this.fields.has(site)) {
-      this.fields.set(site, site.kind === 'call' ? MUTATION.exec(site.text)?.[1] : fieldOf(site));
+      this.fields.set(
+        site,
+        site.kind === 'call'
+          ? (MUTATION.exec(site.text) ?? GO_MUTATION.exec(site.text))?.[1]
+          : fieldOf(site),
+      );
     }
     return this.fields.get(site);
   }

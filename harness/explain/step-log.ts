@@ -15,10 +15,11 @@ const STEPS_MAX = 600_000;
 export class StepLog {
   /** Steps are ignored while this is false. */
   isOpen = false;
+  /** The number of the running event. */
+  event = 0;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private total = 0;
-  private event = 0;
   private node: string | undefined = undefined;
   private steps: Step[] = [];
   private omitted = 0;

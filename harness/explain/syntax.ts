@@ -21,6 +21,10 @@ export function withoutParentheses(node: Js.Expression): Js.Expression {
 /** Returns a function's own name, or that of the variable, field or method that it defines. */
 export function nameOf(node: Js.Function, parent: Js.AnyNode | undefined): string | undefined {
   if (node.id) return node.id.name;
+  // The bundler of Node.js programs preserves names with `__name(() => {}, "handle")`.
+  if (parent?.type === 'CallExpression' && keyName(parent.callee) === '__name') {
+    return parent.arguments[1] && keyName(parent.arguments[1]);
+  }
   if (parent?.type === 'VariableDeclarator') return keyName(parent.id);
   if (parent?.type === 'AssignmentExpression') return keyName(parent.left);
   return parent !== undefined && 'key' in parent ? keyName(parent.key) : undefined;
@@ -28,6 +32,7 @@ export function nameOf(node: Js.Function, parent: Js.AnyNode | undefined): strin
 
 function keyName(key: Js.AnyNode): string | undefined {
   if (key.type === 'Identifier') return key.name;
+  if (key.type === 'Literal') return String(key.value);
   if (key.type === 'PrivateIdentifier') return `#${key.name}`;
   return key.type === 'MemberExpression' && !key.computed ? keyName(key.property) : undefined;
 }

@@ -70,7 +70,8 @@ export function linearizable<S, I, O>(
         subject: subjectOfOperations(lines, [
           violation.index,
           ...violation.operations,
-          ...(violation.attempt?.prefix.slice(-1) ?? []),
+          // Without partitions, the previous operation may concern other data.
+          ...(violation.partition ? (violation.attempt?.prefix.slice(-1) ?? []) : []),
         ]),
         story: story(model, violation, lines),
       };

@@ -2,6 +2,7 @@ import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import { firstRequestNumber } from '../../sim/index.ts';
 import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
+import { subjectOfOperations } from './subject.ts';
 import type { Finding } from './verdict.ts';
 
 /** The position of one client operation in the order in which the servers applied operations. */
@@ -94,5 +95,6 @@ export function witnessed<S, I, O, C>(
 
 /** @param kind determines the failure signature, which saved regressions contain; do not reword */
 function violation(message: string, kind: string, line?: HistoryLine): Omit<Finding, 'check'> {
-  return { verdict: 'violation', class: 'safety', message, kind, event: line?.event };
+  const subject = line && subjectOfOperations([line], [0]);
+  return { verdict: 'violation', class: 'safety', message, kind, subject, event: line?.event };
 }
