@@ -2,7 +2,7 @@
 import { groupBy } from '../group-by.ts';
 import type { Candidate, Draft } from './choose-steps.ts';
 import type { Step } from './recording.ts';
-import { isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
+import { hasNote, isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
 
 /** Matches a call that writes to a disk. */
 const SAVE = /\.(save|write|append|rename)\w*\(/i;
@@ -64,9 +64,16 @@ export function restartEvents(index: RunIndex, restart: RunEvent, base: number):
  * Returns the last event in which each function wrote to the disk, with only that function's lines.
  */
 function lastSaves(index: RunIndex, events: readonly RunEvent[], base: number): Candidate[] {
-  const isSave = (step: Step): boolean => SAVE.test(index.siteOf(step).text);
+  const isSave = (step: Step): boolean =>
+    index.siteOf(step).kind !== 'resume' && SAVE.test(index.siteOf(step).text);
+  // An asynchronous write reaches the disk in an event that its call causes.
+  const saving = new Set(
+    events
+      .filter((one) => hasNote(one, 'save'))
+      .flatMap(({ record }) => [record.event, record.cause]),
+  );
   const last = new Map<string, RunEvent>();
-  for (const event of events.filter(({ notes }) => notes.some(({ kind }) => kind === 'save'))) {
+  for (const event of events.filter(({ record }) => saving.has(record.event))) {
     const saves = event.steps.filter(isSave);
     for (const name of index.functionsOf(saves)) last.set(name, event);
   }
