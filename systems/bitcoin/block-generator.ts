@@ -227,6 +227,12 @@ export class BlockGenerator {
     return this.blockAfter(blocks, timeMs, draft.transactions, 0);
   }
 
+  /** Returns a copy of a transaction that every owner has signed. It has the same ID. */
+  fullySigned({ inputs, outputs, data }: Transaction): Transaction {
+    const owners = [...this.network.genesis.values()].map(({ owner }) => owner);
+    return this.network.sign([...new Set([...OWNERS, ...owners])], { inputs, outputs, data });
+  }
+
   /** Returns the block that follows `blocks`, with the difficulty that the chain requires. */
   blockAfter(
     blocks: readonly Block[],

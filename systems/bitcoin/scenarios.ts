@@ -129,6 +129,12 @@ const generatedBlocks: BitcoinScenario = {
       network.mined.set(network.idOfBlock(child), child);
       network.invalid.add(network.idOfBlock(invalid));
       const { transactions } = invalid;
+      // A node must not trust a block's transaction because it has accepted one with the same ID.
+      if (random.chance(1, 2)) {
+        const signed = transactions.map((one) => generator.fullySigned(one));
+        await t.call('x0', 'announce', { blocks: [], transactions: signed });
+        await t.sleep(t.params.blockMs / 4);
+      }
       await t.call('x0', 'announce', { blocks: random.shuffle([invalid, child]), transactions });
       await t.sleep(t.params.blockMs / 4);
       for (const id of fleet('m', t.params.miners)) {

@@ -127,7 +127,7 @@ const gutterHits: MemcacheScenario = {
 const RACE_MS = 1500;
 
 /**
- * Draws one race per key between a writer and two other clients. Each link is slow in some races,
+ * Draws one race per key between a writer and some other clients. Each link is slow in some races,
  * so that an operation can fall between any two steps of another, whatever their messages are. A
  * stale value that a race leaves behind is found by the audit, because no later race uses its key.
  */
@@ -145,9 +145,11 @@ function drawRaces(
   const links = ['c0', 'c1']
     .flatMap((client) => servers.map((server) => [client, server] as const))
     .flatMap(([a, b]) => [[a, b] as const, [b, a] as const]);
-  const background = clusters.flat().map((cache) => [daemon, cache] as const);
+  const background = clusters
+    .flat()
+    .flatMap((cache) => [[daemon, cache] as const, [cache, daemon] as const]);
   if (databases.length > 1) background.push([regions[0]!.database, database]);
-  const sessions = Array.from({ length: 4 }, (): Intent[] => []);
+  const sessions = Array.from({ length: 5 }, (): Intent[] => []);
   const faults = fleet('k', params.keys).flatMap((key, race) => {
     const fromMs = (race + 1) * RACE_MS;
     const someMs = (): number => fromMs + random.below(250);
@@ -158,6 +160,8 @@ function drawRaces(
     if (random.chance(1, 4)) sessions[2]!.push(write(`rival ${key}`, fromMs + 70, key));
     for (const afterMs of [70, 130, 190])
       sessions[2]!.push(read(fromMs + afterMs + random.below(60), key));
+    // Only the daemon removes the value that a write in another cluster has replaced.
+    if (random.chance(1, 2)) sessions[4]!.push(write(`remote ${key}`, someMs() + 60, key));
     // In some races the writer's own delete is lost, and the daemon's is very late.
     const isCut = random.chance(1, 4);
     const cut: FaultAction = {
@@ -185,9 +189,11 @@ function drawRaces(
     }));
     return isCut ? [...delays, cut] : delays;
   });
-  // The last client prepares each key in the neighboring cluster, which is the warm one if any is.
-  const siteOf = (i: number): number => (i === 3 ? site - (site % params.clusters) : site);
-  const clients = scriptedSessions(...sessions.map((ops, i) => [siteOf(i), ...ops] as const));
+  // c3 prepares each key in the region's first cluster, which is the warm one if any is. c4 writes
+  // in the cluster after that of the race.
+  const first = site - (site % params.clusters);
+  const sites = [site, site, site, first, first + ((site + 1) % params.clusters)];
+  const clients = scriptedSessions(...sessions.map((ops, i) => [sites[i]!, ...ops] as const));
   return { ...steadyRegions, clients, faults };
 }
 
