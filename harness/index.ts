@@ -105,7 +105,17 @@ export { witnessed, type Witnessed, byRequest } from './judge/witness.ts';
 export { defineSystem } from './system/define-system.ts';
 export { type Adversary, type Lie, liarsOf } from './system/adversary.ts';
 export type { Reseal } from './system/falsify.ts';
-export { type DeposedSide, deposeServers } from './system/deposed-server.ts';
+export {
+  type DeposedSide,
+  type DepositionOptions,
+  deposeServers,
+} from './system/deposed-server.ts';
+export {
+  notFrom,
+  type RestrictedMessage,
+  type Restriction,
+  type Restrictions,
+} from './system/restrictions.ts';
 export { anyMinority, anyOf, inEachGroup, type Outage, type OutageKind } from './system/outages.ts';
 export { type MessageFilter, nthMessage, runningNode, Traffic } from './system/traffic.ts';
 export type { CrashTolerance } from './system/standard-faults.ts';

@@ -70,6 +70,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly contract?: ScenarioContract | undefined;
   /** False if `grade` leaves out this scenario of a system. Default: true. */
   readonly isGraded?: boolean | undefined;
+  /** Multiplies the number of seeds that `grade` runs of this scenario of a system. Default: 1. */
+  readonly seedFactor?: number | undefined;
   /** The part of a system's lab that `grade` scores this scenario in. Default: the main part. */
   readonly part?: string | undefined;
   /** Virtual time after which the run fails for not finishing, in ms; see {@link timeLimit}. */

@@ -89,8 +89,8 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
   const tests = scenarios
     .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
     .filter((scenario) => has(scenario, exported))
-    .map(({ name, contract, part, isChaos, eventChecks }): GradedTest => {
-      const weight = contract === undefined ? 1 : SYSTEM_WEIGHT;
+    .map(({ name, contract, part, isChaos, eventChecks, seedFactor = 1 }): GradedTest => {
+      const weight = seedFactor * (contract === undefined ? 1 : SYSTEM_WEIGHT);
       const missing = contract?.optional?.filter((layer) => !exported.includes(layer)) ?? [];
       return {
         name,

@@ -41,7 +41,14 @@ const OPTIONAL: Needed = {
 };
 
 const ROLE: Needed = { nodes: 'function', start: 'function' };
-const ROLE_FIELDS = [...Object.keys(ROLE), 'crashes', 'crashPoints', 'isSynchronous', 'options'];
+const ROLE_FIELDS = [
+  ...Object.keys(ROLE),
+  'crashes',
+  'crashPoints',
+  'isSynchronous',
+  'restricts',
+  'options',
+];
 const TOLERANCES = ['any', 'one-at-a-time', 'never'];
 const INVARIANT: Needed = { name: 'string', needs: 'object', start: 'function' };
 const WORKLOAD: Needed = {

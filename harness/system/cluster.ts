@@ -7,6 +7,7 @@ import { TESTER } from '../run/scenario-tester.ts';
 import { ADVERSARY, startLying } from './adversary.ts';
 import { DEPOSITIONS } from './deposed-server.ts';
 import { expectServed, toleratedLoss } from './outages.ts';
+import { enforceRestrictions } from './restrictions.ts';
 import { lastFaultEndMs } from './standard-faults.ts';
 import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
 import { checksEvents, EventDispatcher, type SystemEvent } from './events.ts';
@@ -45,6 +46,7 @@ export class SystemCluster implements Cluster {
     );
     this.events = new EventDispatcher(t, this.observer, invariants ?? []);
     if (system.adversary !== undefined) startLying(t, system.adversary, this.observer);
+    enforceRestrictions(t, system.roles);
     const servers = this.addServers();
     const otherEntries = new Set([...servers, ADVERSARY, DEPOSITIONS]);
     const clients = t.clients.filter(({ id }) => !otherEntries.has(id));

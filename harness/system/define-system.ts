@@ -18,6 +18,7 @@ import type {
 } from './definition.ts';
 import { checkFields, checksEvents, type SystemEvent } from './events.ts';
 import { outageHint, outagesProblem } from './outages.ts';
+import { restrictionsHint } from './restrictions.ts';
 import type { Check } from '../judge/check.ts';
 import { Streams } from '../../sim/index.ts';
 import {
@@ -93,6 +94,7 @@ export function defineSystem<
     ...(system.workload.hints ?? []),
     livenessHint,
     outageHint,
+    restrictionsHint,
   ];
   return definePack({
     ...(packFieldsOf(system) as Partial<PackDefinition>),

@@ -11,6 +11,7 @@ import type { ParamFields, Workload } from '../workload/workload.ts';
 import type { CrashTolerance } from './standard-faults.ts';
 import type { Adversary } from './adversary.ts';
 import type { Outage } from './outages.ts';
+import type { Restrictions } from './restrictions.ts';
 import type { EventInvariant, Report, SystemEvent } from './events.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
@@ -41,6 +42,11 @@ export interface Role<P, L, O, E> {
    * faster. Code that replaces one of the contract's exports may always use promises.
    */
   readonly isSynchronous?: boolean | undefined;
+  /**
+   * The messages that the code under test may not send to this role, by type; see `notFrom`. Such a
+   * message fails the run. Default: none.
+   */
+  readonly restricts?: Restrictions | undefined;
   /** Returns a node's labels, disk or hardware. Default: no options. */
   options?(id: string, params: P): NodeOptions;
 }
@@ -86,7 +92,10 @@ export interface SystemScenario<
   O,
   E extends SystemEvent = SystemEvent,
 > extends Partial<
-  Pick<Scenario<P, L, Cluster<O>>, 'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs' | 'part'>
+  Pick<
+    Scenario<P, L, Cluster<O>>,
+    'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs' | 'part' | 'seedFactor'
+  >
 > {
   /** The full name, such as `paxos/rivals`. */
   readonly name: string;

@@ -109,9 +109,11 @@ export function widenWindows(
   const { faults = [] } = drawn;
   const plan = { faults, targets, untilMs: Math.max(chaosEndMs, lastFaultEndMs(faults)) };
   const losingDisks = disks.filter((disk) => disk !== 'perfect');
-  const chosen = OCCASIONAL.filter(() => random.chance(1, 2)).filter(
-    (modifier) => modifier !== slowFsyncs || losingDisks.length > 0,
-  );
+  // The recovery from a lost disk is rare and has the most steps, so it is always interrupted.
+  const hasWipe = faults.some((fault) => fault.kind === 'crash' && fault.wipe === true);
+  const chosen = OCCASIONAL.filter(
+    (one) => random.chance(1, 2) || (hasWipe && one === secondCrashes),
+  ).filter((modifier) => modifier !== slowFsyncs || losingDisks.length > 0);
   const added = [...chosen, lossesBeforeCrashes].flatMap((modifier) => modifier(random, plan));
   const disk = chosen.includes(slowFsyncs) && { disk: random.pick(losingDisks) };
   return { ...drawn, ...disk, faults: [...faults, ...added] };

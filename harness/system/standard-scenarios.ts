@@ -63,6 +63,7 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   'isolate-role': {
     description: 'servers of one role are cut off together with a client that keeps reading',
     atLeast: { lost: 1 },
+    coveredBy: 'deposed-server',
     ...scheduled(schedules.isolatedRoles, { hasReader: true }),
   },
   'late-duplicates': {
@@ -75,6 +76,8 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     atLeast: { crashes: 1 },
     ...scheduled(schedules.earlyDuplicates),
     widensWindows: 'always',
+    // Even a widened window is hit in only about one run out of ten.
+    seedFactor: 2,
     loadFor: ({ clients, operations }) => ({
       ...(clients !== undefined && { clients: Math.max(clients, Math.min(2 * clients, 8)) }),
       ...(operations !== undefined && { operations: Math.ceil(operations / 2) }),
@@ -180,7 +183,7 @@ function planDepositions(
     operations: 2 * operations,
     thinkMs: Math.max(thinkMs, Math.ceil(spanMs / operations)),
   };
-  const needs = { spanMs, hasReader: true };
+  const needs = { spanMs, hasReader: true, reads: operations && 6 * operations };
   return {
     ...drawProfiles(system, stream, params),
     clients: [...drawPlanEntries(system, stream, { ...params, ...load }, needs), entry],

@@ -14,7 +14,13 @@ import {
   type Transact,
   transactionsAreSerializable,
 } from './transactions.ts';
-import { type ClientLoad, type ClientNeeds, loadOfClient, type Workload } from './workload.ts';
+import {
+  type ClientLoad,
+  type ClientNeeds,
+  loadOfClient,
+  loadOfReader,
+  type Workload,
+} from './workload.ts';
 
 const serializabilityHint: Hint = {
   checks: [transactionsAreSerializable.name],
@@ -56,10 +62,11 @@ export function drawBankClients(
   needs: ClientNeeds = {},
 ): ClientPlan[] {
   return drawClients(stream, load.clients, (random, i) => {
-    const intents = drawTransactions(random, loadOfClient(load, i, needs));
-    if (i > 0 || needs.hasReader !== true) return intents;
+    if (i > 0 || needs.hasReader !== true) {
+      return drawTransactions(random, loadOfClient(load, i, needs));
+    }
     const keys = accounts(load.keys);
-    return intents.map((intent) => ({
+    return drawTransactions(random, loadOfReader(load, needs)).map((intent) => ({
       ...intent,
       op: 'read',
       steps: [{ key: random.pick(keys) }],

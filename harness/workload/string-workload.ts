@@ -9,7 +9,7 @@ import {
   type TextClerk,
   textsAreLinearizable,
 } from './texts.ts';
-import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
+import { type ClientLoad, loadOfClient, loadOfReader, type Workload } from './workload.ts';
 
 const linearizabilityHint: Hint = {
   checks: [textsAreLinearizable.name],
@@ -38,7 +38,8 @@ export function stringWorkload(
     drawClients: (stream, params, needs = {}) =>
       drawClients(stream, params.clients, (random, i) => {
         const isReader = i === 0 && needs.hasReader === true;
-        return drawTexts(random, isReader ? ['get'] : ops, loadOfClient(params, i, needs));
+        if (isReader) return drawTexts(random, ['get'], loadOfReader(params, needs));
+        return drawTexts(random, ops, loadOfClient(params, i, needs));
       }),
     addClient: addTextClient,
     async audit(t, connect) {

@@ -18,6 +18,11 @@ export interface ClientNeeds {
    * partition, where a write would block. A workload without reads ignores this. Default: false.
    */
   readonly hasReader?: boolean | undefined;
+  /**
+   * The number of that reader's operations, which are spread over `spanMs`. A workload may ignore
+   * this. Default: as many as any other client has.
+   */
+  readonly reads?: number | undefined;
 }
 
 /**
@@ -68,4 +73,14 @@ export function loadOfClient(
   if (index % 2 === 1) return load;
   // Pauses are uniform, so their mean is half of `thinkMs`.
   return { ...load, thinkMs: Math.max(load.thinkMs, Math.ceil((2 * spanMs) / load.operations)) };
+}
+
+/** Returns the load of the client that only reads. */
+export function loadOfReader(load: ClientLoad, needs: ClientNeeds): ClientLoad {
+  const { reads } = needs;
+  return loadOfClient(
+    reads === undefined ? load : { ...load, operations: reads, thinkMs: 0 },
+    0,
+    needs,
+  );
 }

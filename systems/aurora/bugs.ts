@@ -133,7 +133,7 @@ export const bugs: readonly Bug<AuroraLayers>[] = [
     lesson:
       'Storage nodes reject the writes of a replaced writer, because its epoch is old. But the ' +
       'writer serves reads from its own cache, so only a lease check prevents stale reads.',
-    scenarios: ['aurora/deposed-writer'],
+    scenarios: ['aurora/deposed-writer', 'aurora/deposed-server'],
     layers: {
       makeAuroraWriter: (env, config) => new Writer(env, { ...config, isLeaseHeld: () => true }),
     },

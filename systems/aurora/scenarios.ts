@@ -172,6 +172,7 @@ export const scenarios: readonly AuroraScenario[] = [
   },
   {
     name: 'aurora/deposed-writer',
+    isGraded: false, // `aurora/deposed-server` covers it.
     description:
       'a partition isolates the writer with one client, and the writer must stop serving reads ' +
       'before the standby takes over',
@@ -304,13 +305,16 @@ export const scenarios: readonly AuroraScenario[] = [
       const nodes = random.shuffle(fleet('s', 6));
       if (turn % 4 === 3) return lostAcknowledgement(nodes, random.between(200, 400));
       const [lagging, node] = [nodes.slice(0, 2), nodes.slice(2, 5 - (turn % 4))];
-      const atMs = random.between(300, 500);
+      // The intact nodes reply last, so that a read quorum depends on the repaired ones.
+      const intact = nodes.slice(2 + node.length);
+      // Widening holds the clients for a lease before a crash, and they must commit before that.
+      const atMs = random.between(600, 800);
       const slowMs = random.between(10, 40);
       const faults: FaultAction[] = [
         { id: 'lag', kind: 'cut', to: lagging, types: ['store'], atMs: 150, untilMs: atMs },
         { id: 'no gossip', kind: 'cut', types: ['fill'], atMs: 150, untilMs: atMs + 800 },
         { id: 'wipe', kind: 'crash', wipe: true, node, atMs, untilMs: atMs + 20 },
-        { id: 'slow', kind: 'delay', from: nodes[5]!, extraMs: [slowMs, slowMs], atMs },
+        { id: 'slow', kind: 'delay', from: intact, extraMs: [slowMs, slowMs], atMs },
         { id: 'crash', kind: 'crash', node: 'w0', atMs, untilMs: atMs + 20 },
       ];
       return { profile: 'steady', disk: 'lossy', faults: faults.slice(0, random.pick([4, 5, 5])) };

@@ -4,6 +4,7 @@ import {
   bankWorkload,
   defineSystem,
   inEachGroup,
+  notFrom,
   type Pack,
   refuseLong,
   settableMs,
@@ -70,6 +71,13 @@ export const aurora: Pack = defineSystem({
       nodes: () => [CONTROL],
       start: (env, { params }) => serveControlPlane(env, params.leaseMs),
       isSynchronous: true,
+      restricts: {
+        ...notFrom(['writer'], ['new_epoch']),
+        lease: ({ from, content: { holder } }) =>
+          new RegExp(`^${from}/\\d+$`).test(String(holder))
+            ? undefined
+            : 'a lease names only its holder',
+      },
     },
     storage: {
       nodes: ({ groups }) => volumeOf(groups).groups.flat(),
@@ -81,6 +89,7 @@ export const aurora: Pack = defineSystem({
       },
       options: (id) => ({ labels: { zone: zoneOf(id) } }),
       isSynchronous: true,
+      restricts: notFrom(['writer'], ['copy', 'gossip', 'fill']),
     },
     writer: {
       nodes: () => WRITERS,

@@ -107,8 +107,11 @@ export const scenarios: readonly ChainScenario[] = [
       };
     },
   },
+  // Unlike `chain/deposed-server`, this makes servers leave and rejoin several times in one run.
+  { name: 'chain/isolate-role', isGraded: true },
   {
     name: 'chain/cut-off',
+    isGraded: false, // `chain/deposed-server` covers it.
     description:
       'a partition isolates the tail with one client, and the tail must stop replying before ' +
       'it is replaced',

@@ -12,6 +12,7 @@ import {
   textsAreLinearizable,
 } from '../../harness/index.ts';
 import { GroupClient } from '../parts/group-client.ts';
+import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { figure4, throughput } from './figure.ts';
@@ -58,6 +59,7 @@ export const chainReplication: Pack = defineSystem({
       nodes: ({ masters }) => fleet('m', masters),
       start: (env, { observer }) => observer.serve(env),
       isSynchronous: true,
+      restricts: { ask: ({ from, content }) => membershipProblem(from, content) },
     },
     server: {
       nodes: ({ servers }) => fleet('s', servers),

@@ -105,7 +105,7 @@ export const bugs: readonly Bug<ChardonnayLayers>[] = [
     lesson:
       'A partitioned leader keeps serving snapshots until its lease ends. If a new leader ' +
       "commits writes before then, the old leader's snapshots miss those writes.",
-    scenarios: ['chardonnay/cut-off'],
+    scenarios: ['chardonnay/cut-off', 'chardonnay/deposed-server'],
     layers: { rules: { acceptsLease: () => true } },
   },
   {

@@ -110,8 +110,14 @@ export const scenarios: readonly ChardonnayScenario[] = [
       return { faults: [{ id: 'twice', ...copies, types }, ...cuts] };
     },
   },
+  // The lease outlasts an election, so a successor has to wait for it.
+  {
+    name: 'chardonnay/deposed-server',
+    defaults: { ranges: 1, keys: 2, epochMs: 100, leaseEpochs: 20 },
+  },
   {
     name: 'chardonnay/cut-off',
+    isGraded: false, // `chardonnay/deposed-server` covers it.
     description:
       'a partition isolates a range leader with one client, and the leader must not serve ' +
       'stale snapshots',

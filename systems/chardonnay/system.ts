@@ -81,6 +81,10 @@ export const chardonnay: Pack = defineSystem({
           observer.onEpoch(epoch, t.world.kernel.now),
         ),
       isSynchronous: true,
+      restricts: {
+        ask: ({ content: { op } }) =>
+          op === 'next' ? 'only the epoch service starts a new epoch' : undefined,
+      },
     },
     store: { nodes: (params) => layoutOf(params).stores, start: startStore, isSynchronous: true },
     range: {

@@ -96,3 +96,20 @@ export function serveLedger(
   // saving a decision and reporting it.
   for (const entry of ledger.decided) reportDecision(entry);
 }
+
+const OUTCOMES: readonly unknown[] = ['COMMITTING', 'CANCELLING'] satisfies Outcome[];
+
+/** Returns the rule that a request breaks if it would store anything but a decision. */
+export function decisionProblem({
+  op,
+  state,
+  refusal,
+}: Readonly<Record<string, unknown>>): string | undefined {
+  if (op === 'begin' || op === 'complete' || op === 'look' || op === 'open') return undefined;
+  if (op !== 'decide') return `the ledger has no operation ${JSON.stringify(op)}`;
+  if (!OUTCOMES.includes(state))
+    return `a decision is COMMITTING or CANCELLING, not ${JSON.stringify(state)}`;
+  return /^[a-z ]{0,40}$/i.test(String(refusal))
+    ? undefined
+    : `a refusal is a reason such as "conflict", not ${JSON.stringify(refusal)}`;
+}

@@ -8,6 +8,7 @@ import {
   type Pack,
 } from '../../harness/index.ts';
 import { serveTokens } from './admission.ts';
+import { decisionProblem } from './ledger.ts';
 import { bugs } from './bugs.ts';
 import { TableClient } from './client.ts';
 import { GAC, TableObserver, tableOf } from './cluster.ts';
@@ -72,6 +73,7 @@ export const dynamodb: Pack = defineSystem({
       nodes: (params) => tableOf(params).ledger,
       start: (env, { observer, report }) => observer.startLedger(env, report),
       isSynchronous: true,
+      restricts: { ask: ({ content }) => decisionProblem(content) },
     },
     partition: {
       nodes: (params) => tableOf(params).partitions.flat(),

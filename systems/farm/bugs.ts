@@ -99,7 +99,7 @@ export const bugs: readonly Bug<FarmLayers>[] = [
       'A machine that is cut off cannot be notified that it has been removed, and can still ' +
       'read its own, stale memory. It must therefore stop replying to applications when its ' +
       'lease expires.',
-    scenarios: ['farm/cut-off'],
+    scenarios: ['farm/cut-off', 'farm/deposed-server'],
     layers: { rules: { mayAnswer: () => true } },
   },
   {

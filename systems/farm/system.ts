@@ -9,6 +9,7 @@ import {
   roles,
   settableMs,
 } from '../../harness/index.ts';
+import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';
 import {
   connect,
@@ -69,6 +70,7 @@ export const farm: Pack = defineSystem({
       start: startManager,
       crashes: 'never',
       isSynchronous: true,
+      restricts: { ask: ({ from, content }) => membershipProblem(from, content) },
     },
     machine: {
       nodes: ({ machines }) => fleet('s', machines),

@@ -4,6 +4,7 @@ import {
   defineSystem,
   directoryWorkload,
   fleet,
+  notFrom,
   type Pack,
   refuseLong,
   settableMs,
@@ -76,6 +77,7 @@ export const frangipani: Pack = defineSystem({
         observer.petal = layers.makePetal(env, { report });
       },
       crashes: 'never',
+      restricts: notFrom(['server'], ['fence', 'free-log']),
     },
     locks: {
       nodes: () => [LOCKS],

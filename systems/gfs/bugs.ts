@@ -225,7 +225,7 @@ export const bugs: readonly Bug<GfsLayers>[] = [
       'Recovery cuts all replicas to the shortest one. Only a packet that the rest of the ' +
       'pipeline has acknowledged is sure to be within that length.',
     scenarios: ['hdfs/lease-recovery'],
-    layers: { makeGfsChunkserver: (...args) => new AllVisibleDataNode(...args) },
+    layers: { makeHdfsDataNode: (...args) => new AllVisibleDataNode(...args) },
   },
   {
     id: 'GF13',
@@ -235,6 +235,6 @@ export const bugs: readonly Bug<GfsLayers>[] = [
       'When a writer crashes, the first DataNodes of its pipeline may have packets that the ' +
       'last ones lack. Unlike GFS, HDFS must remove that difference.',
     scenarios: ['hdfs/lease-recovery'],
-    layers: { makeGfsChunkserver: (...args) => new UncutDataNode(...args) },
+    layers: { makeHdfsDataNode: (...args) => new UncutDataNode(...args) },
   },
 ];

@@ -1,6 +1,7 @@
 /**
  * @module The contract of GFS. An implementation exports `makeGfsChunkserver`. Faultlab provides
  *   the master and the clients. `faultlab init gfs FOLDER` writes a skeleton and a handout.
+ *   The optional part `hdfs` adds the export `makeHdfsDataNode`, which has the same type.
  */
 import type { Env } from '../../sim/index.ts';
 
@@ -55,6 +56,13 @@ export interface MutateRequest extends ChunkVersion {
   readonly size: number;
   /** The offset in the chunk. Undefined for a record append. */
   readonly offset?: number | undefined;
+}
+
+/** A part of an HDFS writer's stream. `rest` lists the DataNodes that follow in the pipeline. */
+export interface Packet extends ChunkVersion {
+  readonly offset: number;
+  readonly blocks: readonly string[];
+  readonly rest: readonly string[];
 }
 
 /** The reply to most requests. If `ok` is false, the caller retries its whole operation. */

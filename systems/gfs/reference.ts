@@ -9,22 +9,27 @@ import { Master } from './master.ts';
 
 /**
  * The parts of GFS that a known bug or the HDFS variant can replace. A user's implementation
- * provides only the chunkserver.
+ * provides only the chunkserver, and optionally the DataNode.
  */
 export interface GfsLayers {
   readonly makeGfsChunkserver: MakeGfsChunkserver;
+  readonly makeHdfsDataNode: MakeGfsChunkserver;
+  /** The layer that runs on the chunkservers' nodes. */
+  readonly storageLayer: 'makeGfsChunkserver' | 'makeHdfsDataNode';
   readonly makeGfsMaster: (env: Env, settings: GfsSettings) => Master;
   readonly makeGfsClient: (env: Env, settings: GfsSettings) => GfsClient;
 }
 
 export const gfsLayers: GfsLayers = {
   makeGfsChunkserver: (env, config) => new Chunkserver(env, config),
+  makeHdfsDataNode: (env, config) => new DataNode(env, config),
+  storageLayer: 'makeGfsChunkserver',
   makeGfsMaster: (env, settings) => new Master(env, settings),
   makeGfsClient: (env, settings) => new GfsClient(env, settings),
 };
 
-export const hdfsLayers: GfsLayers = {
-  makeGfsChunkserver: (env, config) => new DataNode(env, config),
+export const hdfsLayers: Partial<GfsLayers> = {
+  storageLayer: 'makeHdfsDataNode',
   makeGfsMaster: (env, settings) => new NameNode(env, settings),
   makeGfsClient: (env, settings) => new HdfsClient(env, settings),
 };

@@ -4,6 +4,7 @@ import {
   defineSystem,
   fileWorkload,
   fleet,
+  notFrom,
   type Pack,
   refuseLong,
   settableMs,
@@ -15,7 +16,7 @@ import { crashPoints } from './contract.ts';
 import { families, REQUESTS_CHECK, rivalWrites } from './families.ts';
 import { figure3, measurements } from './figure.ts';
 import { oneWriter } from './hdfs/lesson.ts';
-import { hdfsScenarios } from './hdfs/scenarios.ts';
+import { hdfsHint, hdfsScenarios } from './hdfs/scenarios.ts';
 import { GfsObserver, mutationsAreOrdered } from './invariants.ts';
 import { tableOne } from './lesson.ts';
 import { mapReduceOnGfs } from './mapreduce.ts';
@@ -44,6 +45,7 @@ export const gfs: Pack = defineSystem({
   sizes: ['chunkservers'],
   layers: gfsLayers,
   contract: { makeGfsChunkserver: [] },
+  parts: { hdfs: { makeHdfsDataNode: [] } },
   workload: fileWorkload(),
   observer(t) {
     refuseLong(t, 'leaseMs');
@@ -57,11 +59,12 @@ export const gfs: Pack = defineSystem({
         observer.masters.push(layers.makeGfsMaster(env, settingsOf(params)));
       },
       crashPoints: ['master:before-log', 'master:after-version'],
+      restricts: notFrom(['chunkserver'], ['name', 'locate', 'close']),
     },
     chunkserver: {
       nodes: ({ chunkservers }) => fleet('s', chunkservers),
       start: (env, { layers, params, report }) =>
-        void layers.makeGfsChunkserver(env, { ...settingsOf(params), report }),
+        void layers[layers.storageLayer](env, { ...settingsOf(params), report }),
       crashPoints,
     },
   },
@@ -78,6 +81,7 @@ export const gfs: Pack = defineSystem({
   measurements: [...measurements, mapReduceOnGfs],
   bugs,
   hints: [
+    hdfsHint,
     {
       checks: [writesAreDefined.name, writesAreConsistent.name],
       scenarios: [rivalWrites.name],

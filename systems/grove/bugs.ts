@@ -34,7 +34,7 @@ export const bugs: readonly Bug<GroveLayers>[] = [
       'A clock gives only an interval that contains the true time. The configuration service ' +
       'may start a new epoch as soon as a lease has expired, so a replica must stop serving ' +
       'reads once the upper end of its interval reaches the expiry.',
-    scenarios: ['grove/cut-off'],
+    scenarios: ['grove/cut-off', 'grove/deposed-server'],
     layers: { rules: { isHeld: (until, { earliest }) => earliest < until } },
   },
   {

@@ -1,6 +1,7 @@
 /** The Grove-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   type ClientPlan,
+  deposeServers,
   type DrawStream,
   drawClients,
   drawTextClients,
@@ -9,11 +10,12 @@ import {
   type SystemScenario,
 } from '../../harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
-import { lastMember } from '../parts/group-client.ts';
+import { firstMember, lastMember } from '../parts/group-client.ts';
 import { crashPoints, type ReplicaEvent } from './contract.ts';
 import type { GroveObserver } from './invariants.ts';
+import { reconfigure } from './reconfigure.ts';
 import type { GroveLayers } from './reference.ts';
-import { type GroveParams, groveWorkload, serversOf } from './workload.ts';
+import { groupOf, type GroveParams, groveWorkload, serversOf } from './workload.ts';
 
 export type GroveScenario<P = GroveParams> = SystemScenario<
   P,
@@ -110,6 +112,28 @@ const cutOff: GroveScenario = {
   run: (_, cluster) => cluster.healAndFinish(2000),
 };
 
+/** An administrator replaces each victim. The reader uses the primary, unlike in {@link cutOff}. */
+const deposedServer: GroveScenario = {
+  name: 'grove/deposed-server',
+  // Whole operations fit into the time in which a node cannot tell whether a lease has expired.
+  defaults: { keys: 1, clockMs: 150, administrators: 0 },
+  layers: { asked: firstMember },
+  isGraded: true,
+  async run(t, cluster) {
+    let count = 0;
+    await deposeServers(t, {
+      alliesOf: () => [],
+      startChange({ victim }) {
+        const others = serversOf(t.params).filter((id) => id !== victim);
+        t.addClient(`admin${count++}`, async (env) => {
+          await reconfigure(env, groupOf(t.params), env.random.shuffle(others));
+        });
+      },
+    });
+    await cluster.healAndFinish();
+  },
+};
+
 export const scenarios: readonly GroveScenario[] = [
   // A failed replica stalls all writes, so more clients mean more operations under faults.
   { name: 'grove/chaos', defaults: { clients: 6 } },
@@ -120,6 +144,7 @@ export const scenarios: readonly GroveScenario[] = [
     plan: () => ({ profile: 'steady' }),
     run: (_, cluster) => cluster.healAndFinish(),
   },
+  deposedServer,
   changes,
   cutOff,
   {

@@ -4,6 +4,7 @@ import {
   defineSystem,
   drawCrashes,
   fleet,
+  notFrom,
   type Pack,
   serveJobs,
   settableMs,
@@ -65,6 +66,7 @@ export const lambda: Pack = defineSystem({
       },
       crashPoints: [AFTER_COPY],
       isSynchronous: true,
+      restricts: notFrom(['worker'], ['upload', 'saveManifest', 'deleteImage']),
     },
     cache: {
       nodes: ({ caches }) => fleet('z', caches),

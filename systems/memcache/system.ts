@@ -3,6 +3,7 @@ import {
   anyOf,
   causalWorkload,
   defineSystem,
+  notFrom,
   type Pack,
   regionNames,
   settableMs,
@@ -96,6 +97,7 @@ export const memcache: Pack = defineSystem({
       nodes: (params) => regionsOf(params).map(({ database }) => database),
       start: (env, { params, observer }) =>
         void new Database(env, configOf(params, env.labels['region']), observer),
+      restricts: notFrom(['cache', 'daemon'], ['commit']),
     },
     cache: {
       ...inRegion,
@@ -122,6 +124,7 @@ export const memcache: Pack = defineSystem({
       ...inRegion,
       nodes: (params) => regionsOf(params).map(({ gutter }) => gutter),
       start: (env, { observer }) => serveGutter(env, (key) => observer.onGutterHit(key)),
+      restricts: notFrom(['cache', 'daemon'], ['gutter_set']),
     },
   },
   client: (env, context) => connect(env, context),

@@ -66,6 +66,16 @@ export type MembershipRequest =
     }
   | { readonly op: 'remove'; readonly member: string; readonly renewals: number };
 
+/** Returns the rule that a request from the node `from` to a master breaks, if any. */
+export function membershipProblem(
+  from: string,
+  { op, member }: Readonly<Record<string, unknown>>,
+): string | undefined {
+  if (op === 'remove') return 'only a master removes a member, once its lease has expired';
+  if (typeof member !== 'string' || nodeOf(member) === from) return undefined;
+  return `a node may join or renew only for itself, not for ${member}`;
+}
+
 /** The replicated state of the membership service. */
 interface State {
   view: View;

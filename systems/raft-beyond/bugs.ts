@@ -42,7 +42,7 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
       'A reply to an old heartbeat proves only that the follower accepted the leader at that ' +
       'earlier time. Before serving a read, the leader needs replies to heartbeats that it sent ' +
       'after the read arrived.',
-    scenarios: ['raft-beyond/late-replies'],
+    scenarios: ['raft-beyond/late-replies', 'raft-beyond/deposed-round-reads'],
     layers: { rules: { confirmedRound: (_, latest) => latest } },
   },
   {
@@ -53,7 +53,7 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
       'A follower that acknowledges a heartbeat promises not to vote for one election timeout, ' +
       "and the leader's lease depends on this. The promise is not saved to disk, so a restarted " +
       'server must assume that it made one just before the crash.',
-    scenarios: ['raft-beyond/restarted-voter'],
+    scenarios: ['raft-beyond/restarted-voter', 'raft-beyond/deposed-lease-reads'],
     layers: {
       rules: { ignoresCandidates: (sinceLeaderMs, _, electionMs) => sinceLeaderMs < electionMs },
     },
@@ -66,7 +66,7 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
       'TimeoutNow starts an election in which followers vote even though they have recently ' +
       'heard from the leader. The lease assumes that they do not, so the leader must stop using ' +
       'its lease when it sends TimeoutNow.',
-    scenarios: ['raft-beyond/transfer-unheard'],
+    scenarios: ['raft-beyond/transfer-unheard', 'raft-beyond/deposed-server'],
     layers: { rules: { mayUseLease: () => true } },
   },
   {

@@ -3,7 +3,6 @@ import {
   addTextClient,
   type ClientPlan,
   type Cluster,
-  type DeposedSide,
   deposeServers,
   fleet,
   type Intent,
@@ -115,20 +114,39 @@ const interruptedJointChanges: RaftScenario = {
   ]),
 };
 
+/** The servers other than a victim, by whether they vote in the current leader's configuration. */
+interface OtherServers {
+  readonly voters: string[];
+  readonly outsiders: string[];
+}
+
 /**
- * Returns the `run` of a scenario that deposes servers. Just before each cut, an administrator who
- * can reach both sides sends the request that `requestFor` returns.
+ * Returns the `run` of a scenario that deposes servers. The servers that could join the group stay
+ * with the victim. Just before each cut, an administrator who can reach both sides sends the
+ * request that `requestFor` returns.
  */
 function deposeDuring(
-  requestFor: (side: DeposedSide, random: Random) => ChangeRequest,
+  requestFor: (victim: string, others: OtherServers, random: Random) => ChangeRequest,
 ): NonNullable<RaftScenario['run']> {
   return async (t, cluster) => {
+    const othersOf = (victim: string): OtherServers => {
+      const { voters = fleet('s', t.params.replicas) } = cluster.observer.leaderOf(0) ?? {};
+      const others = fleet('s', t.params.nodes).filter((id) => id !== victim);
+      return {
+        voters: others.filter((id) => voters.includes(id)),
+        outsiders: others.filter((id) => !voters.includes(id)),
+      };
+    };
     let count = 0;
-    await deposeServers(t, (side) =>
-      t.addClient(`admin${count++}`, async (env) => {
-        await makeAdministrator(t, env)(requestFor(side, env.random));
-      }),
-    );
+    await deposeServers(t, {
+      alliesOf: (victim) => othersOf(victim).outsiders,
+      startChange({ victim }) {
+        const others = othersOf(victim);
+        t.addClient(`admin${count++}`, async (env) => {
+          await makeAdministrator(t, env)(requestFor(victim, others, env.random));
+        });
+      },
+    });
     await cluster.healAndFinish();
   };
 }
@@ -136,23 +154,37 @@ function deposeDuring(
 const deposedServer: RaftScenario = {
   name: 'raft-beyond/deposed-server',
   // A read that waits for a round of heartbeats would block the reader for the whole cut.
-  defaults: { groups: 1, keys: 1, changes: 0, reads: 'lease' },
-  run: deposeDuring(({ victim, allies }, random) => ({
-    group: 0,
-    op: random.pick(['add', 'remove', 'transfer'] as const),
-    server: random.pick([victim, ...allies, 's0', 's1', 's2']),
-  })),
+  defaults: { groups: 1, keys: 1, changes: 0, reads: 'lease', operations: 50 },
+  // The group keeps at least three voters, so that the victim's rivals can elect a successor.
+  run: deposeDuring((victim, { voters, outsiders }, random) => {
+    const anyOf = (servers: string[]): string => random.shuffle(servers)[0] ?? victim;
+    if (random.chance(1, 2)) return { group: 0, op: 'transfer', server: anyOf(voters) };
+    if (voters.length < 3) return { group: 0, op: 'add', server: anyOf(outsiders) };
+    return { group: 0, op: 'remove', server: anyOf([victim, ...voters]) };
+  }),
 };
+
+/** A group without changes, whose logs stay equal, so that any rival can succeed the victim. */
+const deposedInFixedGroup = (['lease', 'round'] as const).map((reads): RaftScenario => ({
+  name: `raft-beyond/deposed-${reads}-reads`,
+  basedOn: deposedServer.name,
+  description: `one of three servers is cut off with a client that reads in the mode "${reads}"`,
+  defaults: { ...THREE_NODES, reads },
+  async run(t, cluster) {
+    await deposeServers(t, { alliesOf: () => [] });
+    await cluster.healAndFinish();
+  },
+}));
 
 const deposedInJointChange: RaftScenario = {
   name: 'raft-beyond/deposed-in-joint-change',
   basedOn: deposedServer.name,
   description: 'a server is cut off while it makes the servers on its side the only voters',
   part: JOINT,
-  run: deposeDuring(({ victim, allies }) => ({
+  run: deposeDuring((victim, { voters, outsiders }) => ({
     group: 0,
     op: 'reconfigure',
-    voters: [victim, ...allies],
+    voters: [victim, ...outsiders, ...voters].slice(0, 3),
   })),
 };
 
@@ -398,5 +430,6 @@ export const changeScenarios: readonly RaftScenario[] = [
   interruptedJointChanges,
   jointChaos,
   deposedServer,
+  ...deposedInFixedGroup,
   deposedInJointChange,
 ];

@@ -95,6 +95,7 @@ const failovers: RaftScenario = {
 
 const lateReplies: RaftScenario = {
   name: 'raft-beyond/late-replies',
+  isGraded: false, // `raft-beyond/deposed-round-reads` covers it.
   description: 'a deposed leader keeps receiving replies to its old heartbeats',
   defaults: { ...THREE_NODES, reads: 'round' },
   plan: (stream) => ({
@@ -119,6 +120,7 @@ const lateReplies: RaftScenario = {
 
 const restartedVoter: RaftScenario = {
   name: 'raft-beyond/restarted-voter',
+  isGraded: false, // `raft-beyond/deposed-lease-reads` covers it.
   description: "the leader's lease depends on one follower not voting, and that follower restarts",
   defaults: { ...THREE_NODES, reads: 'lease' },
   plan(stream) {
@@ -140,6 +142,7 @@ const restartedVoter: RaftScenario = {
 
 const transferUnheard: RaftScenario = {
   name: 'raft-beyond/transfer-unheard',
+  isGraded: false, // `raft-beyond/deposed-server` covers it.
   description: 'a leader transfers its leadership, and does not hear that the transfer succeeded',
   defaults: { ...THREE_NODES, reads: 'lease' },
   plan: (stream) => ({
@@ -156,6 +159,7 @@ const transferUnheard: RaftScenario = {
 const lateTransfer: RaftScenario = {
   name: 'raft-beyond/late-transfer',
   basedOn: transferUnheard.name,
+  isGraded: true,
   description: 'the target of a transfer starts its election after the leader has given up on it',
   plan(stream, { electionMs }) {
     const lateMs = stream('delay').between(electionMs, 3 * electionMs);

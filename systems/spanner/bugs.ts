@@ -48,7 +48,7 @@ export const bugs: readonly Bug<SpannerLayers>[] = [
     lesson:
       'A leader that is cut off cannot learn that it was replaced. It serves reads from its own ' +
       'state until its lease expires, so no other replica may write before then.',
-    scenarios: ['spanner/cut-off'],
+    scenarios: ['spanner/cut-off', 'spanner/deposed-server'],
     layers: { rules: { acceptsLease: () => true } },
   },
   {

@@ -144,8 +144,11 @@ export const scenarios: readonly SpannerScenario[] = [
       return { clients, faults };
     },
   },
+  // The lease outlasts an election, so a successor has to wait for it.
+  { name: 'spanner/deposed-server', defaults: { groups: 1, keys: 2, leaseMs: 2000 } },
   {
     name: 'spanner/cut-off',
+    isGraded: false, // `spanner/deposed-server` covers it.
     description:
       'a leader is partitioned away with one client, and must stop replying when its lease expires',
     // Use a long lease, so that it is still valid when the next Raft leader has been elected.

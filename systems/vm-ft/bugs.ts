@@ -143,7 +143,7 @@ export const bugs: readonly Bug<HostLayers>[] = [
       'A host cannot distinguish a failed peer from a failed network. If both hosts go live, ' +
       'their guests diverge and clients get replies from both. The test-and-set on the shared ' +
       'disk lets only one host continue.',
-    scenarios: ['vm-ft/cut-off', 'vm-ft/isolate-role'],
+    scenarios: ['vm-ft/cut-off', 'vm-ft/deposed-server', 'vm-ft/isolate-role'],
     layers: { rules: { mayGoLive: () => true } },
   },
   {

@@ -132,6 +132,7 @@ const shortLives: HostScenario = {
 
 const cutOff: HostScenario = {
   name: 'vm-ft/cut-off',
+  isGraded: false, // `vm-ft/deposed-server` covers it.
   description: 'the primary and the backup are cut off from each other, but clients reach both',
   defaults: { buffer: 10 },
   plan: () => ({

@@ -58,7 +58,7 @@ export const bugs: readonly Bug<ZooKeeperLayers>[] = [
     lesson:
       'Servers lag by different amounts. A client that switches servers sends the last zxid that ' +
       'it saw. A server that has not reached that zxid must reject the client.',
-    scenarios: ['zookeeper/cut-off'],
+    scenarios: ['zookeeper/cut-off', 'zookeeper/deposed-server'],
     layers: { rules: { mayConnect: () => true } },
   },
   {

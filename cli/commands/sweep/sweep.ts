@@ -94,7 +94,10 @@ async function skipIncompatible(
     .filter(({ name }) => scenarios.includes(name) && !words.includes(name))
     .filter(({ layers, onlyOurs, contract }) => {
       const isReplaced = contract?.isVariant && contract.exports.some((n) => exported.includes(n));
-      return onlyOurs !== undefined || isReplaced || !exported.some((n) => n in layers);
+      const lacksPart = contract?.optional?.some((n) => !exported.includes(n));
+      return (
+        onlyOurs !== undefined || isReplaced || lacksPart || !exported.some((n) => n in layers)
+      );
     })
     .map(({ name }) => name);
   if (skipped.length === scenarios.length) {

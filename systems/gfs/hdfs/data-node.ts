@@ -1,16 +1,9 @@
 import type { Env } from '../../../sim/index.ts';
 import { Waiters } from '../../parts/waiters.ts';
 import { Chunkserver } from '../chunkserver.ts';
-import type { ChunkVersion, GfsChunkserverConfig, GfsReply } from '../contract.ts';
+import type { ChunkVersion, GfsChunkserverConfig, GfsReply, Packet } from '../contract.ts';
 import type { Replica } from '../replica-store.ts';
 import { FAILED } from '../rpc.ts';
-
-/** A part of the writer's stream. `rest` lists the DataNodes that follow in the pipeline. */
-export interface Packet extends ChunkVersion {
-  readonly offset: number;
-  readonly blocks: readonly string[];
-  readonly rest: readonly string[];
-}
 
 /** The `serial` of a replica that has been cut to the agreed length in its generation stamp. */
 const RECOVERED = 1;

@@ -1,15 +1,18 @@
-/** The scenarios of the HDFS variant. `grade` skips them, because the lab is about GFS. */
+/** The scenarios of the HDFS variant, which is an optional part of the lab. */
 import {
   type Check,
   type FileInput,
   type FileResult,
   fileWorkload,
+  type Hint,
   type HistoryLine,
   recordsAreUnique,
 } from '../../../harness/index.ts';
 import { hdfsLayers } from '../reference.ts';
 import { appendsOnly, type GfsScenario } from '../scenarios.ts';
 import { HARD_LIMIT } from './name-node.ts';
+
+const RECOVERY_CHECK = 'lease recovery keeps what readers have seen';
 
 function readsIn(history: readonly HistoryLine[]) {
   return history.flatMap(({ client, input, output, status }) => {
@@ -40,6 +43,8 @@ const filesOnlyGrow: Check = {
 
 const hdfs = {
   layers: hdfsLayers,
+  part: 'hdfs',
+  isGraded: true,
   // A record of more than two blocks takes several packets, so a failure can interrupt it.
   clientSide: { ...appendsOnly, workload: fileWorkload(['append', 'append', 'read'], 4) },
   checks: [...fileWorkload().checks, recordsAreUnique, filesOnlyGrow],
@@ -55,6 +60,12 @@ export const hdfsScenarios: readonly GfsScenario[] = [
     basedOn: 'gfs/chaos',
     description: 'random faults in the HDFS variant, which must store each record exactly once',
     defaults: { clients: 5, operations: 4, leaseMs: 1500, convergeMs: 120_000 },
+    ...hdfs,
+  },
+  {
+    name: 'hdfs/late-duplicates',
+    basedOn: 'gfs/late-duplicates',
+    defaults: { clients: 5, operations: 4, convergeMs: 120_000 },
     ...hdfs,
   },
   {
@@ -89,7 +100,7 @@ export const hdfsScenarios: readonly GfsScenario[] = [
       const reads = readsIn(t.history.lines);
       const longest = Math.max(...reads.map(({ blocks }) => blocks.length));
       for (const { blocks } of reads.filter(({ client }) => client === 'c3')) {
-        t.expect('lease recovery keeps what readers have seen', blocks.length === longest, () => ({
+        t.expect(RECOVERY_CHECK, blocks.length === longest, () => ({
           kind: 'a replica is too short',
           message: `a recovered replica has ${blocks.length} blocks, but a read found ${longest}`,
         }));
@@ -97,3 +108,15 @@ export const hdfsScenarios: readonly GfsScenario[] = [
     },
   },
 ];
+
+export const hdfsHint: Hint = {
+  checks: [...hdfs.checks.map(({ name }) => name), RECOVERY_CHECK],
+  scenarios: hdfsScenarios.map(({ name }) => name),
+  guarantee: 'all replicas keep every packet that was acknowledged or read, exactly once',
+  source: 'the handout',
+  tests: [],
+  questions: [
+    'What does a DataNode do with a packet or a truncate that arrives early, late or twice?',
+    'Can a reader see a packet that the rest of the pipeline has not acknowledged?',
+  ],
+};
