@@ -60,10 +60,15 @@ export function causesStory(
  */
 function requestOf(index: RunIndex, { record: reply, node }: RunEvent): RunEvent | undefined {
   if (reply.kind !== 'answer' || !index.isClient(node)) return undefined;
-  return index
-    .eventsOf(reply.from)
-    .findLast(
-      ({ record }) =>
-        record.kind === 'message' && record.from === node && record.event < reply.event,
-    );
+  const isOwn = ({ record }: RunEvent): boolean =>
+    record.event < reply.event && record.from === node && `${record.label}.reply` === reply.label;
+  const requests = index.eventsOf(reply.from).filter(isOwn);
+  // If the request before the last one may still be open, the reply can belong to either.
+  const [previous, last] = [requests.at(-2)?.record.event, requests.at(-1)];
+  const isAnswered = ({ record }: RunEvent): boolean =>
+    record.label === reply.label &&
+    record.from === reply.from &&
+    record.event > previous! &&
+    record.event < last!.record.event;
+  return previous === undefined || index.eventsOf(node).some(isAnswered) ? last : undefined;
 }

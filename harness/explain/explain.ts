@@ -79,12 +79,14 @@ function stuckDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] 
   const novelty = noveltyOf(index);
   const isNew = (step: Step): boolean => novelty(step) > 2 / 3;
   const writes = writesStory(index, eventsOf(loop), isNew, 2, new Set(eventsOf(stopped)));
+  const lock = lockStory(index);
   const drafts = [
     relatedStory(index),
     writes,
     stopped,
     loop,
-    lockStory(index) ?? waitsStory(index, stuck, 2),
+    lock,
+    waitsStory(index, stuck, lock ? 1 : 2),
   ];
   const nodes = new Set([...nodesOf(result, index), ...eventsOf(loop).map(({ node }) => node)]);
   const restart = restartStory(index, nodes);

@@ -1,7 +1,6 @@
 /** Joins a trace with a recording, so that the stories can look up what each event did. */
 import { isEvent, topicOf, type TraceRecord } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
-import { TESTER } from '../run/scenario-tester.ts';
 import type { Recording, Site, Step } from './recording.ts';
 
 /** An event with its notes and its steps. */
@@ -15,7 +14,7 @@ export interface RunEvent {
 
 /** Matches a call that changes a collection or a file, and captures its name. */
 const MUTATION =
-  /([\w$#]+)(?<!this|env)\.(set|add|delete|push|pop|shift|unshift|splice|clear|put|append|save)\w*\(/;
+/** Matches a call of a Go builtin that changes a collection, and captures its name. */
 
 /** Matches a built-in function of Go that changes a collection, and captures its name. */
 const GO_MUTATION = /^(?:delete|clear|copy)\([\w.]*?(\w+)[,)[]/;
@@ -70,9 +69,8 @@ export class RunIndex {
     this.nodes = new Set(this.byNode.keys());
     this.ranks = new Map([...this.counts.keys()].map((outcome, rank) => [outcome, rank]));
     const { files } = recording;
-    const scenario = files.findIndex(({ text }) => /\bdefineScenario\b/.test(text));
-    const step = this.eventsOf(TESTER).find(({ steps }) => steps.length > 0)?.steps[0];
-    if (files.length > 1) this.testFile = step ? this.siteOf(step).file : scenario;
+    const scenario = files.findIndex(({ text }) => /\bdefine(Scenario|System)\b/.test(text));
+    if (files.length > 1) this.testFile = scenario;
   }
 
   /** Forgets an event whose code was not recorded, unless it changed the state of the run. */

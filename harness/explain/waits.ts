@@ -78,7 +78,9 @@ export function lockStory(index: RunIndex): Draft | undefined {
     const { text } = index.siteOf(step);
     if (!LOCK.test(text) || endUs - event.record.timeUs < 1_000_000) continue;
     const takes = (one: Step): boolean =>
-      index.siteOf(one).kind === 'resume' && index.siteOf(one).text === text;
+      index.siteOf(one).kind === 'resume' &&
+      LOCK.test(index.siteOf(one).text) &&
+      index.siteOf(one).text.replace(LOCK, '') === text.replace(LOCK, '');
     const holder = index.eventsOf(event.node).findLast(({ steps }) => steps.some(takes));
     if (holder === undefined || endUs - holder.record.timeUs < 1_000_000) continue;
     const name = index.functionOf(holder.steps.findLast(takes)!);
@@ -91,7 +93,7 @@ export function lockStory(index: RunIndex): Draft | undefined {
     };
     return {
       kind: 'waits',
-      title: `A lock that ${event.node} is waiting for, and the last code that took it`,
+      title: `A lock that ${event.node} is waiting for, and the last call that got such a lock`,
       candidates: [...new Set([holder, last, event])]
         .toSorted((a, b) => a.record.event - b.record.event)
         .map((one) => ({ event: one, bonus })),

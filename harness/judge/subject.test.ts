@@ -35,3 +35,15 @@ test('records give their data once, without tags and long values', () => {
     version: 3,
   });
 });
+
+test("a record's getters and bytes are not read", () => {
+  const event = {
+    id: 4,
+    bytes: new Uint8Array(3),
+    get state(): never {
+      throw new Error('read');
+    },
+  };
+
+  expect(subjectOfRecords([event])).toEqual({ id: 4 });
+});

@@ -11,8 +11,12 @@ const TAGS: ReadonlySet<string> = new Set(['op', 'type', 'kind', 'err', 'status'
 
 /** A subject is stored with each failed run of a sweep, so its size is limited. */
 const ENTRIES_MAX = 24;
+const ITEMS_MAX = 8;
 const LENGTH_MAX = 80;
 const DEPTH_MAX = 5;
+
+/** Only this many characters of a message are searched for identifiers. */
+const MESSAGE_MAX = 2000;
 
 /** Matches a quoted string, a word followed by a number, a word such as `ann-14`, or a path. */
 const IDENTIFIER =
@@ -42,7 +46,9 @@ export function subjectEntries(
   failure: { readonly subject?: Subject | undefined; readonly reason?: string | undefined },
   nodes: ReadonlySet<string | undefined>,
 ): SubjectEntry[] {
-  const subject = failure.subject ?? fromEntries(identifiersIn(failure.reason ?? '', nodes));
+  const subject =
+    failure.subject ??
+    fromEntries(identifiersIn(failure.reason?.slice(0, MESSAGE_MAX) ?? '', nodes));
   return Object.entries(subject).flatMap(([name, values]) =>
     [values].flat().map((value): SubjectEntry => [name, value]),
   );
@@ -54,9 +60,13 @@ function leavesOf(name: string, value: unknown, depth: number): SubjectEntry[] {
   if (typeof value === 'number') return Number.isFinite(value) ? [[name, value]] : [];
   if (typeof value !== 'object' || value === null) return [];
   // The newest items of a list are at its end.
-  return Object.entries(value)
-    .slice(-ENTRIES_MAX / 3)
-    .flatMap(([key, inner]) => leavesOf(Array.isArray(value) ? name : key, inner, depth + 1));
+  if (Array.isArray(value))
+    return value.slice(-ITEMS_MAX).flatMap((item) => leavesOf(name, item, depth + 1));
+  // An event can contain any of the user's objects, so classes and getters are left alone.
+  if (Object.getPrototypeOf(value) !== Object.prototype) return [];
+  return Object.keys(value)
+    .slice(0, ITEMS_MAX)
+    .flatMap((key) => leavesOf(key, Object.getOwnPropertyDescriptor(value, key)?.value, depth + 1));
 }
 
 function identifiersIn(message: string, nodes: ReadonlySet<string | undefined>): SubjectEntry[] {
