@@ -152,6 +152,9 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[
   for (const [kind, { coveredBy }] of Object.entries(standardScenarios)) {
     const spec = specs.get(`${prefix}/${kind}`);
     if (spec === undefined || coveredBy === undefined || !has(coveredBy)) continue;
+    // The other scenario does not cover a system's own script or checks.
+    const own = system.scenarios?.find(({ name }) => name === spec.name) ?? {};
+    if (['run', 'plan', 'planFor', 'checks', 'invariants'].some((key) => key in own)) continue;
     specs.set(spec.name, { isGraded: false, ...spec });
   }
   return [...specs.values()];

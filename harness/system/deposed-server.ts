@@ -18,7 +18,7 @@ import { type FaultTargets, longestMs, serversOf } from './standard-faults.ts';
 export const DEPOSITIONS = 'depositions';
 
 const names = z.array(z.string());
-const duration = z.int().min(0).max(3_600_000).default(0);
+const duration = z.int().min(0).default(0);
 
 const settingsSchema = z.strictObject({
   /** The servers of each role. */
