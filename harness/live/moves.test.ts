@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
 import { Trace } from '../../sim/index.ts';
 import { Registry } from '../define/registry.ts';
+import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { gradeAttempt, type Challenge } from './challenge.ts';
 import { executeSpec, type SpecOutcome } from './execute-spec.ts';
-import type { Move } from './moves.ts';
+import { applyMoves, type Move } from './moves.ts';
 import { parseRunSpec } from './parse-run-spec.ts';
 
 const registry = new Registry(packs);
@@ -15,6 +16,22 @@ function run(scenario: string, ...moves: Move[]): Promise<SpecOutcome> {
   const spec = { scenario, seed: '1', edits: { withoutFaults: true }, moves };
   return executeSpec(registry, spec, 'picture', platform);
 }
+
+test('removing one fault does not change where a later move ends', () => {
+  const sides = [['s0'], ['s1']] as const;
+  const { plan } = applyMoves(makePlan(registry.scenario('raft/quiet'), '1'), [
+    { do: 'pause', node: 's2', atMs: 500 },
+    { do: 'partition', sides, atMs: 2000 },
+    { do: 'heal', atMs: 3000 },
+    { do: 'remove', fault: 'move-1', atMs: 500 },
+    { do: 'partition', sides, atMs: 1000 },
+  ]);
+
+  expect(plan.faults.map(({ atMs, untilMs }) => `${atMs}-${untilMs}`)).toEqual([
+    '1000-2000',
+    '2000-3000',
+  ]);
+});
 
 test.each([
   [1000, undefined],

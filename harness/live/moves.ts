@@ -106,14 +106,20 @@ export function isFaultMove(move: Move): move is FaultMove {
 
 /**
  * Returns the moves that have a time, with their indexes, in the order in which they apply. That is
- * the order of time, but a {@link FaultMove} stays between the faults that were added before and
- * after it, because it refers to the run that the user saw.
+ * the order of time, but a {@link FaultMove} stays between the moves before and after it that can
+ * end its fault, because it refers to the run that the user saw.
  */
 function inOrder(moves: readonly Move[]): { move: Exclude<Move, MessageMove>; i: number }[] {
   let stage = 0;
+  const partitions = moves.flatMap((move, i) => (move.do === 'partition' ? moveId(i) : []));
+  const changesPartition = moves.some(
+    (move) => isFaultMove(move) && partitions.includes(move.fault),
+  );
   const timed = moves.flatMap((move, i) => {
     if (moves.slice(Math.max(0, i - 1), i + 1).some(isFaultMove)) stage++;
-    return isMessageMove(move) ? [] : [{ move, i, stage: move.do === 'request' ? 0 : stage }];
+    const isIndependent =
+      move.do === 'partition' ? !changesPartition : ['request', 'crash', 'pause'].includes(move.do);
+    return isMessageMove(move) ? [] : [{ move, i, stage: isIndependent ? 0 : stage }];
   });
   return timed.toSorted((a, b) => a.stage - b.stage || a.move.atMs - b.move.atMs);
 }

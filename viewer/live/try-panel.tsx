@@ -63,8 +63,9 @@ function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): 
       placeholder="no end"
       value={fault[name] === undefined ? '' : fault[name] / 1000}
       onChange={({ currentTarget: { valueAsNumber } }) => {
-        if (!(valueAsNumber >= 0)) return;
-        const change = { [name]: Math.round(valueAsNumber * 1e6) / 1e3 };
+        const hasNoEnd = name === 'untilMs' && Number.isNaN(valueAsNumber);
+        if (!(valueAsNumber >= 0) && !hasNoEnd) return;
+        const change = { [name]: hasNoEnd ? undefined : Math.round(valueAsNumber * 1e6) / 1e3 };
         void session.move({ do: 'reschedule', fault: id, atMs, untilMs, ...change });
       }}
     />
