@@ -14,7 +14,7 @@ export interface RunEvent {
 
 /** Matches a call that changes a collection or a file, and captures its name. */
 const MUTATION =
-/** Matches a call of a Go builtin that changes a collection, and captures its name. */
+  /([\w$#]+)(?<!this|env)\.(set|add|delete|push|pop|(un)?shift|splice|clear|put|append|save)\w*\(/;
 
 /** Matches a built-in function of Go that changes a collection, and captures its name. */
 const GO_MUTATION = /^(?:delete|clear|copy)\([\w.]*?(\w+)[,)[]/;
