@@ -120,6 +120,6 @@ function placeOf(
   const isBelow = end + MENU_PX < viewHeight;
   const edge = isBelow
     ? { top: em(Math.max(0, end) + AXIS_PX) }
-    : { bottom: em(viewHeight - (row.y - scroll)) };
+    : { bottom: em(viewHeight - Math.max(MENU_PX, row.y - scroll)) };
   return { ...side, ...edge };
 }
