@@ -40,8 +40,12 @@ export class QuickReporter implements GradeReporter {
   /** The first line of a failure whose details have not been printed yet. */
   private heading: string | undefined;
   private groupSizes = new Map<string, number>();
+  /** The options that a suggested command must repeat. */
+  private options = '';
 
-  listen({ name }: GradeJob): GradeListener {
+  listen({ name, labs, tests }: GradeJob): GradeListener {
+    if (labs.length > 0) this.options += ` --lab ${labs.join(',')}`;
+    if (tests !== undefined) this.options += ` --tests ${quoted(tests)}`;
     this.status.start(`loading ${name}`);
     return {
       begin: (tests, { about }, notes) => {
@@ -79,7 +83,7 @@ export class QuickReporter implements GradeReporter {
       print(pc.yellow(`${ending}. The remaining tests were not run.`));
       return;
     }
-    const command = `npx faultlab grade ${quoted(grade.file)}`;
+    const command = `npx faultlab grade ${quoted(grade.file)}${this.options}`;
     print(`${grade.runs} runs in ${seconds(grade.elapsedMs)}.`);
     if (grade.exitCode === ExitCode.violation) print(`After a fix: ${command} --only-failed`);
     else if (grade.exitCode === ExitCode.asExpected)

@@ -16,6 +16,10 @@ const README = `${FOLDER}/README.md`;
 /** The files that the skeletons of all reading-list systems share. */
 const SHARED_BY_SYSTEMS = `${FOLDER}/reading-list`;
 
+const VITEST_CONFIG = `// Without this file, vitest would use the configuration of a parent folder.
+export default {};
+`;
+
 /**
  * Writes a skeleton into a new or empty folder.
  * @returns the names of the files
@@ -29,6 +33,9 @@ export function writeSkeleton(kind: string, folder: string): readonly string[] {
     // A system's handout and the shared instructions are both called README.md, and are joined.
     const name = basename(path);
     templates.set(name, (templates.get(name) ?? '') + readFileSync(path, 'utf8'));
+  }
+  if ([...templates.keys()].some((name) => name.endsWith('.test.ts'))) {
+    templates.set('vitest.config.js', VITEST_CONFIG);
   }
   const files = [...templates].map(([name, text]) => ({ name, text: filledIn(text, values) }));
   orFileError(folder, () => makeFolder(folder));

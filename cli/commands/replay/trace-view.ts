@@ -93,7 +93,16 @@ export function* viewLines(
   else if (events !== undefined) yield* eventLines(trace, events[0], events[1], width, recording);
   else {
     const isFolded = isComplete === true ? undefined : periodicMessages(trace);
-    yield* tracePage(trace, (record) => matches(record, filter), { width, isLines, isFolded });
+    let isEmpty = true;
+    for (const line of tracePage(trace, (record) => matches(record, filter), {
+      width,
+      isLines,
+      isFolded,
+    })) {
+      isEmpty = false;
+      yield line;
+    }
+    if (isEmpty && isComplete !== true) yield 'No events match. --all also shows timers.';
   }
   if (!hasState) return;
   yield '';

@@ -94,7 +94,9 @@ async function wrongStepStop(
     if (traced === undefined) return undefined;
     const { broken, remarks } = traced;
     if (broken === undefined) {
-      const problem = "no violation of Raft's invariants was found in this run.";
+      const problem =
+        "no violation of Raft's invariants was found in this run. " +
+        'Stop at a time instead, as in --stop-at 3s.';
       throw new UsageError([`--stop-at ${WRONG_STEP}: ${problem}`, ...remarks].join(' '));
     }
     for (const line of describeWrongStep(broken, suite.module.name)) print(clean(line));

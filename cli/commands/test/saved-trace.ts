@@ -130,7 +130,10 @@ export function savedTestRun(folder: string, options: SubjectOptions): SavedTest
   const [file, traceFile] = [path.join(folder, TEST_FILE), path.join(folder, 'trace.ndjson')];
   if (!existsSync(file)) {
     if (!existsSync(path.join(folder, 'output.txt'))) return undefined;
-    throw new UsageError(`${folder} has no trace. The test's output is in its file output.txt.`);
+    throw new UsageError(
+      `${folder} has no trace. The test's output is in its file output.txt. If the test ` +
+        'failed like an earlier one, run its "Repeat" command to trace it.',
+    );
   }
   const given = (['seed', 'impl', 'set', 'faults'] as const).find((name) => name in options);
   if (given !== undefined) {
