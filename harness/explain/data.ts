@@ -23,8 +23,7 @@ export function trailOf(index: RunIndex, data: readonly Datum[]): Trail | undefi
     .filter(({ events }) => events.length > 0)
     .toSorted((a, b) => a.events.length - b.events.length)
     .filter(
-      ({ events }, i, [rarest]) =>
-        i < DATA_MAX && events.length <= Math.max(100, 10 * rarest!.events.length),
+      ({ events }, i, [rarest]) => i < DATA_MAX && events.length <= 10 * rarest!.events.length,
     );
   const isAbout = (step: Step): boolean =>
     followed.some(({ datum }) => datum.isIn(step, index.siteOf(step)));

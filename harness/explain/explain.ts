@@ -80,14 +80,8 @@ function stuckDrafts(index: RunIndex, result: RunResult): (Draft | undefined)[] 
   const isNew = (step: Step): boolean => novelty(step) > 2 / 3;
   const writes = writesStory(index, eventsOf(loop), isNew, 2, new Set(eventsOf(stopped)));
   const lock = lockStory(index);
-  const drafts = [
-    relatedStory(index),
-    writes,
-    stopped,
-    loop,
-    lock,
-    waitsStory(index, stuck, lock ? 1 : 2),
-  ];
+  const waits = waitsStory(index, stuck, lock ? 1 : 2);
+  const drafts = [lock, loop, waits, relatedStory(index), stopped, writes];
   const nodes = new Set([...nodesOf(result, index), ...eventsOf(loop).map(({ node }) => node)]);
   const restart = restartStory(index, nodes);
   const clues = { nodes, names: namesRead(index, loop), isAbout: () => false };

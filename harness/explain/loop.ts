@@ -168,5 +168,5 @@ export function stoppedStory(
     if (candidates.length === count) break;
   }
   if (candidates.length === 0) return undefined;
-  return { kind: 'stopped', title: 'The last events that made progress', candidates };
+  return { kind: 'stopped', title: 'The last events of code that no longer runs', candidates };
 }

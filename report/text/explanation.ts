@@ -10,6 +10,8 @@ import { seconds, wrap } from './run.ts';
 /** Code and its values need more room than prose, so a line may be this long on any terminal. */
 const CODE_WIDTH = 160;
 
+const LEGEND = '   "true (3, 2)" is a condition with its operands, and "3 -> 4" a changed field.';
+
 /** Returns the explanation as indented lines, or no lines if it has nothing to say. */
 export function explanationLines(explanation: Explanation, width: number): string[] {
   const { findings, stories, limits } = explanation;
@@ -17,8 +19,13 @@ export function explanationLines(explanation: Explanation, width: number): strin
   return [
     ...findings.flatMap((finding) => wrap(finding, '   ', width)).map(pc.bold),
     ...stories.flatMap((story) => storyLines(story, room)),
+    ...(stories.some(hasCode) ? [pc.dim(LEGEND)] : []),
     ...limits.flatMap((limit) => wrap(`Note: ${limit}.`, '   ', width)).map(pc.yellow),
   ];
+}
+
+function hasCode({ moments }: Story): boolean {
+  return moments.some(({ code }) => code.length > 0);
 }
 
 function storyLines({ title, moments }: Story, width: number): string[] {

@@ -1,7 +1,7 @@
 /** The state of a node before and after an event, and the event that last changed each field. */
 import { compact } from '../../harness/define/compact.ts';
 import { groupBy } from '../../harness/group-by.ts';
-import type { Place } from './recorded-code.ts';
+import type { Assignment, Place } from './recorded-code.ts';
 import type { RunModel } from './run-model.ts';
 
 /** An event, and a line that it ran if one is known. */
@@ -73,6 +73,10 @@ export function assignedFields(
   for (const same of groupBy(own, ({ file, target }) => `${file} ${target}`).values()) {
     const { target: name, after } = same.at(-1)!;
     const first = same.find((one) => one.event === event);
+    // The value that a whole list was given is out of date once an element has changed.
+    const isPart = ({ target }: Assignment): boolean =>
+      target.startsWith(`${name}[`) || target.startsWith(`${name}.`);
+    if (!first && own.slice(own.lastIndexOf(same.at(-1)!)).some(isPart)) continue;
     const previous = same.filter((one) => one.event < event);
     // A constructor may assign the value that the field was declared with.
     const change = previous.findLast((one) => one.before !== one.after) ?? previous[0];

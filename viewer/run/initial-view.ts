@@ -20,8 +20,10 @@ export function initialView(
   const { data, violation, operations } = model;
   const { bounds } = axes.short;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
-  // If the code was recorded, open on the code at the end of the first story.
-  const opening = model.stories[0]?.moments.findLast(({ code }) => code.length > 0)?.record;
+  // If the code was recorded, open on the code at the end of the first story. The paths of a loop
+  // are ranked instead, with the most telling one first.
+  const moments = model.stories[0]?.moments.filter(({ code }) => code.length > 0) ?? [];
+  const opening = moments.at(moments[0]?.times === undefined ? -1 : 0)?.record;
   const shown = opening ?? violation;
   return {
     model,

@@ -338,7 +338,8 @@ export class AppendedText extends BlockObject<TextEffect> {
     const reason =
       `${clientSawString}, which contains ${appendedValue} more than ${appendCount}, ` +
       `but it was appended only ${appendCount}`;
-    return this.explainImpossible('append read twice', reader, reason);
+    const evidence = this.explainImpossible('append read twice', reader, reason);
+    return { ...evidence, operations: [...new Set([...sources, reader])] };
   }
 
   /** Explains an append whose real-time order contradicts its position in the observed string. */
