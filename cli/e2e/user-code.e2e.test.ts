@@ -50,6 +50,24 @@ describe('user code', () => {
     expect(repro).toMatch(/# faultlab \S+, code \S+-[0-9a-f]{12}$/);
   });
 
+  test('a pattern skips the parts that a solution lacks, and reports them', async () => {
+    const source = readFileSync(join(EXAMPLES, 'systems/paxos.ts'), 'utf8');
+    const partial = source.replace('export const survivesClientRestarts = true;', '');
+    const sweep = 'sweep paxos/qui* paxos/restart-c* --count 1 --impl';
+    const { code, out, err } = await faultlab(`${sweep} ${fileOf('partial.ts', partial)}`);
+
+    expect(err).toContain(
+      'Skipping 1 scenario that cannot run partial.ts: paxos/restart-clients\n',
+    );
+    expect(out).toMatch(/^pass {2}paxos\/quiet/m);
+    expect(out).not.toContain('paxos/restart-clients');
+    expect(code).toBe(0);
+
+    const complete = await faultlab(`${sweep} ${fileOf('complete.ts', source)}`);
+    expect(complete.err).not.toContain('Skipping');
+    expect(complete.out).toMatch(/^pass {2}paxos\/restart-clients/m);
+  });
+
   test('a pattern skips the scenarios that cannot run the implementation', async () => {
     const impl = '--impl examples/raft-async.ts --count 1';
     const { code, out, err } = await faultlab(`sweep raft/lea* raft/initial* kv/ch* ${impl}`);

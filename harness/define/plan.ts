@@ -60,3 +60,6 @@ export interface PlanCode {
   /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
 }
+
+/** The ID of the entry among a plan's clients that lists the depositions of `deposed-server`. */
+export const DEPOSITIONS = 'depositions';

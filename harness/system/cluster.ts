@@ -1,11 +1,11 @@
 import type { Env } from '../../sim/index.ts';
 import { runsReference } from '../define/fleet.ts';
 import { expectClientsDone, type Phases } from '../define/phases.ts';
+import { DEPOSITIONS } from '../define/plan.ts';
 import type { Layers } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import { ADVERSARY, startLying } from './adversary.ts';
-import { DEPOSITIONS } from './deposed-server.ts';
 import { expectServed, toleratedLoss } from './outages.ts';
 import { enforceRestrictions } from './restrictions.ts';
 import { lastFaultEndMs } from './standard-faults.ts';

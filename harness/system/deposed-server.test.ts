@@ -5,7 +5,7 @@ import type { JsonObject } from '../define/plan.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { stringWorkload } from '../workload/string-workload.ts';
 import { defineSystem } from './define-system.ts';
-import { DEPOSITIONS } from './deposed-server.ts';
+import { DEPOSITIONS } from '../define/plan.ts';
 import { anyOf } from './outages.ts';
 
 const SERVERS = ['s0', 's1', 's2'];

@@ -9,13 +9,10 @@
 import { z } from 'zod';
 import type { Random, SentMessage } from '../../sim/index.ts';
 import type { Phases } from '../define/phases.ts';
-import type { ClientPlan } from '../define/plan.ts';
+import { type ClientPlan, DEPOSITIONS } from '../define/plan.ts';
 import type { InjectedFault, Tester } from '../define/tester.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import { type FaultTargets, longestMs, serversOf } from './standard-faults.ts';
-
-/** The ID of the plan entry that lists the depositions. */
-export const DEPOSITIONS = 'depositions';
 
 const names = z.array(z.string());
 const duration = z.int().min(0).default(0);
@@ -182,6 +179,18 @@ function preludeMs({ partialMs, lateMs, straggleMs }: Deposition): number {
   return Math.max(partialMs, lateMs, straggleMs >> 1);
 }
 
+/** Returns the longest time for which a cut waits for the victim's steps. */
+function maxStepsMs({ steps, cutMs, lateMs }: Deposition): number {
+  return steps === 0 ? 0 : (cutMs >> 3) + steps * lateMs;
+}
+
+/** Returns the longest time that a deposition can take, including 1 ms for restarts. */
+function maxDurationMs(deposition: Deposition): number {
+  const { waitMs, leadMs, oneWayMs, lateMs, pauseMs, cutMs } = deposition;
+  const beforeCutMs = waitMs + preludeMs(deposition) + maxStepsMs(deposition) + leadMs;
+  return beforeCutMs + oneWayMs + 1 + lateMs + Math.max(pauseMs, cutMs);
+}
+
 /** Options of {@link deposeServers}. */
 export interface DepositionOptions {
   /**
@@ -191,6 +200,8 @@ export interface DepositionOptions {
   startChange?(side: DeposedSide): void;
   /** Returns the servers that stay with a victim. Default: those in the plan. */
   alliesOf?(victim: string): string[];
+  /** Skips, and counts, the depositions that might not end before this time. Default: no limit. */
+  readonly untilMs?: number;
 }
 
 /** Executes the depositions of a `deposed-server` plan. Their faults have ended when it returns. */
@@ -210,6 +221,10 @@ export async function deposeServers(
     writers: existing(settings.writers),
   };
   for (const deposition of t.intentsOf(entry, depositionSchema)) {
+    if (t.now() + maxDurationMs(deposition) >= (options.untilMs ?? Infinity)) {
+      t.count('depositions skipped for lack of time');
+      continue;
+    }
     const sent: SentMessage[] = [];
     const stop = t.world.network.tap((message) => sent.push(message), false);
     await t.sleep(deposition.waitMs);
@@ -323,7 +338,7 @@ async function depose(
   if (straggleMs > 0) inject({ ...late, extraMs: [0, straggleMs], ppm: 700_000 });
   await t.sleep(preludeMs(deposition));
   startChange();
-  if (steps > 0) await awaitSteps(t, victim, steps, (cutMs >> 3) + steps * lateMs);
+  if (steps > 0) await awaitSteps(t, victim, steps, maxStepsMs(deposition));
   await t.sleep(deposition.leadMs);
 
   // Unlike a cut, a loss spares the messages that are in flight, so the late ones still arrive.

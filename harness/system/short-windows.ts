@@ -66,8 +66,9 @@ const lossesBeforeCrashes: Modifier = (random, { faults, targets }) => {
       if (burstMs <= targets.fromMs) return [];
       const hold = { atMs: Math.max(targets.fromMs, burstMs - holdMs), untilMs: burstMs };
       const loss = { atMs: Math.max(targets.fromMs, atMs - 30), untilMs: atMs + 1 };
+      const burst = { id: `burst before ${id}`, kind: 'clog', from: targets.clients } as const;
       return [
-        { id: `burst before ${id}`, kind: 'clog', from: targets.clients, ...hold },
+        ...(targets.clients.length === 0 ? [] : [{ ...burst, ...hold }]),
         { id: `loss before ${id}`, kind: 'loss', from: node, ppm, ...loss },
       ];
     });

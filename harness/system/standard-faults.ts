@@ -28,6 +28,8 @@ export interface FaultTargets {
   readonly recoveryMs: number;
   /** The earliest time for a fault. */
   readonly fromMs: number;
+  /** The time over which {@link lateDuplicates} spreads its restarts, in ms. Default: 800. */
+  readonly restartSpanMs?: number;
 }
 
 /** Draws the faults of one run. */
@@ -92,7 +94,7 @@ export const isolatedRoles: DrawFaults = (random, targets) =>
 /** Duplicates messages and restarts servers quickly, so that copies reach the next incarnation. */
 export const lateDuplicates: DrawFaults = (random, targets) => {
   const roles = crashableRoles(targets);
-  const spanMs = 2 * START_WINDOW_MS;
+  const spanMs = targets.restartSpanMs ?? 2 * START_WINDOW_MS;
   const crashes = roles.flatMap(({ nodes, crashes: tolerance }, i) => {
     const isFirstFragile = i === roles.findIndex((role) => role.crashes === 'one-at-a-time');
     const count = tolerance === 'any' ? 4 * nodes.length : Number(isFirstFragile);

@@ -242,13 +242,15 @@ const cases: BrokenCase[] = [
       ];
     },
   ),
-  ...['word-count', 'inverted-index', 'grep', 'sort'].flatMap((name): BrokenCase[] => {
-    const scenario = `mapreduce/${name}`;
-    return [
-      { broken: 'a worker that drops pairs', scenario, layers: forgetful, check: OUTPUT },
-      { broken: 'workers that exit early', scenario, layers: lazy, check: LEAVES },
-    ];
-  }),
+  ...['word-count', 'inverted-index', 'grep', 'sort', 'short-windows'].flatMap(
+    (name): BrokenCase[] => {
+      const scenario = `mapreduce/${name}`;
+      return [
+        { broken: 'a worker that drops pairs', scenario, layers: forgetful, check: OUTPUT },
+        { broken: 'workers that exit early', scenario, layers: lazy, check: LEAVES },
+      ];
+    },
+  ),
 ];
 
 /** Workers whose map tasks store no output. */

@@ -7,6 +7,7 @@ import { deadWorker } from './dead-worker.ts';
 import { figure3 } from './figure-3.ts';
 import { ownJobs } from './user-jobs.ts';
 import { anyPairsJob, longJob, officialTests } from './official.ts';
+import { variants } from './variants.ts';
 import { hints } from './hints.ts';
 import { lastTask } from './lesson.ts';
 import { mapReduceViews } from './views.ts';
@@ -30,6 +31,7 @@ export const lab1: Pack = definePack({
     mapReduceChaos('local'),
     powerCuts,
     movedOutputs,
+    ...variants,
     ...ownJobs,
     clusterSort,
   ],

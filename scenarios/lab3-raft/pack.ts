@@ -51,6 +51,7 @@ import { snapshots } from './lessons/snapshots.ts';
 import { splitVote } from './lessons/split-vote.ts';
 import { votesAreKept } from './lessons/votes-are-kept.ts';
 import { raftStories } from './stories/stories.ts';
+import { variants } from './variants.ts';
 import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
@@ -111,6 +112,7 @@ export const lab3: Pack = definePack({
     ...[3, 5, 7].map((servers) => raftChaos(servers)),
     raftChaos(5, 'disk'),
     raftHunt(5),
+    ...variants,
     everything,
     wrongClocks,
     staleDisk,

@@ -17,6 +17,7 @@ import { kvOldLeader } from './scripted/old-leader.ts';
 import { kvSteadyLoad } from './scripted/steady-load.ts';
 import { rsmGivenUp, rsmIndexAgain } from './scripted/deposed-leader.ts';
 import { snapshot4C, tests4A } from './official/rsm-official.ts';
+import { variants } from './variants.ts';
 import { hints } from './hints.ts';
 import { duplicateRequests, kvRaftBank } from './lessons/duplicate-requests.ts';
 import { readsAreLogged } from './lessons/reads-are-logged.ts';
@@ -41,6 +42,7 @@ const others: readonly Scenario[] = [
   ...[3, 5, 7].map(kvRaftChaos),
   replicatedLockChaos,
   kvEverything,
+  ...variants,
   kvRaftBank,
 ];
 

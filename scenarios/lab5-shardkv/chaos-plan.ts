@@ -55,11 +55,14 @@ export function isCtrler({ id }: Pick<ClientPlan, 'id'>): boolean {
   return id.startsWith(CTRLER);
 }
 
+/** Returns the IDs of each group's servers. */
+export function serversByGroup({ groups, servers }: ChaosParams): (readonly string[])[] {
+  return Array.from({ length: groups }, (_, i) => serverIds(servers, `g${i + 1}`));
+}
+
 /** Draws the network, faults, clients and controllers of a plan from separate random streams. */
 export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
-  const { groups, servers: size } = params;
-  const ofGroups = Array.from({ length: groups }, (_, i) => serverIds(size, `g${i + 1}`));
-  const servers = [STORE_SERVER, ...ofGroups.flat()];
+  const servers = [STORE_SERVER, ...serversByGroup(params).flat()];
   const clients = drawClients(stream, params.clients, (random) => drawGetsAndPuts(random, params), {
     settings: drawPatience(stream),
   });

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { shardOf } from '../../shardkv/index.ts';
 import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
+import { DEPOSITIONS } from '../../harness/define/plan.ts';
 import { oneRunIn, withFault } from '../../harness/judge/probes.ts';
 import { defineScenario, type Scenario, type Selector } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
@@ -145,7 +146,7 @@ function prepare(t: Run): Stage {
   t.addNode(ADMIN, (env) => cluster.ctrler(env).initConfig(cluster.firstConfig()), {
     isImmune: true,
   });
-  for (const client of t.clients) {
+  for (const client of t.clients.filter(({ id }) => id !== DEPOSITIONS)) {
     if (isCtrler(client)) {
       const intents = t.intentsOf(client, changeIntent);
       t.addNode(client.id, (env) => runCtrler(env, cluster, intents, stage.changes, isOver));

@@ -10,6 +10,7 @@ import { tests5C } from './official-5c.ts';
 import { scale } from './scale.ts';
 import { scriptedScenario } from './scripted.ts';
 import { experiments } from './scripted/experiments.ts';
+import { variants } from './variants.ts';
 import { hints } from './hints.ts';
 import { movingShard } from './lesson.ts';
 import { shardViews } from './views.ts';
@@ -29,7 +30,7 @@ export const lab5: Pack = definePack({
     'A store outgrows one Raft group by splitting its keys into shards, which move between ' +
     'groups while clients keep working.',
   lab: 5,
-  scenarios: [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), scale],
+  scenarios: [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), ...variants, scale],
   bugs,
   views: shardViews,
   courseFigures,

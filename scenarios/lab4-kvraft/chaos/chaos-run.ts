@@ -8,6 +8,7 @@ import {
   settableMs,
   throughPhases,
 } from '../../../harness/define/phases.ts';
+import { DEPOSITIONS } from '../../../harness/define/plan.ts';
 import type { Selector } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
@@ -74,7 +75,7 @@ export function addServers(
  * end.
  */
 export function addKvClients(t: Run, { ids }: KvReplicas): void {
-  for (const client of t.clients) {
+  for (const client of t.clients.filter(({ id }) => id !== DEPOSITIONS)) {
     addKvClient(t, client, (env, own) => addRecordedClerk(t, env, ids, own), isOver(t));
   }
 }

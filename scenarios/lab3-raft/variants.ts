@@ -1,0 +1,15 @@
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { type LabCluster, shortWindows } from '../standard-variants.ts';
+import type { ChaosParams } from './chaos/chaos-plan.ts';
+import { raftChaos } from './chaos/chaos.ts';
+import { serverIds } from './cluster.ts';
+
+const lab: LabCluster<ChaosParams> = {
+  chaos: raftChaos(3),
+  groups: ({ servers }) => [serverIds(servers)],
+  // The clients call `start` directly, without the network.
+  isClerk: () => false,
+};
+
+/** The standard scenarios of the systems that apply to lab 3. */
+export const variants: readonly Scenario[] = [shortWindows(lab, { thinkMs: 300 })];

@@ -1,0 +1,16 @@
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { deposedServer, type LabCluster, shortWindows } from '../standard-variants.ts';
+import { type ChaosParams, isCtrler, serversByGroup } from './chaos-plan.ts';
+import { shardChaos } from './chaos.ts';
+
+const lab: LabCluster<ChaosParams> = {
+  chaos: shardChaos(2),
+  groups: serversByGroup,
+  isClerk: (client) => !isCtrler(client),
+};
+
+/** The standard scenarios of the systems that apply to lab 5. */
+export const variants: readonly Scenario[] = [
+  shortWindows(lab, { clients: 4 }),
+  deposedServer(lab, { ctrlers: 1 }),
+];

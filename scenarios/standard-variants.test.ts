@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { DEPOSITIONS, type Plan } from '../harness/define/plan.ts';
+import { makePlan } from '../harness/run/make-plan.ts';
+import { throughTheLog } from '../kvsrv/index.ts';
+import { runScenario } from '../testing/index.ts';
+import { withGroup } from './lab5-shardkv/bugs/parts.ts';
+import { open, registry } from './testing/caught.ts';
+
+/**
+ * Asserts that one of the first seeds exposes a bug through its faults: the buggy code passes
+ * without them, and the reference implementation passes with them.
+ */
+async function expectExposed(
+  name: string,
+  runBug: (plan: Plan) => Promise<{ result: { verdict: string } }>,
+): Promise<void> {
+  const scenario = registry.scenario(name);
+  for (let seed = 1; seed <= 8; seed++) {
+    const plan = makePlan(scenario, String(seed));
+    if ((await runBug(plan)).result.verdict !== 'violation') continue;
+    const clients = plan.clients.filter(({ id }) => id !== DEPOSITIONS);
+    if ((await runBug({ ...plan, clients, faults: [] })).result.verdict !== 'pass') continue;
+    expect((await runScenario(scenario, plan)).result.verdict).toBe('pass');
+    return;
+  }
+  expect.fail(`the faults of ${name} did not expose the bug`);
+}
+
+test.each([
+  ['mapreduce/short-windows', 'MR3'],
+  ['raft/short-windows', 'R29'],
+  ['kvraft/short-windows', 'K39'],
+  ['kvraft/deposed-server', 'K11'],
+  ['shardkv/short-windows', 'S17'],
+])('%s catches %s', async (name, bug) => {
+  const target = await open(name, bug);
+  await expectExposed(name, (plan) => target.run({ from: { plan }, isTraced: false }));
+});
+
+test('shardkv/deposed-server catches a leader that reads its local state, as in K11', async () => {
+  const layers = withGroup(
+    {},
+    {
+      submit: (rsm, request, machine) =>
+        request.op === 'get' && rsm.getState().isLeader
+          ? machine.doOp(request)
+          : throughTheLog(rsm, request),
+    },
+  );
+  const scenario = registry.scenario('shardkv/deposed-server');
+  await expectExposed(scenario.name, (plan) => runScenario(scenario, plan, { layers }));
+});
+
+test('depositions that would outlast the fault phase are skipped and counted', async () => {
+  const scenario = registry.scenario('kvraft/deposed-server');
+  const { result } = await runScenario(scenario, 1, { params: { chaosMs: 1000 } });
+
+  expect(result.activity).toMatchObject({ lost: 0, 'depositions skipped for lack of time': 3 });
+});

@@ -1,0 +1,127 @@
+/**
+ * Applies the generators of the systems' standard scenarios to the labs. A variant has the cluster,
+ * the workload and the checks of one of a lab's chaos scenarios, and replaces its faults.
+ */
+import { withDefaults } from '../harness/define/params.ts';
+import type { Phases } from '../harness/define/phases.ts';
+import type { ClientPlan, JsonObject } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { deposeServers, drawDepositions } from '../harness/system/deposed-server.ts';
+import { widenWindows } from '../harness/system/short-windows.ts';
+import {
+  earlyDuplicates,
+  type FaultTargets,
+  serversOf,
+} from '../harness/system/standard-faults.ts';
+import type { FaultAction } from '../sim/index.ts';
+
+/** Describes a lab's cluster to the generators. */
+export interface LabCluster<P extends Phases> {
+  /** The scenario from which the variants are derived. */
+  readonly chaos: Scenario<P>;
+  /** Returns the groups of servers. Any number of these servers may crash. */
+  groups(params: P): readonly (readonly string[])[];
+  /** Returns true for a plan entry that is a node and sends requests to those servers. */
+  isClerk(client: ClientPlan): boolean;
+}
+
+/**
+ * The range of usual election timeouts, in ms. It only scales the faults, so a solution with other
+ * timeouts still passes.
+ */
+const TIMEOUTS_MS = [300, 1000];
+
+/** Defines a lab's `short-windows` scenario. `defaults` overrides the defaults of parameters. */
+export function shortWindows<P extends Phases>(
+  lab: LabCluster<P>,
+  defaults: JsonObject = {},
+): Scenario<P> {
+  return {
+    ...variantOf(lab.chaos, 'short-windows', defaults),
+    description: 'nodes lose messages just before a crash, and crash again while they recover',
+    atLeast: { crashes: 4, operations: 20 },
+    plan(stream, params) {
+      const drawn = lab.chaos.plan(stream, params);
+      const targets = { ...targetsOf(lab, params, drawn.clients), restartSpanMs: params.chaosMs };
+      const random = stream('windows');
+      const restarts = { faults: earlyDuplicates(random, targets) };
+      // The course's persister is atomic, so there is no window around an fsync.
+      const disk = 'perfect';
+      const options = { targets, disks: [disk], chaosEndMs: params.warmUpMs + params.chaosMs };
+      const { faults = [] } = widenWindows(random, restarts, options);
+      const allowed = faults.map((fault) => limitDuplicates(fault, serversOf(targets)));
+      return { ...drawn, profile: 'lan', disk, faults: allowed };
+    },
+  };
+}
+
+/**
+ * Limits a `duplicate` fault to messages between servers, as in the labs' chaos scenarios. A clerk
+ * may assume that a put which it sent once is executed at most once.
+ */
+function limitDuplicates(fault: FaultAction, servers: readonly string[]): FaultAction {
+  return fault.kind === 'duplicate' ? { ...fault, from: servers, to: servers } : fault;
+}
+
+/** Defines a key/value lab's `deposed-server` scenario, in which the first clerk only reads. */
+export function deposedServer<P extends Phases>(
+  lab: LabCluster<P>,
+  defaults: JsonObject = {},
+): Scenario<P> {
+  const load = { clients: 3, keys: 2, thinkMs: 150, chaosMs: 16_000 };
+  return {
+    ...variantOf(lab.chaos, 'deposed-server', { ...load, ...defaults }),
+    description:
+      'a clerk keeps reading from a server that is cut off, while others write elsewhere',
+    atLeast: { lost: 1, 'under faults': 10 },
+    plan(stream, params, turn = 0) {
+      const drawn = lab.chaos.plan(stream, params);
+      const targets = targetsOf(lab, params, drawn.clients);
+      // The course's tests never set a clock back.
+      const options = { turn, stepsClocks: false };
+      const { entry } = drawDepositions(stream('depositions'), targets, options);
+      const clients = drawn.clients.map((one) =>
+        one.id === targets.clients[0] ? withOnlyGets(one) : one,
+      );
+      return {
+        ...drawn,
+        profile: 'lan',
+        disk: 'perfect',
+        faults: [],
+        clients: [...clients, entry],
+      };
+    },
+    async run(t, cluster) {
+      const untilMs = t.params.warmUpMs + t.params.chaosMs;
+      await Promise.all([deposeServers(t, { untilMs }), lab.chaos.run(t, cluster)]);
+    },
+  };
+}
+
+function withOnlyGets(client: ClientPlan): ClientPlan {
+  return { ...client, intents: client.intents.map((intent) => ({ ...intent, op: 'get' })) };
+}
+
+function variantOf<P>(chaos: Scenario<P>, name: string, defaults: JsonObject): Scenario<P> {
+  return {
+    ...chaos,
+    name: chaos.name.replace(/[^/]+$/, name),
+    params: withDefaults(chaos.params, defaults),
+    isChaos: false,
+    probes: [],
+  };
+}
+
+function targetsOf<P extends Phases>(
+  lab: LabCluster<P>,
+  params: P,
+  clients: readonly ClientPlan[],
+): FaultTargets {
+  return {
+    roles: lab.groups(params).map((nodes) => ({ nodes, crashes: 'any', crashPoints: [] })),
+    clients: clients.filter((client) => lab.isClerk(client)).map(({ id }) => id),
+    timeoutsMs: TIMEOUTS_MS,
+    recoveryMs: 0,
+    fromMs: params.warmUpMs,
+  };
+}
