@@ -233,7 +233,8 @@ describe('a seed and a plan', () => {
         expect(await execute(experiment)).toEqual(first);
         expect(await execute(experiment, { trace: new Trace() })).toEqual(first);
         expect(await execute(experiment, { guards: false })).toEqual(first);
-        expect(await execute(experiment, { host: slowHost() })).toEqual(first);
+        // This host lets the test runner's own I/O run between events, which the guards would stop.
+        expect(await execute(experiment, { host: slowHost(), guards: false })).toEqual(first);
       }),
     );
     // Make sure that the generated programs did something.

@@ -207,7 +207,8 @@ describe('a run with any faults', () => {
       { trace: new Trace('summary') },
       { guards: false },
       { isStrict: true },
-      { host: slowHost },
+      // This host lets the test runner's own I/O run between events, which the guards would stop.
+      { host: slowHost, guards: false },
     ];
     let way = 0;
     const started = new Set<string>();
