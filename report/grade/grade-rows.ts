@@ -91,6 +91,8 @@ export interface FailureKind {
   readonly explanation?: readonly string[] | undefined;
   /** Why the failure could not be shrunk or saved. */
   readonly shrinkError?: string | undefined;
+  /** The message of the shrunk run, which may name other nodes and values. */
+  readonly shrunkReason?: string | undefined;
   /** The number of faults in the plan before and after shrinking. */
   readonly faults?: readonly [before: number, after: number] | undefined;
 }

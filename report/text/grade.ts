@@ -233,6 +233,11 @@ function failureLines(kinds: readonly FailureKind[], width: number): string[] {
     const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
     return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
   });
+  const quiet = kinds[0]?.tests.find((name) => name.endsWith('/quiet'));
+  if (quiet !== undefined) {
+    const advice = `${quiet} fails without any fault, as it does for unfinished code. Start there.`;
+    detailed.unshift(...wrap(advice, ' ', width).map(pc.bold), '');
+  }
   const others = kinds
     .slice(MAX_KINDS)
     .flatMap((kind) => wrap(failureLine(kind.smallest), '   ', width));
@@ -274,6 +279,9 @@ function kindLines(kind: FailureKind, number: number, hintedAt: number, width: n
   if (folder !== undefined) {
     const from = kind.fromMs === undefined ? '' : ` --from ${kind.fromMs}`;
     lines.push(`    replay     npx faultlab replay ${quoted(folder)}${from}${shrunk}`);
+  }
+  if (kind.shrunkReason !== undefined && kind.shrunkReason !== smallest.reason) {
+    lines.push(...field('shrunk to', oneLine(kind.shrunkReason), width));
   }
   if (kind.shrinkError !== undefined) {
     lines.push(...field('not shrunk', oneLine(kind.shrinkError), width));

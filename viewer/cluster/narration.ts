@@ -145,7 +145,7 @@ function messageSentences({ data }: RunModel, messages: readonly DrawnMessage[])
     const receivers = listText([...new Set(batch.map(({ to }) => to))]);
     const lost = batch.filter(({ fate }) => fate === 'lost').map(({ to }) => to);
     const loss = lost.length === 0 ? '' : `, but it will not reach ${listText([...new Set(lost)])}`;
-    const verb = isReply ? 'replied' : 'sent';
+    const verb = isReply && !label.endsWith(' reply') ? 'replied' : 'sent';
     return [data.event[sent]!, `${from} ${verb} “${label}” to ${receivers}${loss}.`];
   });
 }

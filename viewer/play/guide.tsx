@@ -54,7 +54,7 @@ function Introduction({ session }: { readonly session: Session }): VNode {
       <StoryList session={session} />
       {notes.map((note) => (
         <p key={note} class="fine-print code-note">
-          Note: {note}
+          {note.charAt(0).toUpperCase() + note.slice(1)}
         </p>
       ))}
     </div>

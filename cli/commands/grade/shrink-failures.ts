@@ -88,11 +88,11 @@ async function shrinkFailure(
     if (report === undefined) return kind;
     writeRun(folder, report);
     const faults = [shrunk.before.faults, shrunk.after.faults] as const;
-    const { events: length, simMs } = report.result;
+    const { events: length, simMs, reason: shrunkReason } = report.result;
     const explanation = (await explanationOf(runs, report)).map(stripVTControlCharacters);
-    if (length <= MAX_PRINTED_EVENTS) return { ...kind, folder, faults, explanation };
+    if (length <= MAX_PRINTED_EVENTS) return { ...kind, folder, faults, explanation, shrunkReason };
     const fromMs = Math.floor(simMs * (1 - MAX_PRINTED_EVENTS / length));
-    return { ...kind, folder, faults, fromMs, explanation };
+    return { ...kind, folder, faults, fromMs, explanation, shrunkReason };
   } finally {
     await runs.close();
   }

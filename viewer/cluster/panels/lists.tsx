@@ -22,7 +22,7 @@ export function Empty(): VNode {
 }
 
 export function QuorumPanel({ content, highlights, named }: PanelProps<QuorumCounters>): VNode {
-  if (content.counters.length === 0) return <Empty />;
+  if (content.counters.length === 0) return <p class="dim is-empty">No count to show.</p>;
   return (
     <>
       {content.counters.map(({ label, members, yes, no = [], needed }) => {
