@@ -81,11 +81,11 @@ export function kindOfError(thrown: unknown): string | undefined {
 /** Thrown when node code uses something outside the simulation, such as the host's clock. */
 export class LeakError extends Error {
   /** The host's global that the code used, if that was the leak. */
-  readonly global: string | undefined;
+  declare readonly global?: string | undefined;
   constructor(message: string, global?: string) {
     super(message);
     this.name = 'LeakError';
-    this.global = global;
+    Object.defineProperty(this, 'global', { value: global });
   }
 }
 

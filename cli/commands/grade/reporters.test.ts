@@ -22,7 +22,7 @@ test.each([QuickReporter, TerminalReporter, JsonReporter, ClassReporter])(
     };
     const reporter = new Reporter(['labs']);
 
-    const listener = reporter.listen({ name: 'labs' } as GradeJob);
+    const listener = reporter.listen({ name: 'labs', labs: [] as readonly string[] } as GradeJob);
     expect(linesWithin(10_000)).toEqual(['running: loading labs\n']);
     listener.progress?.('TestBackup3B');
     const step = expect.stringMatching(/^running: .*TestBackup3B\n$/);
