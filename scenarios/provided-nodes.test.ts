@@ -1,6 +1,7 @@
 /** Tests that a solution cannot take over the jobs of the nodes that Faultlab provides. */
 import { expect, test } from 'vitest';
 import type { Env } from '../sim/index.ts';
+import { primary, type FarmMachine } from '../systems/farm/contract.ts';
 import { runScenario } from '../testing/index.ts';
 import { packs, Registry } from './index.ts';
 
@@ -10,6 +11,8 @@ test.each([
   ['aurora', 'makeAuroraWriter', 'control', 'new_epoch', { repair: 'x' }],
   ['aurora', 'makeAuroraWriter', 'control', 'lease', { holder: 'k0=5' }],
   ['aurora', 'makeAuroraWriter', 's0', 'copy', { epoch: 1 }],
+  ['blockstack', 'makeNameNode', 'm0', 'submit', {}],
+  ['blockstack', 'makeNameNode', 'x0', 'copy', {}],
   ['chain', 'makeChainServer', 'm0', 'ask', { op: 'remove', member: 's1#1.0' }],
   ['chain', 'makeChainServer', 'm0', 'ask', { op: 'join', member: 'k0=5' }],
   ['chardonnay', 'makeRangeServer', 'epochs', 'ask', { op: 'next' }],
@@ -37,4 +40,15 @@ test.each([
   const { result } = await runScenario(scenario, 1, { layers: { [layer]: overreaching } });
 
   expect(result.reason).toContain(`sent "${method}" to ${to}, but`);
+});
+
+test("FaRM's coordinator may not write the records of recovery", async () => {
+  const makeFarmCoordinator = (machine: FarmMachine): void =>
+    machine.write('ABORT-RECOVERY' as 'ABORT', [], primary);
+
+  const { result } = await runScenario(registry.scenario('farm/quiet'), 1, {
+    layers: { makeFarmCoordinator },
+  });
+
+  expect(result.reason).toContain('a coordinator may not write "ABORT-RECOVERY"');
 });

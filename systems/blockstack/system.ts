@@ -1,4 +1,4 @@
-import { defineSystem, fleet, type Pack, settableMs } from '../../harness/index.ts';
+import { defineSystem, fleet, notFrom, type Pack, settableMs } from '../../harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints, type Resolver } from './contract.ts';
@@ -41,6 +41,7 @@ export const blockstack: Pack = defineSystem({
         });
       },
       isSynchronous: true,
+      restricts: notFrom(['nameNode'], ['submit', 'transaction', 'block']),
     },
     nameNode: {
       nodes: () => NAME_NODES,
@@ -67,7 +68,11 @@ export const blockstack: Pack = defineSystem({
       crashPoints,
       isSynchronous: true,
     },
-    relay: { nodes: () => ['x0'], start: (env, { observer }) => serveRelay(env, observer) },
+    relay: {
+      nodes: () => ['x0'],
+      start: (env, { observer }) => serveRelay(env, observer),
+      restricts: notFrom(['nameNode'], ['submit', 'copy', 'outrun']),
+    },
   },
   client: (env, { t, observer, layers }) => {
     const config = { hash: observer.cryptography.hash, log: (message: string) => env.log(message) };

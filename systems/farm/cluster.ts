@@ -10,6 +10,7 @@ import {
 import type { Env } from '../../sim/index.ts';
 import { type Membership, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';
+import { coordinatorServices } from './coordinator-services.ts';
 import { Application } from './client.ts';
 import type { FarmEvent } from './contract.ts';
 import type { Machine } from './machine.ts';
@@ -80,7 +81,9 @@ export function startMachine(env: Env, { layers, observer, report, t }: Context)
     report,
     onProcessed,
   };
-  const server = new Server(env, config, (machine) => makeFarmCoordinator(machine, rules));
+  const server = new Server(env, config, (machine) =>
+    makeFarmCoordinator(coordinatorServices(machine), rules),
+  );
   observer.servers.set(env.id, server);
 }
 
