@@ -26,9 +26,9 @@ export function causesStory(
   for (const event of index.causesOf(failing)) {
     if (candidates.length === count || depth++ === DEPTH_MAX) break;
     const { kind, label } = event.record;
-    // What came before one of the tester's pauses or a restart is merely earlier, and no cause.
+    // Stop at a pause of the tester, at the client's previous operation, or after a restart.
+    // Earlier events in the chain precede the failure, but do not cause it.
     const isPause = event.node === TESTER && kind === 'timer';
-    // Neither is a client's previous operation.
     const isEarlier =
       event.node === failing!.node && [event, failing!].every((one) => hasNote(one, 'completion'));
     if (candidates.length > 0 && (isPause || isEarlier || index.isRestart(candidates[0]!.event)))

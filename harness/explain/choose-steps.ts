@@ -31,7 +31,10 @@ const INTEREST: Readonly<Record<SiteKind, number>> = {
   resume: -Infinity,
 };
 
-/** Each further line of a function is worth this much less, and of its event half as much less. */
+/**
+ * Choosing a line lowers the scores of the other lines of its event, so that every event gets some
+ * room. Lines of the same function lose this amount, and the others lose half of it.
+ */
 const DECAY = 0.1;
 
 /** A line that an earlier choice already shows is worth this much less. */

@@ -46,7 +46,7 @@ export function duplicatesStory(
       request,
     );
   }
-  // Clients often do the same as each other.
+  // Ignore clients, because several clients often make the same call on purpose.
   const all = [...index.nodes].filter((node) => !index.isClient(node));
   const servers = new Set(named.some((node) => all.includes(node)) ? named : all);
   // Values that were shortened may differ in the part that is missing.
@@ -58,7 +58,7 @@ export function duplicatesStory(
   return call && storyOf('A call that was made twice with the same values', call);
 }
 
-/** Returns the first two executions with one key, of the site whose keys repeat least. */
+/** Finds the site whose keys repeat least often, and returns its first pair with equal keys. */
 function firstRepeat(
   executions: readonly Execution[],
   keyOf: (execution: Execution) => string,

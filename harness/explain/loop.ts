@@ -75,7 +75,7 @@ export function loopStory(
 /** The events that took one path through the code. */
 interface Loop {
   readonly same: readonly RunEvent[];
-  /** The last of them. */
+  /** The last event that took the path. */
   readonly event: RunEvent;
   readonly isRetry: boolean;
 }

@@ -51,7 +51,7 @@ function methodsNamed(reason: string, { recording }: RunIndex): Datum[] {
 }
 
 function dataNamed(entries: readonly SubjectEntry[]): Datum[] {
-  // Every counter starts at 0.
+  // The number 0 identifies no data, because every counter starts there.
   const data = entries
     .filter(([, value]) => value !== 0)
     .map(([name, value]) =>
