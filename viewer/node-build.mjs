@@ -12,6 +12,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transform } from 'esbuild';
 import { build } from 'vite';
+import { omitUnreadFields } from './node-unread-fields.mjs';
 
 // Force a production build, because tests also run this script and write to dist/.
 process.env.NODE_ENV = 'production';
@@ -42,7 +43,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [rejectNodeImports, omitUnusedCode, omitHelpTexts],
+    plugins: [rejectNodeImports, omitUnusedCode, omitHelpTexts, omitUnreadFields],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -78,6 +79,9 @@ const omitUnusedCode = {
       return `export { default as en } from './en.js';`;
     // Leave out the labs' hints, because only the `grade` command prints them.
     if (/scenarios[\\/][^\\/]+[\\/]hints\.ts$/.test(id)) return 'export const hints = [];';
+    // A page needs only the name of this measurement, to say that it cannot run in a browser.
+    if (/lab3-raft[\\/]hour[\\/]hour\.ts$/.test(id))
+      return `export const hour = { name: 'raft/hour', once: true };`;
     // Vite wraps each dynamic import in a helper that preloads files, and these pages have none.
     if (id.endsWith('vite/preload-helper.js')) return 'export const __vitePreload = (f) => f();';
     return undefined;
@@ -91,7 +95,10 @@ const omitUnusedCode = {
     if (/scenarios[\\/][^\\/]+[\\/]pack\.ts$/.test(id))
       return code
         .replace(/^\s*beyond: \[$.*?^ {2}\],$/ms, '')
-        .replace(/^ {2}(courseCatches|figures: \[\w+\]|stories: \w+),$/gm, '');
+        .replace(/^ {2}(courseCatches|courseFigures|figures: \[\w+\]|stories: \w+),$/gm, '');
+    // Only the command line collects metrics. A page computes its graphs from the trace.
+    if (/harness[\\/]run[\\/](job|run-plan)\.ts$/.test(id))
+      return code.replace('new RunMetrics()', 'undefined').replace(/measureOperations\(.*\);/, ';');
     // A page saves no results, so it does not need the earlier names of the packs' checks.
     if (id.endsWith('stored-check-names.ts'))
       return code.replace(
@@ -245,14 +252,21 @@ async function writeWorkerScripts() {
     [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
     ...packs.map(({ name, file }) => [name, path.join(folder, '..', file)]),
   ]);
-  const output = { format: 'cjs', entryFileNames: '[name].js', chunkFileNames: 'shared-[hash].js' };
-  // The core script gets the worker and the code that nearly every system needs, such as the
-  // checker. A first build finds these modules, and a second one joins them into one chunk, which
-  // is smaller than many chunks that import from each other.
+  const output = {
+    format: 'cjs',
+    entryFileNames: '[name].js',
+    chunkFileNames: 'shared-[hash].js',
+    generatedCode: { symbols: false },
+  };
+  // The core script gets the worker, the code that nearly every system needs, and the checker's
+  // algorithms that many systems need. A first build finds these modules, and a second one joins
+  // them into one chunk, which is smaller than many chunks that import from each other.
   const draft = await bundle(input, output);
   const needed = packs.map(({ name }) => chunksOf(draft, name));
-  const isCommon = (chunk) =>
-    needed.filter((chunks) => chunks.includes(chunk)).length > packs.length * 0.9;
+  const shareOf = (chunk) =>
+    needed.filter((chunks) => chunks.includes(chunk)).length / packs.length;
+  const isChecker = ({ moduleIds }) => moduleIds.every((id) => id.includes('porcupine-ts'));
+  const isCommon = (chunk) => shareOf(chunk) > (isChecker(chunk) ? 1 / 3 : 0.9);
   const common = [...chunksOf(draft, CORE_SCRIPT), ...draft.filter(isCommon)];
   const modules = new Set(common.flatMap(({ moduleIds }) => moduleIds));
   const groups = [{ name: 'common', test: (id) => modules.has(id) }];

@@ -1,18 +1,12 @@
 import { decideGrownList, type ListEffect } from '../exact/grown-list.ts';
 import type { Operation } from '../history/operation.ts';
-import { ILLEGAL, type Model } from '../model/model.ts';
-import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
-import { type Element, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
+import type { Model } from '../model/model.ts';
+import { resultText, callText, keyOf, withKey } from './key-field.ts';
+import { EMPTY, type Sequence } from './sequence.ts';
 import { ELEMENT, ELEMENTS, operationProblem } from '../model/shape.ts';
+import { appendListStep, type AppendListInput, type AppendListOutput } from './steps.ts';
 
-/** Appends an element to a list, or reads the list. */
-export type AppendListInput = KeyField &
-  ({ readonly op: 'append'; readonly value: Element } | { readonly op: 'read' });
-
-/** A read returns the elements in order. An append returns nothing. */
-export interface AppendListOutput {
-  readonly values?: readonly Element[];
-}
+export type { AppendListInput, AppendListOutput };
 
 const SHAPES = withKey({
   append: { input: { value: ELEMENT }, output: {} },
@@ -24,10 +18,7 @@ export const appendListModel: Model<Sequence, AppendListInput, AppendListOutput>
   name: 'append-list',
   partitionKey: keyOf,
   init: () => EMPTY,
-  step: (list, input, output) => {
-    if (input.op === 'append') return push(list, input.value);
-    return output?.values === undefined || holdsExactly(list, output.values) ? list : ILLEGAL;
-  },
+  step: appendListStep,
   isReadOnly: (input) => input.op === 'read',
   simplifyPending: (operations) => {
     const read = new Set(operations.flatMap(({ output }) => output?.values ?? []));

@@ -2,27 +2,17 @@ import { orderRepeatedValues } from '../exact/repeated-values.ts';
 import { findStaleValue } from '../exact/stale-value.ts';
 import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts';
 import type { Operation } from '../history/operation.ts';
-import { ILLEGAL, type Model } from '../model/model.ts';
-import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
-import type { RegisterValue } from './register.ts';
+import type { Model } from '../model/model.ts';
+import { resultText, callText, keyOf, withKey } from './key-field.ts';
 import { FLAG, operationProblem, optional, SCALAR } from '../model/shape.ts';
+import {
+  casRegisterStep,
+  type CasRegisterInput,
+  type CasRegisterOutput,
+  type RegisterValue,
+} from './steps.ts';
 
-/** Reads, writes, or writes `to` if the register holds `from`. */
-export type CasRegisterInput = KeyField &
-  (
-    | { readonly op: 'read' }
-    | { readonly op: 'write'; readonly value: RegisterValue }
-    | { readonly op: 'cas'; readonly from: RegisterValue; readonly to: RegisterValue }
-  );
-
-/**
- * A read returns the value, a compare-and-set returns whether it succeeded, and a write returns
- * nothing. A missing field means that the result is unknown.
- */
-export interface CasRegisterOutput {
-  readonly value?: RegisterValue;
-  readonly ok?: boolean;
-}
+export type { CasRegisterInput, CasRegisterOutput };
 
 const SHAPES = withKey({
   read: { input: {}, output: { value: optional(SCALAR) } },
@@ -35,15 +25,7 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
   name: 'cas-register',
   partitionKey: keyOf,
   init: () => null,
-  step: (value, input, output) => {
-    if (input.op === 'write') return input.value;
-    if (input.op === 'read') {
-      return output?.value === undefined || output.value === value ? value : ILLEGAL;
-    }
-    const holds = value === input.from;
-    if (output?.ok !== undefined && output.ok !== holds) return ILLEGAL;
-    return holds ? input.to : value;
-  },
+  step: casRegisterStep,
   isReadOnly: (input, output) => input.op === 'read' || output.ok === false,
   simplifyPending,
   decide: (part) =>

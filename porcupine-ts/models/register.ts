@@ -2,21 +2,17 @@ import { orderRepeatedValues } from '../exact/repeated-values.ts';
 import { findStaleValue } from '../exact/stale-value.ts';
 import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts';
 import type { Operation } from '../history/operation.ts';
-import { ILLEGAL, type Model } from '../model/model.ts';
-import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
+import type { Model } from '../model/model.ts';
+import { resultText, callText, keyOf, withKey } from './key-field.ts';
 import { operationProblem, SCALAR } from '../model/shape.ts';
+import {
+  registerStep,
+  type RegisterValue,
+  type RegisterInput,
+  type RegisterOutput,
+} from './steps.ts';
 
-/** A register's value, which is null until the first write. */
-export type RegisterValue = string | number | null;
-
-/** Reads or writes a register. */
-export type RegisterInput = KeyField &
-  ({ readonly op: 'read' } | { readonly op: 'write'; readonly value: RegisterValue });
-
-/** A read returns the value. A write returns nothing. */
-export interface RegisterOutput {
-  readonly value?: RegisterValue;
-}
+export type { RegisterValue, RegisterInput, RegisterOutput };
 
 const SHAPES = withKey({
   read: { input: {}, output: { value: SCALAR } },
@@ -28,10 +24,7 @@ export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> 
   name: 'register',
   partitionKey: keyOf,
   init: () => null,
-  step: (value, input, output) => {
-    if (input.op === 'write') return input.value;
-    return output === undefined || output.value === value ? value : ILLEGAL;
-  },
+  step: registerStep,
   isReadOnly: (input) => input.op === 'read',
   simplifyPending: (operations) => {
     const read = new Set(operations.map(({ output }) => output?.value));

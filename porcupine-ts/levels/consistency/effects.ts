@@ -4,15 +4,13 @@ import type { Operation } from '../../history/operation.ts';
 import type { AnyModel } from '../../model/model.ts';
 import {
   type AppendListInput,
-  appendListModel,
+  appendListStep,
   type AppendListOutput,
-} from '../../models/append-list.ts';
-import {
   type CasRegisterInput,
-  casRegisterModel,
+  casRegisterStep,
   type CasRegisterOutput,
-} from '../../models/cas-register.ts';
-import { registerModel } from '../../models/register.ts';
+  registerStep,
+} from '../../models/steps.ts';
 import { versionedKvModel } from '../../models/versioned-kv.ts';
 
 /** A written value, or a list element. Null is the initial value of every key. */
@@ -50,10 +48,10 @@ export interface Interpretation {
  * model's `step` function, so that it also finds a renamed copy of a model, or one made by `byKey`.
  */
 const INTERPRETATIONS = new Map<unknown, Interpretation>([
-  [registerModel.step, { isList: false, effectOf: registerEffect }],
-  [casRegisterModel.step, { isList: false, effectOf: registerEffect }],
+  [registerStep, { isList: false, effectOf: registerEffect }],
+  [casRegisterStep, { isList: false, effectOf: registerEffect }],
   [versionedKvModel.step, { isList: false, effectOf: versionedEffect }],
-  [appendListModel.step, { isList: true, effectOf: listEffect }],
+  [appendListStep, { isList: true, effectOf: listEffect }],
 ]);
 
 /** The names of the models that have consistency levels below linearizability. */
