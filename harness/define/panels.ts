@@ -94,6 +94,8 @@ export interface LogCell extends Styled {
 /** Vote counts, each drawn as one chip per member and a total such as "2 of 3 needed". */
 export interface QuorumCounters {
   readonly counters: readonly QuorumCounter[];
+  /** A sentence below the counts, such as the reason why there are none. */
+  readonly note?: string;
 }
 
 export interface QuorumCounter {

@@ -101,8 +101,38 @@ const logsPanel: Panel<RaftFields> = {
   read: ({ servers }) => logGrid(servers, ({ group: term }) => `T${term}`),
 };
 
+type Message = ClusterState['messages'][number];
+
+/** A RequestVote call that a server in Go has granted. Its messages are opaque bytes. */
+interface DecodedVote {
+  readonly args: unknown;
+  readonly reply: unknown;
+  readonly encoded?: readonly [request: unknown, reply: unknown];
+}
+
+function isVoteReply({ type }: Message): boolean {
+  return type === 'RequestVote.reply';
+}
+
+function hasVote(reply: unknown): boolean {
+  return typeof (reply as Partial<RequestVoteReply> | undefined)?.voteGranted === 'boolean';
+}
+
+function decodedVotes(server: Server): readonly DecodedVote[] {
+  return server.revealed<DecodedVote>('decoded vote');
+}
+
+/** Replaces the bytes of a reply and its request with their fields, if the voter decoded them. */
+function decoded(state: ClusterState<RaftFields>, message: Message): Message {
+  const vote = decodedVotes(state.node(message.from)).findLast(
+    ({ encoded }) => encoded?.[0] === message.request && encoded?.[1] === message.content,
+  );
+  return vote === undefined ? message : { ...message, request: vote.args, content: vote.reply };
+}
+
 /** Returns the vote count of each candidate of the latest term. */
-function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCounter[] {
+function elections(state: ClusterState<RaftFields>): QuorumCounter[] {
+  const { servers, messages } = state;
   const term = Math.max(0, ...servers.map(({ fields }) => fields.term ?? 0));
   const members = servers.map(({ id }) => id);
   const candidacies = servers.flatMap(({ id, updates }) => {
@@ -112,18 +142,11 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
   // Search only the messages since the first candidate started this election, because no vote can
   // be older.
   const startMs = Math.min(...candidacies.map(({ atMs }) => atMs));
-  // The votes cannot be counted if an implementation encodes its replies differently.
-  const isUnreadable = ({ type, content }: (typeof messages)[number]): boolean =>
-    type === 'RequestVote.reply' &&
-    typeof (content as Partial<RequestVoteReply> | undefined)?.voteGranted !== 'boolean';
-  const lastReply = messages.findLast(({ type }) => type === 'RequestVote.reply');
-  if (lastReply !== undefined && isUnreadable(lastReply)) return [];
   const replies = messages
     .slice(messages.findLastIndex(({ atMs }) => atMs < startMs) + 1)
-    .filter(
-      ({ type, request }) =>
-        type === 'RequestVote.reply' && (request as RequestVoteArgs | undefined)?.term === term,
-    );
+    .filter(isVoteReply)
+    .map((reply) => decoded(state, reply))
+    .filter(({ request }) => (request as RequestVoteArgs | undefined)?.term === term);
   const voters = (candidate: string, isGranted: boolean): string[] =>
     replies
       .filter(
@@ -145,7 +168,16 @@ function elections({ servers, messages }: ClusterState<RaftFields>): QuorumCount
 export const electionPanel: Panel<RaftFields> = {
   kind: 'quorum',
   title: 'Election',
-  read: (state) => ({ counters: elections(state) }),
+  read(state) {
+    const last = state.messages.findLast(isVoteReply);
+    if (last === undefined || hasVote(last.content)) return { counters: elections(state) };
+    if (state.servers.some((server) => hasVote(decodedVotes(server).at(-1)?.reply)))
+      return { counters: elections(state), note: 'Denied votes are not shown for code in Go.' };
+    const note =
+      'No granted vote was recognized so far. RequestVote and its reply must have the fields ' +
+      'of Figure 2: term, candidateId and voteGranted.';
+    return { counters: [], note };
+  },
 };
 
 export const raftCluster: ClusterView = clusterView<RaftFields>({

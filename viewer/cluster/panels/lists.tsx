@@ -22,7 +22,8 @@ export function Empty(): VNode {
 }
 
 export function QuorumPanel({ content, highlights, named }: PanelProps<QuorumCounters>): VNode {
-  if (content.counters.length === 0) return <p class="dim is-empty">No count to show.</p>;
+  if (content.counters.length === 0)
+    return <p class="dim is-empty">{content.note ?? 'No count to show.'}</p>;
   return (
     <>
       {content.counters.map(({ label, members, yes, no = [], needed }) => {
@@ -50,6 +51,7 @@ export function QuorumPanel({ content, highlights, named }: PanelProps<QuorumCou
           </div>
         );
       })}
+      {content.note !== undefined && <p class="fine-print">{content.note}</p>}
     </>
   );
 }
