@@ -30,6 +30,9 @@ export function sameUntil(before: RunData, after: RunData): number {
     }
     if (before.payloadId(i) <= payload) continue;
     payload = before.payloadId(i);
+    // A fault's payload is its entry in the plan, which includes its end. If that changes, the runs
+    // differ only from the end on. The order of its fields also depends on how the plan was loaded.
+    if (before.kindAt(i) === 'fault') continue;
     if (before.payloadText(i) !== after.payloadText(i)) return earlier(i);
   }
   if (before.length === after.length) return Infinity;
