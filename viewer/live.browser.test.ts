@@ -48,6 +48,18 @@ describePages('the timeline of a run that can be changed', (pages) => {
     expect(await page.locator('header').innerText()).toContain('raft/quiet');
   });
 
+  test('a changed message in a link of 0.4.0 is listed, and can be taken back', async () => {
+    const messages = [{ link: 's0>s1', type: 'RequestVote', n: 0, fate: 'drop' }];
+    const page = await opened('Try');
+    await page.goto(
+      page.url().split('#')[0] + (await linkTo({ ...spec, edits: { messages } }, '0')),
+    );
+    await says(page, '.moves', 'from s0 to s1');
+    await clickButton(page, 'Take back move 1');
+    await page.getByRole('tab', { name: 'Run' }).click();
+    await says(page, '[role=tabpanel]', (await runOf(spec.scenario, spec.seed)).result.digest);
+  });
+
   test('runs the next seed, and undoes that', async () => {
     const page = await opened('Try');
     await page.getByRole('button', { name: 'Next seed' }).click();
@@ -65,13 +77,18 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await page.mouse.click(x + width / 2, y + 60);
     await page.getByRole('button', { name: 'Crash' }).click();
     await says(page, '.notices', 'The run is unchanged until');
-    const start = page.getByLabel('Start of crash s0, in seconds');
+    const start = page.getByLabel('Start of crash s0, in ms');
     const before = await start.inputValue();
     await page.mouse.move(x + width * 0.82, y + 58);
     await page.mouse.down();
     await page.mouse.move(x + width * 0.6, y + 58, { steps: 5 });
     await page.mouse.up();
     await expect.poll(() => start.inputValue()).not.toBe(before);
+    await expect
+      .poll(async () =>
+        (await page.locator('.moves').innerText()).includes(`s0 at ${await start.inputValue()}`),
+      )
+      .toBe(true);
     await page.getByRole('button', { name: 'Remove crash s0' }).click();
     await start.waitFor({ state: 'detached' });
   });
@@ -86,12 +103,12 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await clickButton(page, 'Partition');
     await clickButton(page, 'Split');
     await page.getByRole('tab', { name: 'Try' }).click();
-    await page.getByLabel(/^Start of partition/).fill('0.7');
+    await page.getByLabel(/^Start of partition/).fill('700');
     await page.keyboard.press('Tab');
-    await says(page, '.moves', 'to 700.0 ms');
+    await says(page, '.moves', 's2 at 700.0 ms');
 
     await clickButton(page, 'Cluster');
-    expect(await page.locator('.moves li').count()).toBe(2);
+    expect(await page.locator('.moves li').count()).toBe(1);
     await clickButton(page, 'Take back move 1');
     await page.locator('.moves').waitFor({ state: 'detached' });
     await page.locator('[data-node=s0]').click();

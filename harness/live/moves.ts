@@ -155,6 +155,18 @@ export function applyMoves(plan: Plan, moves: readonly Move[]): MovedPlan {
   return { plan: moved, starts, warnings };
 }
 
+/** Returns the faults that {@link applyMoves} gives a plan that has the `planned` faults. */
+export function faultsWithMoves(
+  planned: readonly FaultAction[],
+  moves: readonly Move[],
+): readonly FaultAction[] {
+  let faults = planned;
+  for (const { move, i } of inOrder(moves)) {
+    if (move.do !== 'request') faults = faultsAfter(faults, move, moveId(i)) ?? faults;
+  }
+  return faults;
+}
+
 /** Returns a key that identifies the message of an override. */
 export function keyOf({ link, type, n }: Omit<MessageOverride, 'fate'>): string {
   return `${link} ${type} ${n}`;

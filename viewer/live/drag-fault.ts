@@ -1,8 +1,7 @@
-import type { FaultAction } from '../../sim/index.ts';
 import { xOf } from '../canvas/frame.ts';
 import type { Grip } from '../canvas/surface.ts';
 import type { Session } from '../play/session.ts';
-import { withMove } from '../play/spec-changes.ts';
+import { withFaultTimes, type Times } from '../play/reschedule.ts';
 import { hitAt } from '../run/hit.ts';
 import type { DiagramFrame } from '../run/diagram-frame.ts';
 import { plainUs } from './aim.ts';
@@ -11,7 +10,6 @@ import { plainUs } from './aim.ts';
 const END_PX = 5;
 
 type Part = 'start' | 'end' | 'all';
-type Times = Pick<FaultAction, 'atMs' | 'untilMs'>;
 
 /** Starts to drag the fault at a point, if there is one. The run is recomputed during the drag. */
 export function gripAt(
@@ -32,15 +30,15 @@ export function gripAt(
   // A fault without an end gets one if the user drags the end of its bar.
   const drawnEndMs = Math.min(untilUs, diagram.model.data.endUs) / 1000;
   const untilMs = fault.untilMs ?? (part === 'end' ? drawnEndMs : undefined);
-  const before = session.state.spec;
-  let spec = before;
+  const before = session.state;
+  let { spec } = before;
   return {
     // Convert pixels to time with the axis from the start of the drag. The simulation reruns during
     // the drag, and each new run may have a different axis.
     move(to) {
       const byMs = (plainUs(diagram, to.x) - startUs) / 1000;
       const times = moved({ atMs: fault.atMs, untilMs }, part, byMs);
-      spec = withMove(before, { do: 'reschedule', fault: id, ...times });
+      spec = withFaultTimes(before, id, times);
       void session.show(spec, session.activityWith(spec), 'preview');
     },
     drop: () => void session.change(spec),

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import type { FaultAction } from '../../sim/index.ts';
 import { useStore } from '../app/hooks.ts';
 import type { Session } from '../play/session.ts';
+import { withFaultTimes } from '../play/reschedule.ts';
 import { RunSettings } from '../play/settings.tsx';
 import { MoveList } from '../play/move-list.tsx';
 import { faultText } from '../model/fault-text.ts';
@@ -37,6 +38,12 @@ function Faults({ session }: Props): VNode {
         </p>
       )}
       <ul class="try-faults">
+        {faults.length > 0 && (
+          <li class="try-units dim" aria-hidden="true">
+            <span>from, ms</span>
+            <span>until, ms</span>
+          </li>
+        )}
         {faults
           .toSorted((a, b) => a.atMs - b.atMs)
           .map((fault) => (
@@ -59,14 +66,15 @@ function FaultRow({ session, fault }: Props & { readonly fault: FaultAction }): 
       type="number"
       min="0"
       step="any"
-      aria-label={`${label} of ${text}, in seconds`}
+      aria-label={`${label} of ${text}, in ms`}
       placeholder="no end"
-      value={fault[name] === undefined ? '' : fault[name] / 1000}
+      value={fault[name] === undefined ? '' : Number(fault[name].toFixed(1))}
       onChange={({ currentTarget: { valueAsNumber } }) => {
         const hasNoEnd = name === 'untilMs' && Number.isNaN(valueAsNumber);
         if (!(valueAsNumber >= 0) && !hasNoEnd) return;
-        const change = { [name]: hasNoEnd ? undefined : Math.round(valueAsNumber * 1e6) / 1e3 };
-        void session.move({ do: 'reschedule', fault: id, atMs, untilMs, ...change });
+        const change = { [name]: hasNoEnd ? undefined : Math.round(valueAsNumber * 1e3) / 1e3 };
+        const spec = withFaultTimes(session.state, id, { atMs, untilMs, ...change });
+        void session.change(spec, session.activityWith(spec), 'move');
       }}
     />
   );

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import {
   DEFAULT_DELAY_MS,
   describeMove,
+  isFaultMove,
   isMessageMove,
   moveId,
   type Move,
@@ -37,11 +38,14 @@ function moveText({ player }: Session, move: Move): string {
 }
 
 /**
- * Says when the scenario itself ended the fault of a move. Returns `''` if it did not.
+ * Says that a later move changed the fault of a move, or when the scenario itself ended that fault.
+ * Returns `''` if neither happened.
  * @param index the move's index among all moves of the run
  */
-function healingText({ player, state, config }: Session, index: number): string {
+function outcomeText({ player, state, config }: Session, index: number): string {
   const id = moveId(index);
+  const change = state.spec.moves!.findLast((move) => isFaultMove(move) && move.fault === id);
+  if (change !== undefined) return change.do === 'remove' ? ' (removed below)' : ' (moved below)';
   const { faults, data } = player.app.model;
   const { untilUs = Infinity } = faults.find((fault) => fault.id === id) ?? {};
   const isEndedByMove = state.faults.find((fault) => fault.id === id)?.untilMs !== undefined;
@@ -70,7 +74,7 @@ export function MoveList({ session, title = 'Your moves' }: ListProps): VNode | 
         {moves.map((move, i) => (
           <li key={i}>
             {moveText(session, move)}
-            <span class="dim">{healingText(session, prepared + i)}</span>
+            <span class="dim">{outcomeText(session, prepared + i)}</span>
             {session.state.activity.kind !== 'challenge' && (
               <button
                 type="button"

@@ -14,6 +14,7 @@ import {
 import { begin, finishStep, openChallenge, openStep, openSystem, windowOf } from './lessons.ts';
 import { findFailure } from './seed-search.ts';
 import type { Session } from './session.ts';
+import { withMessagesAsMoves } from './spec-changes.ts';
 
 /**
  * The delay in ms from a change of the playback position to the update of the URL. Browsers limit
@@ -179,9 +180,11 @@ export class Router {
     const { session } = this;
     try {
       const shared = await decodeRun(encoded);
-      const spec = shared.wish;
-      if (!(await begin(session, spec, hasActivity ? session.activityWith(spec) : FREE_PLAY)))
-        return false;
+      const activity = hasActivity ? session.activityWith(shared.wish) : FREE_PLAY;
+      // Messages that a lesson itself changes are not the user's moves.
+      const isPrepared = hasActivity && session.state.spec.edits?.messages !== undefined;
+      const spec = isPrepared ? shared.wish : withMessagesAsMoves(shared.wish);
+      if (!(await begin(session, spec, activity))) return false;
       const warning = mismatchWarning(shared, session.player.app.model.data.about.result.digest);
       if (warning !== undefined) problems.push(warning);
       return true;

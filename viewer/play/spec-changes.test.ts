@@ -11,7 +11,9 @@ import { Flights } from '../model/flights.ts';
 import { nodeLanes } from '../model/nodes.ts';
 import { RunData } from '../model/run-data.ts';
 import { sameUntil } from '../live/same-until.ts';
-import { withMove, withoutMoves, withSeed } from './spec-changes.ts';
+import { FREE_PLAY } from './activity.ts';
+import { withFaultTimes } from './reschedule.ts';
+import { withMessagesAsMoves, withMove, withoutMoves, withSeed } from './spec-changes.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
@@ -137,4 +139,49 @@ test('a fault in a link of version 0.4.0 can be rescheduled, and survives a new 
   const old: RunSpec = { scenario: 'raft/quiet', seed: '1', edits: { faults: [fault] } };
   const moved = withMove(old, { do: 'reschedule', fault: 'mine-1', atMs: 100, untilMs: 700 });
   expect((await record(withSeed(moved, '2'))).drawn.faults).toEqual([{ ...fault, untilMs: 700 }]);
+});
+
+const quiet = (...moves: Move[]): RunSpec => ({ scenario: 'raft/quiet', seed: '1', moves });
+const crash = (atMs: number): Move => ({ do: 'crash', node: 's0', atMs });
+const restart = (atMs: number): Move => ({ do: 'restart', node: 's0', atMs });
+const isolate = (atMs: number): Move => ({ do: 'partition', sides: [['s0'], ['s1', 's2']], atMs });
+const moved = (atMs: number, untilMs: number): Move => ({
+  do: 'reschedule',
+  fault: 'move-1',
+  atMs,
+  untilMs,
+});
+
+test.each<[name: string, before: Move[], times: [number, number?], after: Move[]]>([
+  ['moves its start and end', [crash(500), restart(800)], [900, 1200], [crash(900), restart(1200)]],
+  ['adds an end', [crash(500)], [500, 700], [crash(500), restart(700)]],
+  ['removes its end', [crash(500), restart(800)], [500], [crash(500)]],
+  [
+    'leaves other faults alone',
+    [isolate(500), isolate(800), moved(600, 900)],
+    [700, 1000],
+    [isolate(500), isolate(800), moved(700, 1000)],
+  ],
+])("dragging a user's fault %s", async (_name, before, [atMs, untilMs], after) => {
+  const spec = quiet(...before);
+  const run = { spec, faults: (await record(spec)).drawn.faults, activity: FREE_PLAY };
+  expect(withFaultTimes(run, 'move-1', { atMs, untilMs }).moves).toEqual(after);
+});
+
+test('a move that ends a fault changes the run only from that end on', async () => {
+  const { data } = await record(quiet(crash(500)));
+  expect(sameUntil(data, (await record(quiet(crash(500), restart(800)))).data)).toBe(800_000);
+});
+
+test('the changed messages of a link of version 0.4.0 become moves of the same run', async () => {
+  const fates = ['drop', 'duplicate', { delayUs: 12_345 }] as const;
+  const messages = ['s0>s1', 's1>s2', 's2>s0'].flatMap((link) =>
+    fates.map((fate, n) => ({ link, type: 'AppendEntries', n, fate })),
+  );
+  const old = { ...quiet(), edits: { messages } };
+  const spec = withMessagesAsMoves(old);
+  expect([spec.edits, spec.moves!.length]).toEqual([{}, 9]);
+  expect((await record(spec)).report.result.digest).toBe((await record(old)).report.result.digest);
+  const damaged = { ...old, edits: { messages: [null as never] } };
+  expect(withMessagesAsMoves(damaged)).toBe(damaged);
 });

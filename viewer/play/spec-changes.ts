@@ -1,9 +1,12 @@
 /** Functions that return a `RunSpec` (the inputs of a run) with other moves or another seed. */
+import type { MessageOverride } from '../../sim/index.ts';
 import {
   isFaultMove,
   isMessageMove,
   MOVE_ID,
   moveId,
+  keyOf,
+  type MessageMove,
   type Move,
 } from '../../harness/live/moves.ts';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
@@ -43,6 +46,40 @@ export function withSeed({ edits, plan: _plan, ...spec }: RunSpec, seed: string)
     { ...spec, seed, ...(edits && { edits: { withoutFaults, clients, faults } }) },
     (move) => isMessageMove(move) || (isFaultMove(move) && !isUserFault(move.fault)),
   );
+}
+
+/**
+ * Converts the changed messages of a link of versions up to 0.4.0 to moves, so that the user can
+ * see them and take them back. The run stays the same. If moves cannot express all of the changes,
+ * as in a damaged link, the spec is returned unchanged.
+ */
+export function withMessagesAsMoves(spec: RunSpec): RunSpec {
+  const { messages, ...edits } = spec.edits ?? {};
+  if (messages === undefined) return spec;
+  const { moves = [] } = spec;
+  try {
+    // A move takes precedence over an edit of the same message.
+    const moved = new Set(
+      moves
+        .filter(isMessageMove)
+        .map((move) => keyOf({ ...move, link: `${move.from}>${move.to}` })),
+    );
+    const added = messages.filter((message) => !moved.has(keyOf(message))).map(moveOf);
+    return added.every((move) => move !== undefined)
+      ? { ...spec, edits, moves: [...moves, ...added] }
+      : spec;
+  } catch {
+    // The spec has not been validated yet. The worker will report the invalid field.
+    return spec;
+  }
+}
+
+function moveOf({ link, type, n, fate }: MessageOverride): MessageMove | undefined {
+  const [from = '', to, ...rest] = link.split('>');
+  if (to === undefined || rest.length > 0) return undefined;
+  if (fate === 'drop' || fate === 'duplicate') return { do: fate, from, to, type, n };
+  if (fate.and !== undefined || !Number.isInteger(fate.delayUs)) return undefined;
+  return { do: 'delay', from, to, type, n, delayMs: fate.delayUs / 1000 };
 }
 
 function isUserFault(id: string): boolean {
