@@ -14,7 +14,7 @@ export interface Story {
   readonly text: string;
   /**
    * The steps that lead to the situation, in order. The scenario passes each to `t.probe` once it
-   * has observed that step.
+   * has observed that step. If a span has the step as its label, the page links to the span's end.
    */
   readonly stages: readonly string[];
   readonly scenario: Scenario;

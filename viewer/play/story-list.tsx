@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { storyOutcome, type StoryOutcome } from '../../harness/live/story.ts';
 import type { StoryInfo } from '../../report/live/protocol.ts';
+import { clockText } from '../time/clock-text.ts';
 import { FREE_PLAY } from './activity.ts';
 import { begin } from './lessons.ts';
 import type { Session } from './session.ts';
@@ -93,7 +94,7 @@ export function StoryCard(props: { readonly session: Session; readonly story: St
       <ol class="moves">
         {story.stages.map((stage, i) => (
           <li key={stage} class={i < reached ? '' : 'dim'}>
-            {stage} {i < reached ? '✓' : '(not reached)'}
+            {stage} {i < reached ? <StageLink session={session} stage={stage} /> : '(not reached)'}
           </li>
         ))}
       </ol>
@@ -103,5 +104,22 @@ export function StoryCard(props: { readonly session: Session; readonly story: St
         {kind === 'not set up' && ', which does not mean that your code is wrong.'}
       </p>
     </>
+  );
+}
+
+/** A link that moves playback to the moment at which the run reached a stage of its story. */
+function StageLink(props: { readonly session: Session; readonly stage: string }): VNode {
+  const { player } = props.session;
+  const span = player.app.model.data.about.spans.find(({ label }) => label === props.stage);
+  if (span === undefined) return <>✓</>;
+  const us = Math.round(span.toMs * 1000);
+  const show = (): void => {
+    player.pause();
+    player.seekTime(us);
+  };
+  return (
+    <button type="button" class="link stage-link" onClick={show}>
+      ✓ {clockText(us)}
+    </button>
   );
 }

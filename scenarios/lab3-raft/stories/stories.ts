@@ -21,10 +21,21 @@ function story({ name, servers, snapshotEvery = 0, script, ...about }: RaftStory
     atLeast: {},
     plan: () => ({ profile: 'lab-reliable' }),
     script(official, cluster, t) {
-      let next = 0;
+      let [next, fromMs] = [0, 0];
       return script(official, cluster, (isReached) => {
-        if (isReached) t.probe(about.stages[next++]!);
-        return isReached;
+        if (!isReached) return false;
+        const label = about.stages[next++]!;
+        t.probe(label);
+        t.span({
+          row: 'story',
+          what: `stage ${next}`,
+          mark: String(next),
+          label,
+          fromMs,
+          toMs: t.now(),
+        });
+        fromMs = t.now();
+        return true;
       });
     },
   });
@@ -97,6 +108,12 @@ const splitVote = story({
     reach(true);
     await cluster.t.sleep(ROUND_TRIP_MS);
     await timeOut(cluster, a, b);
+    if ((await termOf(cluster, a)) === term && (await termOf(cluster, b)) === term) {
+      // Servers that count ticks cannot time out together, so keep them apart until both have.
+      connectOnly(cluster);
+      for (const server of [a, b]) await startElection(cluster, server);
+      connectOnly(cluster, a, b);
+    }
     const states = [await cluster.state(a), await cluster.state(b)];
     if (reach(states.every((state) => state?.term === term + 1 && !state.isLeader)))
       await official.checkOneLeader();
