@@ -39,7 +39,7 @@ describePages("a user's code", (pages) => {
     const page = await pages.open(await serve(['play', '--impl', 'raft-async.ts'], folder));
     await move(page, 500, 's0', 'Isolate');
     await move(page, 1300, 's2', 'Isolate');
-    await page.getByRole('slider').press('End');
+    await clickButton(page, 'Show why');
     await waitForText(page, '.failure', 'Leader Completeness');
     await clickButton(page, 'Show it in your code');
     await page.locator('.source-line.has-run').first().waitFor();
@@ -57,6 +57,11 @@ describePages("a user's code", (pages) => {
     writeFileSync(file, correct);
     await waitForText(page, '.code-status', /The violation is gone\..*diverges at/);
     await waitForText(page, '.stories button', /lacks a committed entry\s*✓ Held/);
+    await waitForText(page, '.stories button', /A split vote\s*✓ Held/);
+    await page.getByRole('button', { name: /^Log repair/ }).click();
+    const stage = page.getByRole('button', { name: /^✓ [1-9]/ }).last();
+    await stage.click();
+    await waitForText(page, '.clock', (await stage.innerText()).slice(2));
     expect(readdirSync(folder)).toEqual(['raft-async.ts']);
   });
 
@@ -97,6 +102,7 @@ describePages("a user's code", (pages) => {
     const page = await pages.open(await serve(args, folder));
     await waitForText(page, '#violation', 'is stored 2 times');
     await clickButton(page, 'Cluster');
+    await waitForText(page, '.panels', 'POST /orders');
     await move(page, 950, 'shop', 'Crash');
     copyFileSync(join(folder, 'server-fixed.js'), join(folder, 'server.js'));
     await waitForText(page, '.code-status', 'The violation is gone.');

@@ -11,7 +11,7 @@ import type { DataTable, LogGrid, Panel, PanelKind } from '../../harness/define/
 import type { View } from '../../harness/define/view.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { byName } from '../lists.ts';
-import { clusterViewOf, withoutState } from './default-view.ts';
+import { clusterViewOf, withoutOperations, withoutState } from './default-view.ts';
 import { ReplayedState, type ReplayedNode } from './replayed-state.ts';
 
 /** A value that changes during a run. It becomes the JSON `values[i]` at event `events[i]`. */
@@ -79,7 +79,8 @@ export function clusterData(report: JobReport, views: readonly View[]): ClusterD
   const { plan, result } = report;
   const trace = Trace.from(report.trace);
   const showsFields = hasFields(report, trace);
-  const own = clusterViewOf(views, result.scenario, showsFields);
+  const usual = clusterViewOf(views, result.scenario, showsFields);
+  const own = report.history.length > 0 ? usual : withoutOperations(usual);
   const view = showsFields || plan?.code?.impl === undefined ? own : withoutState(own);
   const state = initialState(report, view, trace);
   const recorder = new Recorder(view, state);

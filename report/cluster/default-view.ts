@@ -8,7 +8,7 @@ import type { FieldsView, LogView, View } from '../../harness/define/view.ts';
 /** The maximum number of fields in the default table. */
 const MAX_COLUMNS = 4;
 
-/** The maximum number of rows in the default table of operations. */
+/** The maximum number of rows in the default table of operations or messages. */
 const MAX_OPERATIONS = 8;
 
 /**
@@ -43,6 +43,11 @@ export function clusterViewOf(
 export function withoutState(view: ClusterView): ClusterView {
   const caption = "Faultlab cannot see the state of this implementation's servers.";
   return { ...view, panels: [{ ...operationsPanel, caption }] };
+}
+
+/** Returns the view for a run that records no operations, whose list would stay empty. */
+export function withoutOperations(view: ClusterView): ClusterView {
+  return view.panels?.[0] === operationsPanel ? { ...view, panels: [messagesPanel] } : view;
 }
 
 /** Returns the group in a node name such as `g1.s0` or `g1-0`. */
@@ -114,6 +119,24 @@ const operationsPanel: Panel = {
       cells: [cellText(input), untilMs === undefined ? 'pending' : cellText(output) || 'done'],
     })),
   }),
+};
+
+/** Matches the types of TCP segments that carry no HTTP message's start, such as `tcp.ack`. */
+const TCP_SEGMENT = /^tcp\b/;
+
+const messagesPanel: Panel = {
+  kind: 'table',
+  title: 'Latest messages',
+  read({ messages }) {
+    const recent = messages.slice(-20 * MAX_OPERATIONS);
+    const named = recent.filter(({ type }) => !TCP_SEGMENT.test(type));
+    return {
+      columns: ['from', 'to', 'message'],
+      rows: (named.length > 0 ? named : recent)
+        .slice(-MAX_OPERATIONS)
+        .map(({ from, to, type }) => ({ id: from, cells: [to, type] })),
+    };
+  },
 };
 
 function cellText(value: unknown): string {

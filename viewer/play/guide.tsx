@@ -49,6 +49,7 @@ function Introduction({ session }: { readonly session: Session }): VNode {
           <StoryCard session={session} story={story} />
         )}
         <MoveList session={session} />
+        {local !== undefined && story === undefined && <Outcome session={session} />}
       </div>
       <LessonList session={session} />
       <StoryList session={session} />
@@ -58,5 +59,20 @@ function Introduction({ session }: { readonly session: Session }): VNode {
         </p>
       ))}
     </div>
+  );
+}
+
+/** Says how the run of a user's code ends, which playback would reveal only at its end. */
+function Outcome({ session }: { readonly session: Session }): VNode {
+  const { verdict } = session.player.app.model.data.about.result;
+  if (verdict === 'pass') return <p class="run-outcome good">✓ This run passes.</p>;
+  const hasFailed = verdict === 'violation' || verdict === 'crash';
+  return (
+    <p class="run-outcome">
+      {hasFailed ? <b class="bad">✗ This run fails.</b> : `Verdict: ${verdict}.`}{' '}
+      <button type="button" class="link" onClick={() => session.skipToResult()}>
+        Show why
+      </button>
+    </p>
   );
 }

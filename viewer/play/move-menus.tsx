@@ -7,7 +7,7 @@ import { clockText } from '../time/clock-text.ts';
 import type { DrawnMessage } from '../cluster/messages.ts';
 import type { Player } from '../cluster/player.ts';
 import type { Status } from '../model/states.ts';
-import { FieldTable } from '../parts/field-table.tsx';
+import { Payload } from '../run/payload.tsx';
 
 interface MenuProps {
   readonly player: Player;
@@ -62,7 +62,11 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
           </button>
         ))}
         {hasTimer && (
-          <button type="button" onClick={() => apply({ do: 'timeout', node, atMs })}>
+          <button
+            type="button"
+            title="Skips the node's clock ahead. Code that counts ticks sees only one tick."
+            onClick={() => apply({ do: 'timeout', node, atMs })}
+          >
             Time out
           </button>
         )}
@@ -82,18 +86,14 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
 export function MessageMenu(props: MenuProps & { readonly message: DrawnMessage }): VNode {
   const { player, apply, message } = props;
   const { from, to, type, label, sent, flight } = message;
-  const { data } = player.scene.model;
   return (
     <>
       <p>
         <b>{player.named(label)}</b> <span class="dim">{player.named(`${from} → ${to}`)}</span>
       </p>
       <div class="payload" tabIndex={0} role="group" aria-label={`Fields of ${type}`}>
-        <p class="fine-print">{type}</p>
-        <FieldTable
-          value={JSON.parse(data.payloadText(sent) ?? '{}')}
-          named={(text) => player.named(text)}
-        />
+        {type !== label && <p class="fine-print">{type}</p>}
+        <Payload app={player.app} record={sent} />
       </div>
       <MessageActions {...{ player, apply, flight }} hasFocus />
     </>
@@ -155,7 +155,7 @@ type Side = (typeof SIDES)[number];
 
 /**
  * A menu in which the user assigns each node to one side of a new network partition. Initially the
- * nodes are split into a majority and a minority.
+ * servers are split into a majority and a minority. A single server is split from its clients.
  */
 export function PartitionMenu({ player, apply }: MenuProps): VNode {
   const { servers, clients } = player.scene;
@@ -164,7 +164,8 @@ export function PartitionMenu({ player, apply }: MenuProps): VNode {
       id,
       i < Math.floor(servers.length / 2) ? 'Side A' : 'Side B',
     ]);
-    return new Map([...split, ...clients.map(({ id }): [string, Side] => [id, 'Both'])]);
+    const ofClients = servers.length === 1 ? 'Side A' : 'Both';
+    return new Map([...split, ...clients.map(({ id }): [string, Side] => [id, ofClients])]);
   });
   const on = (side: Side): string[] => [...sides.keys()].filter((id) => sides.get(id) === side);
   const [a, b] = [on('Side A'), on('Side B')];

@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 /** The form in which the user chooses a run's scenario, cluster size, known bug and seed. */
 export function RunSettings({ session }: { readonly session: Session }): VNode {
   const { spec, system } = useStore(session.store, 'spec', 'system', 'notices');
-  const { scenarios = [], bugs = [] } = system ?? {};
+  const { scenarios = [] } = system ?? {};
   const scenario = scenarios.find(({ name }) => name === spec.scenario);
   const { params } = session.player.app.model.data.about;
   const restart = async (changed: RunSpec): Promise<void> => {
@@ -52,6 +52,18 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
           />
         </label>
       ))}
+      <BugChoice session={session} />
+      <Seeds session={session} />
+    </div>
+  );
+}
+
+function BugChoice({ session }: { readonly session: Session }): VNode | null {
+  const { spec, system } = session.state;
+  const { bugs = [] } = system ?? {};
+  if (bugs.length === 0) return null;
+  return (
+    <>
       <label>
         Known bug
         <select
@@ -72,8 +84,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
         </select>
       </label>
       <p class="fine-print">{bugs.find(({ id }) => id === spec.bug)?.lesson}</p>
-      <Seeds session={session} />
-    </div>
+    </>
   );
 }
 

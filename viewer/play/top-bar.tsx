@@ -100,7 +100,13 @@ function Place({ session }: { readonly session: Session }): VNode {
         onClick={({ currentTarget }) => setAnchor(currentTarget)}
       >
         <span>
-          <b>{system?.title}</b> <span class="dim">›</span> {titles[activity.kind]}
+          <b>{system?.title}</b>
+          {titles[activity.kind] !== system?.title && (
+            <>
+              {' '}
+              <span class="dim">›</span> {titles[activity.kind]}
+            </>
+          )}
         </span>
         <svg viewBox="0 0 12 12" aria-hidden="true">
           <path d="M2 4h8l-4 5z" />

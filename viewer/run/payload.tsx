@@ -14,6 +14,15 @@ export function Payload({ app, record }: Props): VNode | null {
   const payload = data.payloadAt(record);
   if (payload === undefined) return null;
   const fields = <FieldTable value={payload} named={(text) => app.named(text)} />;
+  // The messages of a program in Go are binary strings.
+  if (typeof payload === 'string' && payload.includes('\0')) {
+    return (
+      <details class="card payload-card">
+        <summary class="dim">{payload.length} bytes of binary data</summary>
+        {fields}
+      </details>
+    );
+  }
   const http = httpMessageAt(data, record);
   if (http === undefined) return <div class="card payload-card">{fields}</div>;
   const { start, headers, body, segments } = http;
