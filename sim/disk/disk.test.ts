@@ -593,6 +593,16 @@ test.each(['perfect', 'lossy'])(
   },
 );
 
+test('saveAtEnd appends durably, together with the earlier changes to the file', async () => {
+  const { found } = await crashAfter('lossy', ({ disk }) => {
+    disk.saveAtEnd('a', '1');
+    disk.append('a', '2');
+    disk.saveAtEnd('a', '3');
+    disk.append('a', '4');
+  });
+  expect(found).toEqual({ a: '123' });
+});
+
 test('load returns the saved JSON, or the initial value if there is no file', async () => {
   const loaded: unknown[] = [];
   const live: NodeProgram = (env) => {

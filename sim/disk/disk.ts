@@ -143,8 +143,21 @@ export class Disk {
    * @throws DiskError EIO, ENOSPC
    */
   save(file: string, content: Content): void {
+    this.putDurably('write', file, content);
+  }
+
+  /**
+   * Like {@link save}, but appends to the file. The cost does not depend on the size of the file.
+   * @throws TypeError when appending bytes to a text file, or a string to a binary file
+   * @throws DiskError EIO, ENOSPC
+   */
+  saveAtEnd(file: string, content: Content): void {
+    this.putDurably('append', file, content);
+  }
+
+  private putDurably(kind: 'write' | 'append', file: string, content: Content): void {
     const call = this.owner.enter('disk.save');
-    this.put('save', 'write', file, content);
+    this.put('save', kind, file, content);
     const { store, owner } = this;
     // `save` is synchronous. With a hardware model, the node is blocked until the disk has written
     // the data.
