@@ -177,7 +177,8 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
   },
   clocks(stream, params) {
     const { fromMs, untilMs } = chaosWindow(params);
-    return serverIds(params.servers).flatMap((node) => {
+    const servers = serverIds(params.servers);
+    const wrongClocks = servers.flatMap((node) => {
       const random = stream(`clocks/${node}`);
       return Array.from({ length: random.between(1, 4) }, (_, i): FaultAction => {
         const atMs = random.between(fromMs, untilMs - 1);
@@ -190,8 +191,24 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
         return { id: `clock ${node}.${i}`, kind: 'clock', atMs, node, ...wrong, ...flapMs };
       });
     });
+    const isSetBack = stream('clocks/set back').chance(1, 2);
+    return isSetBack ? [...wrongClocks, ...setBackWithoutLeader(servers, params)] : wrongClocks;
   },
 };
+
+/**
+ * Returns faults that set all clocks back while no server is the leader. The clocks are an hour
+ * ahead until the faults end, and the leader restarts just before that. A cluster whose election
+ * timers wait for a time of day then stays without a leader.
+ */
+function setBackWithoutLeader(node: readonly string[], phases: Phases): FaultAction[] {
+  const { fromMs, untilMs } = chaosWindow(phases);
+  const atMs = Math.max(fromMs, untilMs - 50);
+  return [
+    { id: 'clock of all', kind: 'clock', atMs: fromMs, node, offsetMs: 3_600_000 },
+    { id: 'clock crash', kind: 'crash', atMs, untilMs: atMs + 1, node: { select: 'leader' } },
+  ];
+}
 
 /** The maximum number of disk faults of each kind. */
 const DISK_KINDS: Readonly<Record<DiskRecipe, number>> = {
