@@ -7,31 +7,29 @@ import type { Cell, Table } from './table.ts';
 
 type RunSeed = typeof runPassing;
 
-/** The scenarios, and the number of measured seeds. Half as many seeds warm up the compiler. */
+/** The scenarios, and the number of measured seeds. As many seeds warm up the compiler. */
 const SCENARIOS = [
-  ['raft/chaos-5', 160],
-  ['kvraft/chaos-5', 40],
-  ['shardkv/chaos-3', 30],
+  ['raft/chaos-5', 300],
+  ['kvraft/chaos-5', 100],
+  ['shardkv/chaos-3', 60],
 ] as const;
 
 async function measureScenario(baseline: RunSeed, name: string, seeds: number): Promise<Cell[]> {
   const [before, now] = [
-    { runSeed: baseline, cpuMs: 0 },
-    { runSeed: runPassing, cpuMs: 0 },
+    { runSeed: baseline, cpuMs: 0, events: 0 },
+    { runSeed: runPassing, cpuMs: 0, events: 0 },
   ];
-  let differing = 0;
-  for (let seed = 1.5 * seeds; seed > 0; seed--) {
-    const digests = new Set<string>();
+  for (let seed = 2 * seeds; seed > 0; seed--) {
     // The order alternates, because a run also pays for the garbage of the previous one.
     for (const version of seed % 2 === 0 ? [before, now] : [now, before]) {
       const { value, cpuMs } = await time(() => version.runSeed(name, seed));
-      if (seed <= seeds) version.cpuMs += cpuMs;
-      digests.add(value.result.digest);
+      if (seed > seeds) continue;
+      version.cpuMs += cpuMs;
+      version.events += value.result.events;
     }
-    if (digests.size > 1) differing++;
   }
   const rates = [before, now].map(({ cpuMs }) => (1000 * seeds) / cpuMs);
-  return [name, ...rates, before.cpuMs / now.cpuMs, differing];
+  return [name, ...rates, before.cpuMs / now.cpuMs, now.events / before.events];
 }
 
 /** @param folder a built checkout of version 0.4.0 or later */
@@ -45,7 +43,7 @@ export async function run(folder: string): Promise<Table[]> {
     ['baseline', 1],
     ['this version', 1],
     ['speedup', 2],
-    'other digests',
+    ['ratio of events', 2],
   ] as const;
   return [{ title: 'Seeds per CPU second', columns, rows }];
 }

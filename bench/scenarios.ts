@@ -23,22 +23,6 @@ async function measureScenario(name: string, seeds: number): Promise<Cell[]> {
   return [name, eventsPerSecond, eventsPerSecond / eventsPerRun, relativeSpeed];
 }
 
-/** Compares runs in which the tester waits for changes with those in which it polls. */
-async function measurePolling(name: string, seeds: number): Promise<Cell[]> {
-  const events = new Map<boolean, number>();
-  const runSeeds = (polls: boolean) => async (): Promise<number> => {
-    let total = 0;
-    for (let seed = 1; seed <= seeds; seed++) {
-      total += (await runPassing(name, seed, { params: { polls } })).result.events;
-    }
-    events.set(polls, total / seeds);
-    return seeds;
-  };
-  const comparison = { name, subject: runSeeds(false), baseline: runSeeds(true) };
-  const { relativeSpeed } = await compare(comparison, ROUNDS);
-  return [name, events.get(true)!, events.get(false)!, relativeSpeed];
-}
-
 export async function run(): Promise<Table[]> {
   return [
     {
@@ -48,11 +32,6 @@ export async function run(): Promise<Table[]> {
         await measureScenario('kv/chaos', 20),
         await measureScenario('kv/put-concurrent-reliable', 1),
       ],
-    },
-    {
-      title: "Raft's tester with polls=false",
-      columns: ['scenario', 'events with polling', 'events without', ['speedup', 2]],
-      rows: [await measurePolling('raft/chaos-5', 10)],
     },
   ];
 }

@@ -38,7 +38,7 @@ const planted: readonly Planted[] = [
     file: raft,
     find: '      this.persist(data);\n',
     replace: '',
-    shows: ['raft/chaos-5', 2, 'entries are applied in index order, without gaps'],
+    shows: ['raft/chaos-5', 3, 'entries are applied in index order, without gaps'],
   },
   {
     bug: 'lastApplied decreases if a snapshot arrives while an entry is being applied',
@@ -69,7 +69,7 @@ const planted: readonly Planted[] = [
     replace: '    log.replaceFrom(index, [{ term, command }]);',
     shows: [
       'raft/chaos-3',
-      4,
+      2,
       "a leader's log contains all committed entries (Leader Completeness)",
     ],
   },
@@ -489,7 +489,7 @@ const planted: readonly Planted[] = [
     file: shardkv,
     find: `(await this.store.put(NEXT, text, next.version)) === 'OK'`,
     replace: `(await this.store.put(NEXT, text, next.version)) !== 'ErrVersion'`,
-    shows: ['shardkv/chaos-5', 8, 'each successful change gets its own configuration number'],
+    shows: ['shardkv/chaos-5', 8, 'each shard has one owner per configuration'],
   },
   {
     bug: 'recovery assumes that the two configurations it read are consecutive',

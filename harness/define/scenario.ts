@@ -124,6 +124,11 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    */
   readonly lighterParams?: readonly JsonObject[] | undefined;
   /**
+   * Values for parameters that a stored plan lacks because they were added later. If the default of
+   * a new parameter changes the run, give the value here with which those plans keep their verdict.
+   */
+  readonly formerDefaults?: JsonObject | undefined;
+  /**
    * Draws the profiles, faults and clients of a plan.
    * @param turn 0 for seed 1, 1 for seed 2, and so on. `cases[turn % cases.length]` gives every
    *   case a turn in a sweep, where a random choice could miss some. Default: 0

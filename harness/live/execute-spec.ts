@@ -174,8 +174,10 @@ function bugOf(registry: Registry, { bug: id }: RunSpec, remarks: string[]): Kno
   return undefined;
 }
 
-function planOf(code: LoadedCode, { plan, seed, params = {}, world = {} }: RunSpec): Plan {
+function planOf(code: LoadedCode, spec: RunSpec): Plan {
+  const { plan, seed, world = {}, hasFormerDefaults = false } = spec;
   if (plan !== undefined) return plan;
+  const params = { ...(hasFormerDefaults && code.scenario.formerDefaults), ...spec.params };
   try {
     return code.draw(seed, { ...world, params });
   } catch (error) {

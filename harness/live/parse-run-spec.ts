@@ -49,6 +49,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   plan: planFormat.schema.optional(),
   bug: z.string().optional(),
   specimen: z.string().optional(),
+  hasFormerDefaults: z.boolean().optional(),
   params: z.record(z.string(), z.json()).optional(),
   world: z.strictObject(Object.fromEntries(worldChoices.map((name) => [name, choice]))).optional(),
   edits: z

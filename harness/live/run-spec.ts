@@ -14,6 +14,8 @@ export interface RunSpec {
   /** @deprecated Use `bug`. */
   readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
+  /** True if `params` lists the differences from the scenario's `formerDefaults`. */
+  readonly hasFormerDefaults?: boolean | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
   /** The user's actions, in either view. They are applied after `edits`. */

@@ -118,7 +118,8 @@ export interface Run {
  * @throws UserCodeError if the scenario rejects the user's input
  */
 export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptions): Promise<Run> {
-  const plan: Plan = { ...drawn, params: parseParams(scenario, drawn.params) };
+  const params = parseParams(scenario, { ...scenario.formerDefaults, ...drawn.params });
+  const plan: Plan = { ...drawn, params };
   const budget = options.hasBudget === false ? undefined : scenario.budget?.(plan.params);
   if (budget !== undefined) checkBudget(plan.faults, budget);
   let tester = await execute(scenario, plan, options, YIELD_EVERY);

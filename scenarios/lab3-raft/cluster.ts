@@ -1,7 +1,6 @@
 import {
   applier,
   DamagedState,
-  diskPersister,
   makeRaft,
   snapshotOn,
   stateSizeOn,
@@ -22,6 +21,7 @@ import { beyondCourse } from '../stricter.ts';
 import { Watch, type Promises } from './invariants/watch.ts';
 import { BlackBoxJudge } from './black-box.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
+import { plannedPersister } from './persister.ts';
 import { Chosen, Service } from './service.ts';
 import { StartCheck } from './start-check.ts';
 import type { Supervisor } from './supervisor.ts';
@@ -91,7 +91,7 @@ export class Cluster {
   /** Hook for test scripts. Called with each message that a server sends or receives. */
   whenSpoken: (id: string, message: ObservedMessage) => void = () => {};
   /** Called after a server has sent or received a message, or has applied an entry. */
-  readonly listeners: Set<() => void> = new Set();
+  readonly listeners: Set<(id: string, message?: ObservedMessage) => void> = new Set();
   private readonly snapshotEvery: number;
   private readonly applyMs: number;
   private readonly snapshotMs: number;
@@ -137,7 +137,7 @@ export class Cluster {
     const watch = new Watch(t, this.ids, options.promises);
     const heard = (id: string, message: ObservedMessage): void => {
       this.whenSpoken(id, message);
-      for (const listener of this.listeners) listener();
+      for (const listener of this.listeners) listener(id, message);
     };
     const starts = options.promises === 'figure 3' ? undefined : new StartCheck(beyondCourse(t));
     this.watchers = { watch, outside: this.outside, starts, heard, looksInside: view };
@@ -335,7 +335,8 @@ export class Cluster {
     const { supervisor, storage, t } = this;
     const ownsDisk = storage === 'disk' && t.layers(env).makeRaft.onDisk !== undefined;
     if (supervisor !== undefined && ownsDisk) return untoldPersister(env);
-    return this.savePoint === undefined ? diskPersister(env) : pointed(env, this.savePoint);
+    const persister = plannedPersister(t, env);
+    return this.savePoint === undefined ? persister : pointed(env, persister, this.savePoint);
   }
 
   private applierOf(env: Env, { isSynchronous = false }: MakeRaft): Apply {
@@ -352,7 +353,7 @@ export class Cluster {
   private take(env: Env, message: ApplyMessage): void {
     const { raft, service } = this.up.get(env.id)!;
     service.take(message);
-    for (const listener of this.listeners) listener();
+    for (const listener of this.listeners) listener(env.id);
     const { lastApplied } = service;
     if (message.kind === 'command') this.outside.applied(message.index);
     const every = this.snapshotEvery;
@@ -369,8 +370,7 @@ export class Cluster {
 }
 
 /** Returns the lab's persister with a crash point added after each save. */
-function pointed(env: Env, point: string): Persister {
-  const persister = diskPersister(env);
+function pointed(env: Env, persister: Persister, point: string): Persister {
   return {
     ...persister,
     save(state, snapshot) {

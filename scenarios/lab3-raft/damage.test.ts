@@ -16,12 +16,17 @@ interface Outcome {
 }
 
 /** Runs a plan in which the disk of s1 is faulty from 500 ms, and s1 restarts at 1500 ms. */
-async function harm(storage: string, fault: object, seed: number): Promise<Outcome> {
+async function harm(
+  storage: string,
+  fault: object,
+  seed: number,
+  persister = 'files',
+): Promise<Outcome> {
   const faults = [
     { id: 'damage', atMs: 500, node: 's1', ...fault },
     { id: 'crash', kind: 'crash', atMs: 1500, untilMs: 1600, node: 's1' },
   ] as FaultAction[];
-  const params = { storage, snapshotEvery: 7, pumpMs: 0, chaosMs: 3000 };
+  const params = { storage, persister, snapshotEvery: 7, pumpMs: 0, chaosMs: 3000 };
   const trace = new Trace();
   const options = { params, faults, disk: 'lossy', profile: 'lab-reliable', trace };
   const { verdict, checkTitle, reason } = (await runScenario(scenario, seed, options)).result;
@@ -78,6 +83,13 @@ test.each(['persister', 'disk'])(
     }
   },
 );
+
+test.each(['bit-rot', 'stale-read'])('the journal persister detects %s', async (kind) => {
+  const outcome = await harm('persister', { kind, ppm: 1_000_000 }, 1, 'journal');
+
+  expect(outcome.checkTitle).toBe(UNDAMAGED);
+  expect(fileIn(outcome.reason, /^a disk fault has damaged it$/)).toBe('raft/state');
+});
 
 test.each(['disk-error', 'disk-full'])(
   '%s: the server stops, and the failure names the cause',

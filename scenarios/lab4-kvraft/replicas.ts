@@ -1,5 +1,4 @@
 import {
-  diskPersister,
   type MakeRaft,
   type MakeRsm,
   type Persister,
@@ -11,6 +10,7 @@ import {
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
+import { plannedPersister } from '../lab3-raft/persister.ts';
 import type { Supervisor } from '../lab3-raft/supervisor.ts';
 import { StateMachineJudge } from './state-machine-judge.ts';
 import { RaftJudge } from './raft-judge.ts';
@@ -241,8 +241,8 @@ export class Replicas<B extends Booted> {
     const { makeRsm } = t.layers(env);
     const { makeRaft = t.layers(env).makeRaft } = options;
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
-    const persister =
-      onDisk === undefined ? diskPersister(env) : this.withLogFileSize(env.id, diskPersister(env));
+    const planned = plannedPersister(t, env);
+    const persister = onDisk === undefined ? planned : this.withLogFileSize(env.id, planned);
     const booted = options.boot(env, {
       peers: ids.map((id) => env.peer(id)),
       me: ids.indexOf(env.id),

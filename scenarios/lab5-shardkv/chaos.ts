@@ -20,6 +20,7 @@ import {
 import { type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 import { steps } from './ctrler-steps.ts';
+import { persisterField } from '../lab3-raft/persister.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
@@ -93,6 +94,7 @@ export function shardChaos(groups: number): Scenario {
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
       maxRaftState: chaosFields.maxRaftState,
+      persister: persisterField,
       view: z
         .boolean()
         .default(true)
@@ -101,6 +103,7 @@ export function shardChaos(groups: number): Scenario {
       warmUpMs: settableMs(0, 600, 'time before the first fault'),
       chaosMs: settableMs(1, 4000, 'duration of the fault phase'),
     }),
+    formerDefaults: { persister: 'files' },
     layers: shardLayers,
     checks: [chaosIsLinearizable],
     atLeast: MIN_ACTIVITY,

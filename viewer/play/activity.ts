@@ -73,7 +73,7 @@ export function isSameSpec(a: RunSpec, b: RunSpec): boolean {
   return canonical(a) === canonical(b);
 }
 
-function canonical({ moves = [], ...rest }: RunSpec): string {
+function canonical({ moves = [], hasFormerDefaults: _isOldLink, ...rest }: RunSpec): string {
   return JSON.stringify({ ...rest, moves }, (_key, value: unknown) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -93,7 +93,9 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
-  return { faultlab, wish: withCurrentNames(wish), digest };
+  // A link omits the parameters that have their default, and version 0.5.0 changed some defaults.
+  const spec = /^0\.[1-4]\./.test(faultlab) ? { ...wish, hasFormerDefaults: true } : wish;
+  return { faultlab, wish: withCurrentNames(spec), digest };
 }
 
 /** Returns a warning if the recomputed run's `digest` differs from the digest in a shared link. */

@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { defineScenario } from '../../../harness/define/scenario.ts';
+import { raftOf, raftPorts, raftRules } from '../../../raft/index.ts';
 import { runScenario } from '../../../testing/run-scenario.ts';
 import { Official } from '../assertions.ts';
 import { agreeOnAll, raftChaos } from './chaos.ts';
+import { wrongClocks } from './all-faults.ts';
+import { raftHunt } from './shifting-majority.ts';
+import { Waiter } from './waiter.ts';
 import { Cluster, raftLayers } from '../cluster.ts';
 
 const applied = (cluster: Cluster): number[] =>
@@ -28,7 +32,7 @@ test('a new command is sent if the leader crashes before all apply the last one'
     async run(t, cluster) {
       const last = await new Official(cluster).one('first', 3, true);
       const begunAt = t.world.now();
-      const agreed = agreeOnAll(cluster);
+      const agreed = agreeOnAll(new Waiter(cluster));
       // Crash the leader before the followers learn of its commit. The next leader cannot commit
       // the entry by itself, because it is from an earlier term (§5.4.2).
       const leader = await firstToApply(cluster, last + 1);
@@ -77,3 +81,20 @@ describe('clients of a chaos scenario', () => {
     );
   });
 });
+
+test("the adversary injects no fault after healing if the tester's clock is fast", async () => {
+  const { result } = await runScenario(raftHunt(5), 4, { clocks: 'ntp' });
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+});
+
+test.each([1, 3, 10])(
+  'clocks that are set back stop a timer on the time of day (seed %d)',
+  async (seed) => {
+    const ports: typeof raftPorts = { ...raftPorts, elapsedMs: (env) => env.now() };
+    const layers = { makeRaft: raftOf({ rules: raftRules, ports }) };
+    const { result } = await runScenario(wrongClocks, seed, { layers });
+
+    expect(result.checkTitle).toBe('all servers apply the same log after the faults have ended');
+  },
+);

@@ -13,6 +13,7 @@ import { viewField } from '../../../harness/define/params.ts';
 import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
 import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
+import { persisterField } from '../persister.ts';
 
 const intent = z.object({ op: z.literal('append'), thinkMs: z.int().min(0) });
 
@@ -83,6 +84,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
           'leaders also get some; 0 sends none',
       ),
       polls: pollsField,
+      persister: persisterField,
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
@@ -98,6 +100,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     ],
     sizes: ['servers'],
     lighterParams,
+    formerDefaults: { polls: true, persister: 'files' },
     selectors: { leader },
     plan: drawRaftChaos,
     setup: (t) => new Cluster(t, t.params),
@@ -121,17 +124,18 @@ export async function throughChaos(
   cluster: Cluster,
   { remaining, workers = t.clients }: Part = {},
 ): Promise<void> {
+  const waiter = new Waiter(cluster);
   const busy = new Set(workers.map(({ id }) => id));
   const clients = Promise.all(
     workers.map(async (client) => {
-      await runClient(t, cluster, client);
+      await runClient(t, waiter, client);
       busy.delete(client.id);
     }),
   );
-  const pumping = pump(t, cluster);
+  const pumping = pump(t, waiter);
   const isDone = await throughPhases(t, async () => {
     await Promise.all([clients, pumping]);
-    await agreeOnAll(cluster, remaining);
+    await agreeOnAll(waiter, remaining);
   });
   t.expectInTime('all servers apply the same log after the faults have ended', isDone, () => {
     const afterHealing = `${t.params.convergeMs} ms after healing`;
@@ -152,13 +156,13 @@ export function appliedText(cluster: Cluster): string {
 }
 
 /** Submits a client's commands, and stops halfway through the recovery phase at the latest. */
-async function runClient(t: Run, cluster: Cluster, client: ClientPlan): Promise<void> {
+async function runClient(t: Run, waiter: Waiter, client: ClientPlan): Promise<void> {
   const { warmUpMs, chaosMs, convergeMs } = t.params;
   const endMs = warmUpMs + chaosMs + convergeMs / 2;
   for (const [i, { thinkMs }] of t.intentsOf(client, intent).entries()) {
     if (t.now() >= endMs) return;
     const value = `${client.id}.${i}`;
-    await t.record(client, { op: 'append', value }, () => append(cluster, value));
+    await t.record(client, { op: 'append', value }, () => append(waiter, value));
     await t.sleep(Math.min(thinkMs, Math.max(0, endMs - t.now())));
   }
 }
@@ -167,38 +171,33 @@ async function runClient(t: Run, cluster: Cluster, client: ClientPlan): Promise<
  * Submits commands to all servers during the fault phase, without waiting for results. Deposed
  * leaders accept them too, which creates the uncommitted entries of the paper's Figure 8.
  */
-async function pump(t: Run, cluster: Cluster): Promise<void> {
+async function pump(t: Run, waiter: Waiter): Promise<void> {
   const { warmUpMs, chaosMs, pumpMs } = t.params;
   const random = t.world.streams.stream('pump');
   if (pumpMs === 0) return;
-  const waiter = new Waiter(cluster);
+  const { ids } = waiter.cluster;
+  const servers = [...ids.keys()];
   const endMs = warmUpMs + chaosMs;
-  for (let n = 0; t.now() < endMs; n++) {
-    for (const [i, id] of cluster.ids.entries()) {
-      if (waiter.shouldAsk(i)) await startUnasked(cluster, 'pump', i, `${id}.${n}`);
+  const nextPauseMs = (): number => random.between(1, pumpMs);
+  for (let round = 0; t.now() < endMs;) {
+    for (const i of servers) {
+      if (waiter.shouldAsk(i)) await startUnasked(waiter, 'pump', i, `${ids[i]}.${round}`);
     }
-    const startMs = t.now();
-    let pauseMs = random.between(1, pumpMs);
-    if (!waiter.hasCandidate() && startMs < endMs) {
-      await t.inTime(endMs - startMs, waiter.until(waiter.hasCandidate));
-      // Skip the rounds in which no server would have accepted a command.
-      for (; startMs + pauseMs < t.now(); n++) pauseMs += random.between(1, pumpMs);
-      pauseMs += startMs - t.now();
-    }
-    await t.sleep(Math.max(0, pauseMs));
+    round += await waiter.pauseUntilAsking(servers, nextPauseMs, endMs - t.now());
   }
 }
 
 /** Submits a command to a server, leader or not, without waiting for it to commit. */
 export async function startUnasked(
-  cluster: Cluster,
+  waiter: Waiter,
   by: string,
   i: number,
   value: string,
 ): Promise<void> {
+  const { cluster } = waiter;
   await cluster.t.record({ id: by }, { op: 'append', value }, async () => {
     const isUp = cluster.server(i) !== undefined;
-    const started = await cluster.start(i, value);
+    const started = await waiter.ask(i, () => cluster.start(i, value));
     const isDropped = started === undefined ? !isUp : !started.isLeader;
     return isDropped ? NO_EFFECT : NO_ANSWER;
   });
@@ -206,16 +205,17 @@ export async function startUnasked(
 
 /** Submits a command to the leader, and waits until some command is applied at its index. */
 async function append(
-  cluster: Cluster,
+  waiter: Waiter,
   value: string,
 ): Promise<{ readonly index: number } | typeof NO_EFFECT | typeof NO_ANSWER> {
-  const { t, chosen } = cluster;
-  const waiter = new Waiter(cluster);
+  const { cluster } = waiter;
+  const { chosen } = cluster;
+  const servers = [...cluster.ids.keys()];
   for (;;) {
-    for (const i of cluster.ids.keys()) {
+    for (const i of servers) {
       if (!waiter.shouldAsk(i)) continue;
       const isUp = cluster.server(i) !== undefined;
-      const started = await cluster.start(i, value);
+      const started = await waiter.ask(i, () => cluster.start(i, value));
       // The server crashed during `start`. It may have persisted the command first, so the outcome
       // is unknown.
       if (isUp && started === undefined) return NO_ANSWER;
@@ -225,8 +225,7 @@ async function append(
       if (!(await waiter.poll(isChosen, POLL_MS, TIMEOUT_MS))) return NO_ANSWER;
       return chosen.commands[index] === JSON.stringify(value) ? { index } : NO_EFFECT;
     }
-    if (waiter.hasCandidate()) await t.sleep(LOOK_FOR_LEADER_MS);
-    else await waiter.poll(waiter.hasCandidate, LOOK_FOR_LEADER_MS, TIMEOUT_MS);
+    await waiter.pauseUntilAsking(servers, () => LOOK_FOR_LEADER_MS);
   }
 }
 
@@ -236,16 +235,17 @@ async function append(
  * a leader commits entries of earlier terms only along with one of its own (§5.4.2).
  */
 export async function agreeOnAll(
-  cluster: Cluster,
-  remaining: () => readonly string[] = () => cluster.ids,
+  waiter: Waiter,
+  remaining: () => readonly string[] = () => waiter.cluster.ids,
 ): Promise<void> {
+  const { cluster } = waiter;
   const { ids } = cluster;
   for (;;) {
-    const result = await append(cluster, 'the end');
+    const result = await append(waiter, 'the end');
     if (typeof result === 'symbol') continue;
     const hasApplied = (id: string): boolean =>
       (cluster.server(ids.indexOf(id))?.service.lastApplied ?? 0) >= result.index;
     const haveAll = (): boolean => remaining().every(hasApplied);
-    if (await new Waiter(cluster).poll(haveAll, POLL_MS, TIMEOUT_MS)) return;
+    if (await waiter.poll(haveAll, POLL_MS, TIMEOUT_MS)) return;
   }
 }

@@ -2,6 +2,7 @@ import type { FaultNow } from '../../../sim/index.ts';
 import { startUnasked } from './chaos.ts';
 import type { Cluster } from '../cluster.ts';
 import { ADVERSARY, type Round } from './shifting-majority-plan.ts';
+import { Waiter } from './waiter.ts';
 
 /** Polling interval and timeout when looking for the leader, in ms. */
 const ASK_MS = 5;
@@ -14,7 +15,7 @@ type WithoutId<F> = F extends FaultNow ? Omit<F, 'id'> : never;
 
 /**
  * Injects faults that test the overlap between majorities, on which Raft's safety depends. In each
- * round, it connects only a minimal majority of the servers, finds their leader by polling, and
+ * round, it connects only a minimal majority of the servers, waits for their leader, and
  * submits commands that only some followers receive. The next round's majority may share just one
  * server with this one, and that server may be crashed and restarted in between. A later round may
  * reconnect a deposed leader.
@@ -22,6 +23,7 @@ type WithoutId<F> = F extends FaultNow ? Omit<F, 'id'> : never;
 export class MajorityShifter {
   private readonly t: Cluster['t'];
   private readonly cluster: Cluster;
+  private readonly waiter: Waiter;
   private readonly endMs: number;
   /** Ids of the faults that are active in the current round. */
   private inForce: string[] = [];
@@ -36,6 +38,7 @@ export class MajorityShifter {
   constructor(cluster: Cluster, endMs: number) {
     this.t = cluster.t;
     this.cluster = cluster;
+    this.waiter = new Waiter(cluster);
     this.endMs = endMs;
   }
 
@@ -47,11 +50,12 @@ export class MajorityShifter {
   }
 
   private get isOver(): boolean {
-    return this.t.now() >= this.endMs;
+    // If the tester's clock is fast, it heals the world shortly before `endMs`.
+    return this.t.now() >= this.endMs || this.t.world.healedMs !== undefined;
   }
 
   private async go(round: Round): Promise<void> {
-    const { t, cluster, majority: before, leader: last } = this;
+    const { t, majority: before, leader: last } = this;
     const majority = this.next(round);
     this.majority = majority;
     this.isolate(majority, round);
@@ -65,7 +69,7 @@ export class MajorityShifter {
     const heard = majority.filter((i) => i !== leader).slice(0, round.audience);
     this.isolate([leader, ...heard], round);
     for (let n = 0; n < round.commands && !this.isOver; n++) {
-      await startUnasked(cluster, ADVERSARY, leader, `${ADVERSARY}.${this.commands++}`);
+      await startUnasked(this.waiter, ADVERSARY, leader, `${ADVERSARY}.${this.commands++}`);
       await this.sleep(round.paceMs);
     }
     await this.sleep(round.afterMs);
@@ -122,15 +126,21 @@ export class MajorityShifter {
 
   /** Waits for a leader in the current majority, and returns the one with the highest term. */
   private async findLeader(): Promise<number | undefined> {
-    for (let waited = 0; waited < TIMEOUT_MS && !this.isOver; waited += ASK_MS) {
+    const { t, cluster, waiter } = this;
+    for (let waitedMs = 0; waitedMs < TIMEOUT_MS && !this.isOver;) {
       let latest: { readonly i: number; readonly term: number } | undefined;
       for (const i of this.majority) {
-        const state = await this.cluster.state(i);
+        if (!waiter.shouldAsk(i)) continue;
+        const state = await waiter.ask(i, () => cluster.state(i));
         if (state?.isLeader !== true || state.term <= (latest?.term ?? -1)) continue;
         latest = { i, term: state.term };
       }
       if (latest !== undefined) return latest.i;
-      await this.sleep(ASK_MS);
+      // No pause may end after the fault phase.
+      const limitMs = Math.min(TIMEOUT_MS - waitedMs, this.endMs - t.now() - ASK_MS);
+      if (limitMs < 0) await this.sleep(ASK_MS);
+      else
+        waitedMs += ASK_MS * (await waiter.pauseUntilAsking(this.majority, () => ASK_MS, limitMs));
     }
     return undefined;
   }

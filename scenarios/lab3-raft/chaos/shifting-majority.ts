@@ -11,6 +11,7 @@ import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } fro
 import { pollsField } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
+import { persisterField } from '../persister.ts';
 
 /**
  * Network profiles with little message loss. Each round of this scenario waits for a leader, so
@@ -42,6 +43,7 @@ export function raftHunt(servers: number): Scenario {
           'leaders also get some; 0 sends none',
       ),
       polls: pollsField,
+      persister: persisterField,
       view: viewField,
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
@@ -57,6 +59,7 @@ export function raftHunt(servers: number): Scenario {
     ],
     sizes: ['servers'],
     lighterParams,
+    formerDefaults: { polls: true, persister: 'files' },
     selectors: { leader },
     plan: (stream, params) => ({
       ...drawWorld(stream, { profiles: PROFILES, disks: DISKS.persister }),
@@ -69,8 +72,9 @@ export function raftHunt(servers: number): Scenario {
       const rounds = t.clients.filter(isMajorityShifter).flatMap((one) => t.intentsOf(one, round));
       const workers = t.clients.filter((client) => !isMajorityShifter(client));
       const hunt = async (): Promise<void> => {
+        const shifter = new MajorityShifter(cluster, warmUpMs + chaosMs);
         await t.sleep(warmUpMs);
-        await new MajorityShifter(cluster, warmUpMs + chaosMs).carryOut(rounds);
+        await shifter.carryOut(rounds);
       };
       await Promise.all([hunt(), throughChaos(t, cluster, { workers })]);
     },

@@ -5,45 +5,85 @@ import { makePlan } from '../../../harness/run/make-plan.ts';
 import { nodeHost } from '../../../harness/run/node-host.ts';
 import { runPlan, type Run } from '../../../harness/run/run-plan.ts';
 import { shrink } from '../../../harness/shrink/shrink.ts';
-import { overSeeds } from '../../../testing/over-seeds.ts';
+import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
+import { runScenario } from '../../../testing/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-5');
 
 /** Runs a plan in which the leader crashes, on a network with random latencies. */
-function runWithCrash(polls: boolean): Promise<Run> {
+function runWithCrash(polls: boolean, view: boolean): Promise<Run> {
   const node = { select: 'leader' };
   const faults = [{ id: 'c', kind: 'crash', node, atMs: 1200.5, untilMs: 2000.5 }] as const;
-  const params = { polls, clients: 1, chaosMs: 2000, operations: 20 };
+  const params = { polls, view, clients: 1, chaosMs: 2000, operations: 20 };
   const plan = makePlan(chaos, '1', { faults, params, profile: 'lan' });
   return runPlan(chaos, { ...plan, ties: 'fifo' }, { host: nodeHost() });
 }
 
-test('without polling, a client gets the same results at the same times', async () => {
-  const [polling, waiting] = [await runWithCrash(true), await runWithCrash(false)];
-  const operationsOf = ({ history }: Run): unknown[] =>
-    history
-      .filter(({ client }) => client === 'c0')
-      .map(({ output, invokedUs }) => [output, invokedUs]);
+test.each([true, false])(
+  'a client gets the same results without polling (view: %s)',
+  async (view) => {
+    const [polling, waiting] = [await runWithCrash(true, view), await runWithCrash(false, view)];
+    const operationsOf = ({ history }: Run): unknown[] =>
+      history
+        .filter(({ client }) => client === 'c0')
+        .map(({ output, invokedUs }) => [output, invokedUs]);
 
-  expect(operationsOf(polling)).toHaveLength(20);
-  expect(operationsOf(waiting)).toEqual(operationsOf(polling));
-  expect(waiting.result.messages).toBe(polling.result.messages);
-  expect(waiting.result.events).toBeLessThan(0.7 * polling.result.events);
-});
-
-test.each(['raft/chaos-5', 'raft/hunt-5', 'raft/everything-5'])(
-  'the reference implementation passes %s without polling',
-  async (name) => {
-    const options = { seeds: 4, params: { polls: false } };
-    expect(await overSeeds(registry.scenario(name), options)).toMatchObject({ verdict: 'pass' });
+    expect(operationsOf(polling)).toHaveLength(20);
+    expect(operationsOf(waiting)).toEqual(operationsOf(polling));
+    expect(waiting.result.messages).toBe(polling.result.messages);
+    expect(waiting.result.events).toBeLessThan(0.7 * polling.result.events);
   },
 );
 
+/** Runs a plan without faults, and counts the calls of `start` in its third to sixth second. */
+async function countStarts(make: MakeRaft): Promise<{ accepted: number; rejected: number }> {
+  const counts = { accepted: 0, rejected: 0 };
+  const counting: MakeRaft = (env, ...others) => {
+    const raft = make(env, ...others);
+    return {
+      ...raft,
+      start(command) {
+        const result = raft.start(command);
+        const isCounted = env.monotonic() >= 2000 && env.monotonic() < 6000;
+        if (isCounted) counts[result.isLeader ? 'accepted' : 'rejected']++;
+        return result;
+      },
+    };
+  };
+  const options = { faults: [], profile: 'lan', params: { view: false } };
+  const { result } = await runScenario(chaos, 1, { ...options, layers: { makeRaft: counting } });
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+  return counts;
+}
+
+test('each of four followers still gets a command about once per second', async () => {
+  const { rejected } = await countStarts(makeRaft);
+
+  expect(rejected).toBeGreaterThanOrEqual(4 * 3);
+  expect(rejected).toBeLessThanOrEqual(4 * 5);
+});
+
+test('the tester polls servers whose RPCs it cannot see', async () => {
+  const { accepted, rejected } = await countStarts((env, peers, ...others) =>
+    makeRaft(
+      env,
+      peers.map(({ id }) => env.peer(id)),
+      ...others,
+    ),
+  );
+
+  expect(rejected).toBeGreaterThan(accepted);
+});
+
 test('shrinking turns off the polling and most extra commands', async () => {
   const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
-  const shrunk = await shrink(chaos, makePlan(chaos, '1'), options);
+  const shrunk = await shrink(
+    chaos,
+    makePlan(chaos, '1', { params: chaos.formerDefaults! }),
+    options,
+  );
 
   expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
   expect(shrunk?.after.events).toBeLessThan(300);

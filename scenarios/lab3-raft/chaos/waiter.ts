@@ -1,63 +1,125 @@
 import { z } from 'zod';
 import { TESTER } from '../../../harness/run/scenario-tester.ts';
+import { eventLabel } from '../../../sim/kernel/event.ts';
 import type { Cluster } from '../cluster.ts';
 
 /** The parameter that chooses how the tester waits; see {@link Waiter}. */
 export const pollsField: z.ZodDefault<z.ZodBoolean> = z
   .boolean()
-  .default(true)
-  .describe('poll the servers; if false, the tester waits for changes, which takes fewer events');
+  .default(false)
+  .describe("poll the servers, as the course's tests do, instead of waiting for changes");
+
+/** A server that is not the leader is asked again after this time at the latest, in ms. */
+const ASK_AGAIN_MS = 1000;
+
+const SLEEP = eventLabel('sleep');
 
 /**
- * Waits for a cluster. By default the tester polls, as the course's tests do, which causes most of
- * a run's events. Without polling, it is woken by the change that it waits for, and continues at
- * the time of the next poll. The servers therefore get the same commands at the same times, and
- * usually only simultaneous events change their order.
+ * Skips those polls of the tester whose result is already known, which would be most of a run's
+ * events. The tester sleeps until something changes, and continues at the time of the next poll. A
+ * leader therefore gets the same commands at the same times as with polling.
+ *
+ * The waiter does not read the servers' state. A server that is not the leader can only become the
+ * leader through RPCs of its own, so it is asked again once it has sent a request or received a
+ * reply. It is also asked after {@link ASK_AGAIN_MS}, so that `start` is still tested on followers.
  */
 export class Waiter {
-  readonly polls: boolean;
-  private readonly cluster: Cluster;
+  readonly cluster: Cluster;
+  private polls: boolean;
+  /** For each server, the number of requests that it has sent and replies that it has received. */
+  private readonly rpcs: number[];
+  /** For each server, the time until which it is assumed not to be the leader, in ms. */
+  private readonly skippedUntilMs: number[];
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    // A single server becomes the leader without a message that could wake the tester.
-    this.polls = cluster.t.plan.params['polls'] !== false || cluster.size === 1;
+    this.polls = cluster.t.plan.params['polls'] !== false;
+    this.rpcs = cluster.ids.map(() => 0);
+    this.skippedUntilMs = cluster.ids.map(() => 0);
+    if (this.polls) return;
+    cluster.listeners.add((id, message) => {
+      if (message === undefined || message.isOwn !== (message.reply === undefined)) return;
+      const i = cluster.ids.indexOf(id);
+      this.rpcs[i]!++;
+      this.skippedUntilMs[i] = 0;
+    });
   }
 
-  /** Returns false if the tester need not call `start` on server `i`, because it cannot lead. */
+  /** Returns false if server `i` was not the leader when it was last asked, and still cannot be. */
   shouldAsk(i: number): boolean {
-    if (this.polls) return true;
-    const raft = this.cluster.server(i)?.raft;
-    return raft !== undefined && (raft.view?.()?.role ?? 'leader') === 'leader';
+    return this.polls || this.cluster.t.now() >= this.skippedUntilMs[i]!;
   }
 
-  /** Returns true if {@link shouldAsk} holds for some server. */
-  readonly hasCandidate = (): boolean => this.cluster.ids.some((_, i) => this.shouldAsk(i));
+  /** Calls server `i`, and records whether it is the leader. Returns undefined if it is down. */
+  async ask<T extends { readonly isLeader: boolean }>(
+    i: number,
+    call: () => Promise<T | undefined>,
+  ): Promise<T | undefined> {
+    const rpcs = this.rpcs[i];
+    const result = await call();
+    // The result may be outdated if the server took part in an RPC during the call.
+    if (this.rpcs[i] !== rpcs) return result;
+    if (result?.isLeader !== true) this.skippedUntilMs[i] = this.cluster.t.now() + ASK_AGAIN_MS;
+    // A leader without RPCs is alone, or sends its messages in a way that the waiter cannot see.
+    else if (rpcs === 0) this.polls = true;
+    return result;
+  }
+
+  /**
+   * Sleeps for one pause after another, until one of `servers` should be asked or `limitMs` has
+   * passed. Returns the number of pauses, which is at least 1.
+   */
+  pauseUntilAsking(
+    servers: readonly number[],
+    nextPauseMs: () => number,
+    limitMs: number = Infinity,
+  ): Promise<number> {
+    const askAtMs = Math.min(...servers.map((i) => this.skippedUntilMs[i]!));
+    const isDue = (): boolean => servers.some((i) => this.shouldAsk(i));
+    return this.pauseUntil(isDue, nextPauseMs, Math.min(limitMs, askAtMs - this.cluster.t.now()));
+  }
 
   /** Checks `isDone` every `pollMs`. Returns false if it did not hold within `timeoutMs`. */
   async poll(isDone: () => boolean, pollMs: number, timeoutMs: number): Promise<boolean> {
-    const { t } = this.cluster;
     for (let waitedMs = 0; waitedMs < timeoutMs;) {
       if (isDone()) return true;
-      const startMs = t.now();
-      if (!this.polls) await t.inTime(timeoutMs - waitedMs, this.until(isDone));
-      const skippedUs = Math.round(1000 * (t.now() - startMs));
-      const stepMs = pollMs * Math.max(1, Math.ceil(skippedUs / (1000 * pollMs)));
-      await t.sleep((1000 * stepMs - skippedUs) / 1000);
-      waitedMs += stepMs;
+      waitedMs += pollMs * (await this.pauseUntil(isDone, () => pollMs, timeoutMs - waitedMs));
     }
     return false;
   }
 
-  /** Resolves after a server's message or applied entry has made `isDone` true. */
-  until(isDone: () => boolean): Promise<void> {
+  /**
+   * Sleeps to the end of the pause in which a message or an applied entry makes `isDue` true, or in
+   * which `limitMs` passes. Returns the number of pauses.
+   */
+  private pauseUntil(
+    isDue: () => boolean,
+    nextPauseMs: () => number,
+    limitMs: number,
+  ): Promise<number> {
     const { t, listeners } = this.cluster;
+    const tester = t.world.machine(TESTER).life!;
+    const { kernel } = tester;
+    // The tester's clock drifts like that of any node.
+    const nextPauseUs = (): number => tester.clock.rate().toTrueUs(1000 * nextPauseMs());
+    let endUs = kernel.stepNow + nextPauseUs();
     return new Promise((resolve) => {
-      const check = (): void => {
-        if (!isDone()) return;
-        listeners.delete(check);
-        t.world.machine(TESTER).life?.wake(resolve);
+      const finishPause = (): void => {
+        let pauses = 1;
+        for (; endUs < kernel.now; pauses++) endUs += nextPauseUs();
+        kernel.schedule('timer', tester, endUs, () => resolve(pauses), SLEEP);
       };
+      if (this.polls || limitMs <= 0 || isDue()) return finishPause();
+      const stopWaiting = (): void => {
+        listeners.delete(check);
+        kernel.cancel(timeout);
+        finishPause();
+      };
+      const check = (): void => {
+        if (isDue()) stopWaiting();
+      };
+      const limitUs = kernel.now + Math.ceil(1000 * limitMs);
+      const timeout = kernel.schedule('timer', tester, limitUs, stopWaiting, SLEEP);
       listeners.add(check);
     });
   }

@@ -4,6 +4,7 @@ import { seen } from '../../../harness/judge/probes.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { agreeOnAll, appliedText, logIsLinearizable } from '../chaos/chaos.ts';
+import { Waiter } from '../chaos/waiter.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 import { drawMildChaos } from './mild-chaos.ts';
 import { SteadyLoad } from './steady-load.ts';
@@ -72,7 +73,7 @@ export const hour: Scenario = defineScenario({
     const everyMs = 1000 / t.params.operationsPerSecond;
     const [most] = await Promise.all([lookOn(t, cluster, untilMs), load.run(everyMs, untilMs)]);
     t.heal();
-    const agreed = agreeOnAll(cluster);
+    const agreed = agreeOnAll(new Waiter(cluster));
     await t.expectDone(
       'all servers apply the same log after the faults have ended',
       CONVERGE_MS,

@@ -23,6 +23,7 @@ import {
   leader,
 } from './chaos-run.ts';
 import { replicatedKvLayers } from '../cluster.ts';
+import { persisterField } from '../../lab3-raft/persister.ts';
 
 /**
  * The linearizability check for chaos runs.
@@ -91,7 +92,9 @@ export function kvRaftChaos(servers: number): Scenario {
             'the extended one in raft-beyond/',
         ),
       ...chaosFields,
+      persister: persisterField,
     }),
+    formerDefaults: { persister: 'files' },
     layers: replicatedKvLayers,
     checks: [chaosIsLinearizable],
     atLeast: {

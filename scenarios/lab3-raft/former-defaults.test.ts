@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { makePlan } from '../../harness/run/make-plan.ts';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { runPlan } from '../../harness/run/run-plan.ts';
+import { registry } from '../testing/caught.ts';
+
+// Version 0.4.0 printed these digests for `run <scenario> --seed 2 --clocks ntp`.
+test.each([
+  ['raft/chaos-3', 'f3d722514d36003c'],
+  ['raft/hunt-5', 'c77f7172603ffdff'],
+  ['raft/everything-5', 'f556a7f6ba35c19e'],
+  ['kvraft/chaos-3', 'cc2fee9c8f320a7d'],
+  ['shardkv/chaos-3', '97bc90a90d125530'],
+])('a plan of %s without `polls` and `persister` runs as in 0.4.0', async (name, digest) => {
+  const scenario = registry.scenario(name);
+  const plan = makePlan(scenario, '2', { clocks: 'ntp' });
+  const { polls: _polls, persister: _persister, ...params } = plan.params;
+  const { result } = await runPlan(scenario, { ...plan, params }, { host: nodeHost() });
+
+  expect(result).toMatchObject({ verdict: 'pass', digest });
+});
