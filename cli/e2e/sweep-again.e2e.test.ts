@@ -32,6 +32,20 @@ test('--only-failed reruns the failed seeds and leaves the saved sweep unchanged
   expect(other).toMatchObject({ code: 64, err: expect.stringContaining('--bug LK1') });
 });
 
+test('--only-failed warns that seeds of another version may give other runs', async () => {
+  const sweep = 'sweep lock/chaos --bug LK1';
+  await run(`${sweep} --count 20`, { cwd });
+  expect((await run(`${sweep} --only-failed`, { cwd })).err).not.toContain('other runs');
+  const file = path.join(cwd, '.faultlab/lock/chaos/sweep.jsonl');
+  const saved = readFileSync(file, 'utf8');
+  writeFileSync(file, saved.replace(/"faultlab":"[^"]*"/, '"faultlab":"0.4.0"'));
+
+  expect(await run(`${sweep} --only-failed`, { cwd })).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('failed with Faultlab 0.4.0. They may give other runs'),
+  });
+});
+
 test('--only-failed reports that nothing failed, or that no sweep was saved', async () => {
   const none = await run('sweep kv/chaos --only-failed', { cwd });
   expect(none).toMatchObject({

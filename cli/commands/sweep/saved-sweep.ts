@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { VERSION } from '../../../harness/define/version.ts';
 import { FileError } from '../../../harness/files/file-error.ts';
 import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
 import { StoredSweep, sweepPath } from '../../../report/store/node-sweep-file.ts';
@@ -46,7 +47,18 @@ export function failedSeeds({ scenario, settings }: SweepHeader): string[] {
       `--only-failed needs the same options as the last sweep, which had: ${options}`,
     );
   }
+  warnIfOtherVersion(last.header.faultlab);
   return Array.from(last.results())
     .filter((result) => !isAsExpected(result))
     .map(({ seed }) => seed);
+}
+
+/** Warns if `--only-failed` repeats seeds that failed with another version of Faultlab. */
+function warnIfOtherVersion(version: string): void {
+  if (version === VERSION) return;
+  process.stderr.write(
+    `--only-failed: these seeds failed with Faultlab ${version}. They may give other runs with ` +
+      `${VERSION}, so a pass does not show that a failure is fixed. To repeat a failure ` +
+      'exactly, pass its saved folder to "faultlab replay".\n',
+  );
 }
