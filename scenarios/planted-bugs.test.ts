@@ -69,7 +69,7 @@ const planted: readonly Planted[] = [
     replace: '    log.replaceFrom(index, [{ term, command }]);',
     shows: [
       'raft/chaos-3',
-      2,
+      25,
       "a leader's log contains all committed entries (Leader Completeness)",
     ],
   },

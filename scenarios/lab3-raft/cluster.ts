@@ -39,6 +39,9 @@ interface Server {
   readonly persister: Persister;
 }
 
+/** A server's start, an entry or snapshot that it applied, or a message that it sent or got. */
+export type ServerChange = 'started' | 'applied' | ObservedMessage;
+
 export interface ClusterOptions {
   /** Number of servers. */
   readonly servers: number;
@@ -90,8 +93,8 @@ export class Cluster {
   readonly chosen: Chosen = new Chosen();
   /** Hook for test scripts. Called with each message that a server sends or receives. */
   whenSpoken: (id: string, message: ObservedMessage) => void = () => {};
-  /** Called after a server has sent or received a message, or has applied an entry. */
-  readonly listeners: Set<(id: string, message?: ObservedMessage) => void> = new Set();
+  /** Called after each change of a server. */
+  readonly listeners: Set<(id: string, change: ServerChange) => void> = new Set();
   private readonly snapshotEvery: number;
   private readonly applyMs: number;
   private readonly snapshotMs: number;
@@ -324,6 +327,7 @@ export class Cluster {
     const { id, incarnation } = env;
     this.up.set(id, { id, incarnation, raft, service, persister });
     env.serve(raft.handlers);
+    for (const listener of this.listeners) listener(id, 'started');
   }
 
   /**
@@ -353,7 +357,7 @@ export class Cluster {
   private take(env: Env, message: ApplyMessage): void {
     const { raft, service } = this.up.get(env.id)!;
     service.take(message);
-    for (const listener of this.listeners) listener(env.id);
+    for (const listener of this.listeners) listener(env.id, 'applied');
     const { lastApplied } = service;
     if (message.kind === 'command') this.outside.applied(message.index);
     const every = this.snapshotEvery;

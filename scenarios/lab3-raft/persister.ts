@@ -10,7 +10,7 @@ export const persisterField: z.ZodDefault<z.ZodEnum<{ journal: 'journal'; files:
   .default('journal')
   .describe(
     'how the persister uses the disk: journal (one file), or files (one checksummed file per ' +
-      'change, which is slower)',
+      'change: slower, needed for misdirected writes, and always used with storage=disk)',
   );
 
 /** Returns the persister that the plan asks for. Scenarios without the parameter use `files`. */

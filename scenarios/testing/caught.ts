@@ -91,7 +91,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   R3: { 'raft/chaos-5': [6, /^all servers apply the same log after the faults have ended$/, 3] },
   R5: {
     'raft/deaf-leader': [1, /^a server adopts any higher term that it receives$/],
-    'raft/chaos-5': [3, /^a server adopts any higher term that it receives$/, 3],
+    'raft/chaos-5': [2, /^a server adopts any higher term that it receives$/],
   },
   R6: {
     'raft/chaos-5': [
@@ -112,11 +112,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   },
   R9: { 'raft/late-votes': [2, /^at most one leader is elected per term \(Election Safety\)$/] },
   R11: {
-    'raft/chaos-5': [
-      6,
-      /^a leader's log contains all committed entries \(Leader Completeness\)$/,
-      6,
-    ],
+    'raft/chaos-5': [2, /^a leader's log contains all committed entries \(Leader Completeness\)$/],
   },
   R14: {
     'raft/chaos-5': [
@@ -218,9 +214,9 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   R29: { 'raft/chaos-5': [4, /^a server can read its saved state after a restart$/, 2] },
   R12: {
     'raft/chaos-5': [
-      4,
+      6,
       /^a server's term and indices never decrease, and it never changes its vote within a term$/,
-      4,
+      6,
     ],
   },
   R37: {

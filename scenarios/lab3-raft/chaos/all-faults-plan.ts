@@ -201,11 +201,11 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
  * ahead until the faults end, and the leader restarts just before that. A cluster whose election
  * timers wait for a time of day then stays without a leader.
  */
-function setBackWithoutLeader(node: readonly string[], phases: Phases): FaultAction[] {
+function setBackWithoutLeader(servers: readonly string[], phases: Phases): FaultAction[] {
   const { fromMs, untilMs } = chaosWindow(phases);
   const atMs = Math.max(fromMs, untilMs - 50);
   return [
-    { id: 'clock of all', kind: 'clock', atMs: fromMs, node, offsetMs: 3_600_000 },
+    { id: 'clock of all', kind: 'clock', atMs: fromMs, node: servers, offsetMs: 3_600_000 },
     { id: 'clock crash', kind: 'crash', atMs, untilMs: atMs + 1, node: { select: 'leader' } },
   ];
 }

@@ -6,6 +6,7 @@ import { nodeHost } from '../../../harness/run/node-host.ts';
 import { runPlan, type Run } from '../../../harness/run/run-plan.ts';
 import { shrink } from '../../../harness/shrink/shrink.ts';
 import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
+import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../testing/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
 
@@ -75,6 +76,53 @@ test('the tester polls servers whose RPCs it cannot see', async () => {
   );
 
   expect(rejected).toBeGreaterThan(accepted);
+});
+
+test.each(['restart', 'InstallSnapshot'])(
+  'a follower gets a command right after: %s',
+  async (moment) => {
+    const fragile: MakeRaft = (env, ...others) => {
+      const raft = makeRaft(env, ...others);
+      let sinceMs = moment === 'restart' && env.incarnation > 1 ? env.monotonic() : -Infinity;
+      const InstallSnapshot = (args: never): unknown => {
+        if (moment === 'InstallSnapshot') sinceMs = env.monotonic();
+        return raft.handlers['InstallSnapshot']!(args);
+      };
+      return {
+        ...raft,
+        handlers: { ...raft.handlers, InstallSnapshot },
+        start(command) {
+          // The tester's longest pause between extra commands is 40 ms.
+          if (env.monotonic() <= sinceMs + 40) throw new Error('not ready');
+          return raft.start(command);
+        },
+      };
+    };
+    const during = { id: 'f', atMs: 0, untilMs: 2500 };
+    const faults: FaultAction[] =
+      moment === 'restart'
+        ? [{ ...during, kind: 'crash', node: 's0', atMs: 100, untilMs: 200 }]
+        : [
+            { ...during, kind: 'crash', node: 's0' },
+            {
+              ...during,
+              id: 'g',
+              kind: 'partition',
+              groups: [['s0'], ['s1', 's2', 's3', 's4']],
+              untilMs: 2700,
+            },
+          ];
+    const options = { faults, profile: 'lan', layers: { makeRaft: fragile } };
+
+    expect((await runScenario(chaos, 1, options)).result.reason).toBe('not ready');
+  },
+);
+
+test('the tester finds a single leader, which sends no RPC, without delay', async () => {
+  const params = { servers: 1, warmUpMs: 0, chaosMs: 100, convergeMs: 850 };
+  const { result } = await runScenario(chaos, 1, { faults: [], profile: 'lan', params });
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
 test('shrinking turns off the polling and most extra commands', async () => {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { TESTER } from '../../../harness/run/scenario-tester.ts';
 import { eventLabel } from '../../../sim/kernel/event.ts';
-import type { Cluster } from '../cluster.ts';
+import type { Cluster, ServerChange } from '../cluster.ts';
 
 /** The parameter that chooses how the tester waits; see {@link Waiter}. */
 export const pollsField: z.ZodDefault<z.ZodBoolean> = z
@@ -16,12 +16,13 @@ const SLEEP = eventLabel('sleep');
 
 /**
  * Skips those polls of the tester whose result is already known, which would be most of a run's
- * events. The tester sleeps until something changes, and continues at the time of the next poll. A
- * leader therefore gets the same commands at the same times as with polling.
+ * events. The tester sleeps until something changes, and continues at the time of the next poll.
+ * If `start` takes no time, a leader gets the same commands at the same times as with polling.
  *
  * The waiter does not read the servers' state. A server that is not the leader can only become the
  * leader through RPCs of its own, so it is asked again once it has sent a request or received a
- * reply. It is also asked after {@link ASK_AGAIN_MS}, so that `start` is still tested on followers.
+ * reply. So that `start` is also tested on followers, a server is asked after a restart, after a
+ * request of another type than the previous one, and after {@link ASK_AGAIN_MS}.
  */
 export class Waiter {
   readonly cluster: Cluster;
@@ -30,22 +31,32 @@ export class Waiter {
   private readonly rpcs: number[];
   /** For each server, the time until which it is assumed not to be the leader, in ms. */
   private readonly skippedUntilMs: number[];
+  /** For each server, the method of the last request that it received. */
+  private readonly lastMethods: string[] = [];
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.polls = cluster.t.plan.params['polls'] !== false;
+    // A single server becomes the leader without an RPC.
+    this.polls = cluster.t.plan.params['polls'] !== false || cluster.size === 1;
     this.rpcs = cluster.ids.map(() => 0);
     this.skippedUntilMs = cluster.ids.map(() => 0);
     if (this.polls) return;
-    cluster.listeners.add((id, message) => {
-      if (message === undefined || message.isOwn !== (message.reply === undefined)) return;
-      const i = cluster.ids.indexOf(id);
-      this.rpcs[i]!++;
-      this.skippedUntilMs[i] = 0;
-    });
+    cluster.listeners.add((id, change) => this.onChange(cluster.ids.indexOf(id), change));
   }
 
-  /** Returns false if server `i` was not the leader when it was last asked, and still cannot be. */
+  private onChange(i: number, change: ServerChange): void {
+    if (change === 'applied') return;
+    if (change !== 'started') {
+      const { isOwn, reply, method } = change;
+      const isCaller = reply === undefined ? isOwn : !isOwn;
+      if (isCaller) this.rpcs[i]!++;
+      else if (method === this.lastMethods[i]) return;
+      else this.lastMethods[i] = method;
+    }
+    this.skippedUntilMs[i] = 0;
+  }
+
+  /** Returns false if server `i` was not the leader when last asked, and is not due again. */
   shouldAsk(i: number): boolean {
     return this.polls || this.cluster.t.now() >= this.skippedUntilMs[i]!;
   }
@@ -60,7 +71,7 @@ export class Waiter {
     // The result may be outdated if the server took part in an RPC during the call.
     if (this.rpcs[i] !== rpcs) return result;
     if (result?.isLeader !== true) this.skippedUntilMs[i] = this.cluster.t.now() + ASK_AGAIN_MS;
-    // A leader without RPCs is alone, or sends its messages in a way that the waiter cannot see.
+    // A leader without RPCs sends its messages in a way that the waiter cannot see.
     else if (rpcs === 0) this.polls = true;
     return result;
   }
@@ -89,7 +100,7 @@ export class Waiter {
   }
 
   /**
-   * Sleeps to the end of the pause in which a message or an applied entry makes `isDue` true, or in
+   * Sleeps to the end of the pause in which a change of a server makes `isDue` true, or in
    * which `limitMs` passes. Returns the number of pauses.
    */
   private pauseUntil(
