@@ -68,6 +68,8 @@ describePages("a user's code", (pages) => {
   test.skipIf(!hasGo)('a Go solution takes moves, and says if a story does not apply', async () => {
     const folder = folderWith('go/testing/fixed-leader');
     const page = await pages.open(await serve(['play', '--impl', 'fixed-leader'], folder));
+    await move(page, 50, 's2', 'Time out');
+    await waitForText(page, '.notices', 's2 sent no request');
     await move(page, 100, 's1', 'Crash');
     await page.getByRole('slider').press('End');
     await waitForText(page, '.moves', 'when the test heals all faults');

@@ -80,6 +80,7 @@ const fields = {
     offsetMs: z.number().optional(),
     driftPpm: z.int().optional(),
     skipMs: z.number().optional(),
+    untilSend: z.boolean().optional(),
     flapMs,
   },
   buggify: { points: z.array(z.string()).optional() },

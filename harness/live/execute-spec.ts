@@ -1,4 +1,5 @@
 import { checkBudget, PlanError } from '../../sim/index.ts';
+import { describeTarget } from '../../sim/faults/target.ts';
 import { withBug } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
 import { UnknownNameError, type Registry } from '../define/registry.ts';
@@ -72,6 +73,7 @@ export async function executeSpec(
     const report = await code.run(drawn, starts, wanted);
     if (over !== undefined) remarks.push(over);
     for (const [id, remark] of idleRemarks(drawn, spec, report)) idle.set(id, remark);
+    remarks.push(...silentTimeouts(drawn, report));
     const changesMessages = spec.edits?.messages !== undefined || spec.moves?.some(isMessageMove);
     if (changesMessages && report.unmatchedOverrides > 0)
       remarks.push('A message that you changed is no longer sent in this run.');
@@ -228,4 +230,20 @@ function idleRemarks(
         : 'either the fault phase has already ended, or no node matches its target';
     return [id, `The ${kind} at ${(atMs / 1000).toFixed(3)} s had no effect: ${why}.`];
   });
+}
+
+/**
+ * Returns a warning for each forced timeout after which the node sent no request. Such a move is
+ * not rejected, because it may have changed the node's state, as when a lease expires.
+ */
+function silentTimeouts({ faults }: Plan, { idleFaults, trace }: JobReport): string[] {
+  return faults
+    .filter((fault) => fault.kind === 'clock')
+    .filter(({ id, untilSend }) => untilSend === true && idleFaults.includes(id))
+    .filter(({ id }) => trace.strings.includes(id))
+    .map(
+      ({ node, atMs }) =>
+        `The timeout at ${(atMs / 1000).toFixed(3)} s may have had no effect: ` +
+        `${describeTarget(node)} sent no request while its clock skipped ahead.`,
+    );
 }

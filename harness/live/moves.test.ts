@@ -124,3 +124,10 @@ describe('an attempt at a challenge', () => {
     },
   );
 });
+
+test('a forced timeout warns only if the node sends no request', async () => {
+  const timeout: Move = { do: 'timeout', node: 's1', atMs: 1000, untilSend: true };
+  expect((await run('raft/quiet', timeout)).remarks).toEqual([]);
+  const { remarks } = await run('raft/quiet', { do: 'pause', node: 's1', atMs: 900 }, timeout);
+  expect(remarks).toEqual([expect.stringContaining('s1 sent no request')]);
+});

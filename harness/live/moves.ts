@@ -23,6 +23,11 @@ export interface TimeoutMove {
   readonly do: 'timeout';
   readonly node: string;
   readonly atMs: number;
+  /**
+   * If true, the clock skips from timer to timer until the node sends a request, which also works
+   * for code that counts ticks. By default the clock skips once, as lessons and older links expect.
+   */
+  readonly untilSend?: boolean | undefined;
 }
 
 /**
@@ -78,6 +83,9 @@ export const DEFAULT_DELAY_MS = 100;
 
 /** The time that a `timeout` move skips. It is longer than any timeout that a view draws. */
 const SKIP_MS = 10_000;
+
+/** The duration of a `timeout` move with `untilSend`. It is enough for 5,000 ticks. */
+const FAST_FORWARD_MS = 5;
 
 /** The prefix of the IDs of faults that moves add. The number of the move follows it. */
 export const MOVE_ID = 'move-';
@@ -196,11 +204,11 @@ function faultsAfter(
     case 'crash':
     case 'pause':
       return [...faults, { id, kind: move.do, node: move.node, atMs }];
-    case 'timeout':
-      return [
-        ...faults,
-        { id, kind: 'clock', node: move.node, skipMs: SKIP_MS, atMs, untilMs: atMs + 0.001 },
-      ];
+    case 'timeout': {
+      const skip = { id, kind: 'clock', node: move.node, skipMs: SKIP_MS, atMs } as const;
+      if (move.untilSend !== true) return [...faults, { ...skip, untilMs: atMs + 0.001 }];
+      return [...faults, { ...skip, untilSend: true, untilMs: atMs + FAST_FORWARD_MS }];
+    }
     case 'restart':
     case 'resume': {
       const kind = move.do === 'restart' ? 'crash' : 'pause';

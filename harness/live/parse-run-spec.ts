@@ -19,7 +19,12 @@ const client = z.strictObject({
 
 const move = z.discriminatedUnion('do', [
   z.strictObject({ do: z.enum(['crash', 'restart', 'pause', 'resume']), node: z.string(), atMs }),
-  z.strictObject({ do: z.literal('timeout'), node: z.string(), atMs }),
+  z.strictObject({
+    do: z.literal('timeout'),
+    node: z.string(),
+    atMs,
+    untilSend: z.boolean().optional(),
+  }),
   z.strictObject({ do: z.literal('partition'), sides: z.tuple([nodes, nodes]), atMs }),
   z.strictObject({ do: z.literal('heal'), atMs }),
   z.strictObject({

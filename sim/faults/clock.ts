@@ -1,6 +1,7 @@
 import { MAX_DRIFT_PPM } from '../clocks/rate.ts';
 import { msToUs } from '../kernel/time.ts';
-import { formatValue, type FaultBase, type FaultKind } from './fault-kind.ts';
+import { fastForward } from './fast-forward.ts';
+import { flagProblem, formatValue, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { flapping, flapProblem, type FlapMs } from './flapping.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
@@ -20,6 +21,12 @@ export interface ClockFault extends FaultBase {
    * once. The skip is not undone when the fault ends. Default: 0.
    */
   readonly skipMs?: number | undefined;
+  /**
+   * If true, the clock skips from timer to timer while the fault lasts, until the node sends a
+   * message other than a reply. `skipMs` limits the total. The wall clock skips too, and is set
+   * back when the fault ends. Default: false.
+   */
+  readonly untilSend?: boolean | undefined;
   /** If set, the clock alternates between wrong and correct for these durations (a strobe). */
   readonly flapMs?: FlapMs | undefined;
 }
@@ -27,7 +34,8 @@ export interface ClockFault extends FaultBase {
 const MAX_OFFSET_MS = 1e9;
 
 export const clock: FaultKind<ClockFault> = {
-  problem({ offsetMs = 0, driftPpm = 0, skipMs = 0, flapMs }) {
+  awaitsMatch: ({ untilSend }) => untilSend === true,
+  problem({ offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend, flapMs }) {
     if (typeof skipMs !== 'number' || !(skipMs >= 0 && skipMs <= MAX_OFFSET_MS)) {
       return {
         field: 'skipMs',
@@ -42,11 +50,11 @@ export const clock: FaultKind<ClockFault> = {
       const validValues = `an integer from -${MAX_DRIFT_PPM} to ${MAX_DRIFT_PPM} ppm`;
       return { field: 'driftPpm', why: `expected ${validValues}, got ${driftPpm}` };
     }
-    return flapProblem(flapMs);
+    return flagProblem('untilSend', untilSend) ?? flapProblem(flapMs);
   },
-  describe({ node, offsetMs = 0, driftPpm = 0, skipMs = 0 }) {
+  describe({ node, offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend = false }) {
     const parts = [
-      ...(skipMs === 0 ? [] : [`skips ${skipMs} ms`]),
+      ...(skipMs === 0 ? [] : [`skips ${untilSend ? 'up to ' : ''}${skipMs} ms`]),
       ...(offsetMs === 0 ? [] : [`${offsetMs} ms off`]),
       ...(driftPpm === 0
         ? []
@@ -54,9 +62,11 @@ export const clock: FaultKind<ClockFault> = {
     ];
     return `clock of ${describeTarget(node)} ${parts.join(', ')}`;
   },
-  start(site, { id, node, offsetMs = 0, driftPpm = 0, skipMs = 0, flapMs }) {
+  start(site, { id, node, offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend = false, flapMs }) {
     const machines = nodesOf(node).map((name) => site.machine(name));
-    if (skipMs > 0) for (const machine of machines) machine.skip(msToUs(skipMs, 'skipMs'));
+    const skipUs = msToUs(skipMs, 'skipMs');
+    const stops = untilSend ? machines.map((one) => fastForward(site, id, one, skipUs)) : [];
+    if (skipMs > 0 && !untilSend) for (const machine of machines) machine.skip(skipUs);
     const offsetUs = Math.sign(offsetMs) * msToUs(Math.abs(offsetMs), 'offsetMs');
     const change = (sign: 1 | -1): void => {
       for (const machine of machines) {
@@ -64,9 +74,13 @@ export const clock: FaultKind<ClockFault> = {
         if (driftPpm !== 0) machine.drift(sign * driftPpm);
       }
     };
-    return flapping(site, id, flapMs, () => {
+    const restore = flapping(site, id, flapMs, () => {
       change(1);
       return () => change(-1);
     });
+    return () => {
+      for (const stop of stops) stop();
+      restore();
+    };
   },
 };

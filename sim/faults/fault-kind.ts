@@ -55,6 +55,8 @@ export interface FaultKind<A extends FaultBase> {
    * an unused link. Such a fault is reported as having no effect until it calls `site.matched`.
    */
   readonly isAwaited?: boolean;
+  /** Replaces `isAwaited` for a kind in which only some actions can be without an effect. */
+  awaitsMatch?(action: A): boolean;
   /** Validates the kind-specific fields. Targets and times are validated elsewhere. */
   problem?(action: A): Problem | undefined;
   /** Returns a short description for traces and tables, such as `crash s0`. */

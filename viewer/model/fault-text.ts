@@ -66,7 +66,8 @@ export function recordText(faults: readonly FaultSpan[], record: TraceRecord): s
     const started = faultStartedBy(faults, record);
     return started === undefined ? text : startText(started);
   }
-  if (kind === 'action') return 'a fault starts or ends';
+  if (kind === 'action')
+    return label.endsWith(' skips') ? 'a clock skips ahead' : 'a fault starts or ends';
   if (kind === 'crash') return label.startsWith('exit') ? `crashes (${label})` : 'crashes';
   if (kind === 'restart' || kind === 'pause' || kind === 'resume') return `${kind}s`;
   if (kind === 'send') return `sends ${label} #${n} to ${to}`;

@@ -64,8 +64,10 @@ export function NodeMenu({ player, apply, node, hasUnknownTimers }: NodeMenuProp
         {hasTimer && (
           <button
             type="button"
-            title="Skips the node's clock ahead. Code that counts ticks sees only one tick."
-            onClick={() => apply({ do: 'timeout', node, atMs })}
+            title="Skips the node's clock ahead to its next timeout or heartbeat."
+            onClick={() =>
+              apply({ do: 'timeout', node, atMs, ...(!look?.timer && { untilSend: true }) })
+            }
           >
             Time out
           </button>
