@@ -27,7 +27,9 @@ export const kvWords: MessagesView = {
           short: err,
           told: `applies the put of ${key} from ${to}, which creates version ${version + 1}`,
         };
-      const now = sender.keys?.[key]?.version ?? 0;
+      // A user's server may not show its keys.
+      if (sender.keys === undefined) return { short: err };
+      const now = sender.keys[key]?.version ?? 0;
       if (err !== 'ErrVersion' || now === version) return { short: err };
       const why = `the key has version ${now}, not ${version}`;
       return { short: err, told: `rejects the put of ${key} from ${to}, because ${why}` };
