@@ -135,14 +135,9 @@ export interface RaftView {
     readonly isServiceObserved: boolean;
     /**
      * The server's latest replies about votes and entries, decoded, because its messages are opaque
-     * bytes. The checker removes them. `encoded` holds the request and the reply as they were sent.
+     * bytes. The checker removes them.
      */
-    readonly promises?: {
-      method: string;
-      args: unknown;
-      reply: unknown;
-      encoded?: readonly unknown[];
-    }[];
+    readonly promises?: { method: string; args: unknown; reply: unknown }[];
   };
 }
 

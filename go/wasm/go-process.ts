@@ -90,8 +90,7 @@ export class GoProcess implements LockWatcher {
   /** Called when the program takes a lock, if Raft's commit index has changed in its memory. */
   changed: LockWatcher['changed'] = undefined;
   /** Called with each RPC that may have promised something. See shims/host/outline.go. */
-  onPromise: ((method: string, outline: string, encoded: unknown[]) => void) | undefined =
-    undefined;
+  onPromise: ((method: string, outline: string) => void) | undefined = undefined;
   private readonly env: Env;
   private readonly program: Instance;
   private readonly receiver: Receiver | undefined;
@@ -255,7 +254,7 @@ export class GoProcess implements LockWatcher {
     const id = ++this.lastCallId;
     const isPlain = typeof args !== 'string';
     this.pendingCalls.set(id, ({ parts: [reply, outline = ''] }) => {
-      if (outline !== '') this.onPromise?.(wireName(method), outline, [args, reply]);
+      if (outline !== '') this.onPromise?.(wireName(method), outline);
       done(isPlain ? parseFields(reply!) : reply);
     });
     const content = isPlain ? utf8(JSON.stringify(args)) : args;

@@ -5,6 +5,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import type { UserCode } from '../../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
+import { decodeMessages } from './decode-messages.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
 import { readConfig, type GoConfig } from './raft-fields/node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';
@@ -232,6 +233,7 @@ export async function loadGo(
     variables: () => [],
     checkBuiltins: () => {},
     rejectUnsupported: (result) => rejectUnsupported(path, result),
+    decodeMessages,
   };
 }
 

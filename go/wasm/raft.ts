@@ -126,7 +126,7 @@ export function attachView(
   const view = new GoRaftView(new MemoryReader(program), fields, program.isServiceObserved);
   if (env.incarnation > 1 && !fields.isValidAfterRestart) view.distrustLog();
   process.afterEntry = () => view.refresh();
-  if (checksPromises) process.onPromise = view.promised.bind(view);
+  if (checksPromises) process.onPromise = (method, outline) => view.promised(method, outline);
   return view;
 }
 

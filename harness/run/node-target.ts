@@ -194,8 +194,10 @@ export class Target {
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
     const { idleFaults } = report;
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
+    const decoders = job.isPictured === true ? this.code : [];
     return {
       ...report,
+      trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
       result: { ...report.result, ...this.mapped(report.result), ...idle },
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };

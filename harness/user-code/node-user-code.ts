@@ -6,6 +6,7 @@ import { PackError } from '../define/check-packs.ts';
 import type { Edit } from '../define/known-bug.ts';
 import type { CodeRecorder } from '../explain/node-code-recorder.ts';
 import { packageFile } from '../files/node-package-file.ts';
+import type { TraceColumns } from '../../sim/index.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
@@ -64,6 +65,8 @@ export interface UserCode {
    * @throws UserCodeError if the run has failed because Faultlab does not support this code
    */
   rejectUnsupported?(result: RunResult): void;
+  /** Returns a trace for the viewer, with the code's binary messages replaced by their fields. */
+  decodeMessages?(trace: TraceColumns): TraceColumns;
   /**
    * Records code that is not JavaScript, until the returned function is called.
    * @throws UserCodeError if the code cannot be instrumented

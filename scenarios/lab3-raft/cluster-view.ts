@@ -103,31 +103,15 @@ const logsPanel: Panel<RaftFields> = {
 
 type Message = ClusterState['messages'][number];
 
-/** A RequestVote call that a server in Go has granted. Its messages are opaque bytes. */
-interface DecodedVote {
-  readonly args: unknown;
-  readonly reply: unknown;
-  readonly encoded?: readonly [request: unknown, reply: unknown];
-}
-
 function isVoteReply({ type }: Message): boolean {
   return type === 'RequestVote.reply';
 }
 
-function hasVote(reply: unknown): boolean {
-  return typeof (reply as Partial<RequestVoteReply> | undefined)?.voteGranted === 'boolean';
-}
-
-function decodedVotes(server: Server): readonly DecodedVote[] {
-  return server.revealed<DecodedVote>('decoded vote');
-}
-
-/** Replaces the bytes of a reply and its request with their fields, if the voter decoded them. */
-function decoded(state: ClusterState<RaftFields>, message: Message): Message {
-  const vote = decodedVotes(state.node(message.from)).findLast(
-    ({ encoded }) => encoded?.[0] === message.request && encoded?.[1] === message.content,
+function isCountable({ request, content }: Message): boolean {
+  const hasTerm = request === undefined || (request as Partial<RequestVoteArgs>).term !== undefined;
+  return (
+    hasTerm && typeof (content as Partial<RequestVoteReply> | undefined)?.voteGranted === 'boolean'
   );
-  return vote === undefined ? message : { ...message, request: vote.args, content: vote.reply };
 }
 
 /** Returns the vote count of each candidate of the latest term. */
@@ -145,7 +129,6 @@ function elections(state: ClusterState<RaftFields>): QuorumCounter[] {
   const replies = messages
     .slice(messages.findLastIndex(({ atMs }) => atMs < startMs) + 1)
     .filter(isVoteReply)
-    .map((reply) => decoded(state, reply))
     .filter(({ request }) => (request as RequestVoteArgs | undefined)?.term === term);
   const voters = (candidate: string, isGranted: boolean): string[] =>
     replies
@@ -170,12 +153,10 @@ export const electionPanel: Panel<RaftFields> = {
   title: 'Election',
   read(state) {
     const last = state.messages.findLast(isVoteReply);
-    if (last === undefined || hasVote(last.content)) return { counters: elections(state) };
-    if (state.servers.some((server) => hasVote(decodedVotes(server).at(-1)?.reply)))
-      return { counters: elections(state), note: 'Denied votes are not shown for code in Go.' };
+    if (last === undefined || isCountable(last)) return { counters: elections(state) };
     const note =
-      'No granted vote was recognized so far. RequestVote and its reply must have the fields ' +
-      'of Figure 2: term, candidateId and voteGranted.';
+      'The votes cannot be counted. RequestVote and its reply must have the fields ' +
+      'of Figure 2: term and voteGranted.';
     return { counters: [], note };
   },
 };

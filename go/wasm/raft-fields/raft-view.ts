@@ -37,7 +37,7 @@ export class GoRaftView implements RaftView {
   readonly inspection: Inspection;
   private readonly reader: FieldReader;
   private readonly mapping: RaftFields;
-  private readonly replied: (Inspection['promises'][number] & { args: Record<string, unknown> })[] =
+  private readonly replied: { method: string; args: Record<string, unknown>; reply: unknown }[] =
     [];
   private check: (() => void) | undefined = undefined;
 
@@ -57,14 +57,13 @@ export class GoRaftView implements RaftView {
     if (this.mapping.locks.length > 0) this.reader.onChange?.(() => this.refresh());
   };
 
-  /** Takes the outline of an RPC to which the server has just replied, and its two messages. */
-  promised(method: string, outline: string, encoded: readonly unknown[]): void {
+  /** Takes the outline of an RPC to which the server has just replied. */
+  promised(method: string, outline: string): void {
     const [request, response] = JSON.parse(outline) as unknown[];
     const args = withPaperNames(method, request) as Record<string, unknown>;
     if (typeof args['entries'] === 'number')
       args['entries'] = Array.from({ length: args['entries'] });
-    const reply = withPaperNames(`${method}.reply`, response);
-    this.replied.push({ method, args, reply, encoded });
+    this.replied.push({ method, args, reply: withPaperNames(`${method}.reply`, response) });
   }
 
   /** Turns off the checks on the log for the rest of the run. */

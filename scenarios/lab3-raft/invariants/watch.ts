@@ -157,7 +157,6 @@ export class Watch {
     for (let one = decoded?.shift(); one !== undefined; one = decoded!.shift()) {
       this.promises.onMessage(server, { ...one, reply: undefined, isOwn: false });
       this.promises.onMessage(server, { ...one, isOwn: true });
-      if (one.method === 'RequestVote') this.t.reveal('decoded vote', server.id, () => one);
     }
     // Empty the array with `pop`, because setting its length to 0 would free its storage, and this
     // code runs after every event.
