@@ -1,11 +1,12 @@
 /** Tests what `test` and `grade` remember between two commands: builds and failures. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, symlinkSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { courseTests, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
+import { courseTests, fixedLeader, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));
@@ -56,6 +57,40 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     expect((await faultlab('test', module, '--run', 'Limit2C')).code).toBe(1);
     writeFileSync(path.join(module, 'go.mod'), 'module 6.824\ngo 1.999');
     expect((await faultlab('test', module)).code).toBe(64);
+  });
+
+  test('sees an edit of a package behind a symbolic link', async () => {
+    const { module, setLimit } = failingModule();
+    renameSync(path.join(module, 'limits'), path.join(cwd, 'linked'));
+    symlinkSync(path.join(cwd, 'linked'), path.join(module, 'limits'));
+    expect((await faultlab('test', module)).code).toBe(1);
+    setLimit(1);
+    expect((await faultlab('test', module)).code).toBe(0);
+  });
+
+  test.each([
+    [['test', '--run', 'Limit2C'], courseTests, { 'raft/test_test.go': TESTS }],
+    [
+      ['run', 'raft/initial-election', '--impl'],
+      fixedLeader,
+      {
+        'raft1/check.go':
+          'package raft\nimport "6.5840/limits"\nfunc init() { if limits.Max > 1 { panic(1) } }',
+      },
+    ],
+  ])('%j forgets an edit that was saved during its build and undone', async (args, base, files) => {
+    const bin = mkdtempSync(path.join(cwd, 'bin-'));
+    // The comment keeps the cache from having this program from an earlier run of the test.
+    const original = `package limits // ${bin}\nconst Max = 1\n`;
+    const module = withFiles(base, { ...files, 'limits/limits.go': original });
+    const file = path.join(module, 'limits/limits.go');
+    const edit = `grep -q 'Max = 2' '${file}' || echo 'package limits; const Max = 2' >'${file}'`;
+    const script = `#!/bin/sh\n[ "$1" = env ] || ${edit}\nPATH=\${PATH#*:} exec go "$@"\n`;
+    writeFileSync(path.join(bin, 'go'), script, { mode: 0o755 });
+    const env = { PATH: `${bin}:${process.env['PATH']}` };
+    expect((await run([...args, module], { cwd, env })).code).toBe(1);
+    writeFileSync(file, original);
+    expect((await faultlab(...args, module)).code).toBe(0);
   });
 
   test('bounds a test in a long path with any letters, and writes nothing there', async () => {

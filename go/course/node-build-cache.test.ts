@@ -24,6 +24,8 @@ beforeEach(() => {
   step = {
     build: { suite, variant: 'plain', toolchain },
     files: new Map(Object.entries(FILES)),
+    unlisted: [],
+    isOutdated: () => false,
     runtime: new Map([['proc.go', 'package runtime']]),
     flags: ['-tags=faketime'],
     target: 'raft',

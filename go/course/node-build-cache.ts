@@ -4,7 +4,7 @@ import path from 'node:path';
 import { importsIn } from '../build/imports.ts';
 import { cacheFolder, cachedFolder, hashOf } from '../build/node-cache.ts';
 import type { Toolchain } from '../build/node-toolchain.ts';
-import { sourcesOutsideRoot } from '../wasm/node-source-hash.ts';
+import { textOf } from '../wasm/node-source-hash.ts';
 import type { TestSuite } from './node-test-suite.ts';
 
 /** Everything that determines one output of a build. */
@@ -16,6 +16,10 @@ export interface CachedStep {
   };
   /** The text that the compiler sees, by path relative to the root of the labs. */
   readonly files: ReadonlyMap<string, string>;
+  /** The local Go files that the compiler may read in addition to `files`. */
+  readonly unlisted: readonly string[];
+  /** Returns true if a file has changed on disk since `files` was read. */
+  readonly isOutdated: () => boolean;
   /** The patched files of Go's library. */
   readonly runtime: ReadonlyMap<string, string>;
   readonly flags: readonly string[];
@@ -47,7 +51,7 @@ export async function withBuildCache(
   let errors: string | undefined;
   const folder = await cachedFolder(path.join(slot, version), async (empty) => {
     errors = await make();
-    if (errors !== undefined || signal.aborted) return false;
+    if (errors !== undefined || signal.aborted || step.isOutdated()) return false;
     fs.copyFileSync(output, path.join(empty, 'output'), fs.constants.COPYFILE_FICLONE);
     return true;
   });
@@ -68,12 +72,13 @@ export async function withBuildCache(
 }
 
 /** Returns a hash of the step's inputs, or undefined if the compiler may read files beyond them. */
-function versionOf({ build, files, runtime, flags, target }: CachedStep): string | undefined {
+function versionOf(step: CachedStep): string | undefined {
+  const { build, files, unlisted, runtime, flags, target } = step;
   const { module } = build.suite;
   const { root, modFolder = root } = module;
   const vendored = [...files.keys()].filter((file) => file.startsWith('vendor/'));
   const used = [...filesUsedBy(target, files, module.name), ...vendored];
-  const outside = sourcesOutsideRoot(module).map((file) => path.join(root, file));
+  const outside = unlisted.map((file) => path.join(root, file));
   const texts = [
     ...used.map((file) => files.get(file)!),
     ...[...outside, path.join(modFolder, 'go.mod'), path.join(modFolder, 'go.sum')].map(textOf),
@@ -86,14 +91,10 @@ function versionOf({ build, files, runtime, flags, target }: CachedStep): string
       fs.existsSync(folder) && fs.readdirSync(folder).some((name) => OTHER_SOURCE.test(name)),
   );
   if (hasOtherSources || texts.some((text) => text.includes('//go:embed'))) return undefined;
-  // A package outside the root may import any package of the labs.
+  // An unlisted package may import any package of the labs.
   const others = outside.length > 0 ? [...files].flat() : [];
   const settings = JSON.stringify([build.toolchain, process.arch, flags, used, outside]);
   return hashOf([settings, ...texts, ...others, ...runtime.values()]);
-}
-
-function textOf(file: string): string {
-  return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
 }
 
 /** Lists the files of a package or program, and of the module's packages that they import. */

@@ -14,6 +14,7 @@ import { NATIVE_TARGET, type Toolchain } from '../build/node-toolchain.ts';
 import { replaceImportPaths } from '../build/imports.ts';
 import { instrumentForRecording, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/node-instrument.ts';
+import { trackEdits, unlistedSources } from '../wasm/node-source-hash.ts';
 import { programFile, roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
 import { deterministicRuntime } from './node-runtime-patches.ts';
@@ -71,6 +72,8 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
   const { suite, test, toolchain, variant } = build;
   const workFolder = mkdtempSync(path.join(build.workFolder, 'build-'));
   const runtime = deterministicRuntime(toolchain);
+  const isOutdated = trackEdits(suite.module);
+  const unlisted = unlistedSources(suite.module, filesOf(suite.module));
   const sources = sourcesOf(suite);
   const hooked = instrumentedSources(build, sources);
   const solution = new Map(
@@ -91,7 +94,7 @@ export async function buildTests(build: TestBuild, signal: AbortSignal): Promise
       isDebugged: variant === 'debug',
       signal,
     });
-  const inputs = { build, runtime, flags: flagsOf(build), signal };
+  const inputs = { build, unlisted, isOutdated, runtime, flags: flagsOf(build), signal };
   const cached = (
     output: string,
     target: string,

@@ -49,6 +49,25 @@ test('the hash covers imported packages next to src/', () => {
   expect(hashSources(findModule(above))).not.toBe(before);
 });
 
+test.each([
+  ['_util/a.go', 'import "6.5840/_util"'],
+  ['_util/a.go', 'import "../_util"'],
+  ['_my module/a.go', 'import "example.com/mine"'],
+  ['raft1/a.txt', '//go:embed b.json *.txt'],
+  ['raft1/my data/deep/.a', '//go:embed "all:my data"'],
+])('the hash covers %s after %s, but no log file', (file, line) => {
+  const root = withFiles(fixedLeader, {
+    'go.mod': 'module 6.5840\ngo 1.22\nreplace example.com/mine => "./_my module"\n',
+    'raft1/more.go': `package raft\n${line}\n`,
+    [file]: 'package a',
+  });
+  const before = hashSources(findModule(root));
+  writeFileSync(path.join(root, 'raft1/out.log'), '');
+  expect(hashSources(findModule(root))).toBe(before);
+  writeFileSync(path.join(root, file), 'package a // edited');
+  expect(hashSources(findModule(root))).not.toBe(before);
+});
+
 test('a Go release that lacks a patched file is reported as unsupported', () => {
   const toolchain = { root: tmpdir(), version: 'go1.99.0' };
   expect(() => patchedLibrary(toolchain)).toThrow('go1.99.0 is not supported');

@@ -14,7 +14,7 @@ import { sourcesOf, type Lab, type LabModule } from '../build/node-module.ts';
 import { createOverlay, readTesterFiles, rewriteSource } from './node-overlay.ts';
 import { buildWithOverlay, withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { patchedLibrary, usesSpareMemory } from './node-patches.ts';
-import { hashSources } from './node-source-hash.ts';
+import { hashSources, trackEdits } from './node-source-hash.ts';
 import { findToolchain, NATIVE_TARGET, type Toolchain } from '../build/node-toolchain.ts';
 
 const PROGRAM_FILE = 'main.wasm';
@@ -53,6 +53,8 @@ interface Recipe {
   readonly testerFiles: ReadonlyMap<string, string>;
   /** The cache folder for the result. Its name is a hash of all inputs. */
   readonly folder: string;
+  /** Returns true if a source file has changed since the inputs were collected. */
+  readonly isOutdated: () => boolean;
   readonly recorded?: RecordedCode | undefined;
 }
 
@@ -63,6 +65,7 @@ export async function recipeOf(
   isRecorded: boolean = false,
 ): Promise<Recipe> {
   const toolchain = await findToolchain(module.root);
+  const isOutdated = trackEdits(module);
   const overlay = new Map([
     ...createOverlay(module),
     ...idCounterFiles(module),
@@ -80,7 +83,7 @@ export async function recipeOf(
     hash.update(`${file.replace(module.modFolder ?? module.root, '')}\0${text ?? ''}\0`);
   }
   const folder = path.join(cacheFolder(), hash.digest('hex').slice(0, 24));
-  return { toolchain, overlay, testerFiles, folder, recorded };
+  return { toolchain, overlay, testerFiles, folder, isOutdated, recorded };
 }
 
 /** Changes an overlay so that the program records the solution's code. */
@@ -119,6 +122,7 @@ export async function buildModule(
   if (!existsSync(programFile)) {
     deleteUnused();
     await buildIntoCache(module, lab, recipe);
+    if (recipe.isOutdated()) return await buildModule(module, lab, isRecorded);
   }
   keep(folder);
   return {
@@ -145,6 +149,7 @@ function readWasmExec({ root, version }: Toolchain): string {
   return readFileSync(found, 'utf8');
 }
 
+/** Builds a program. It is discarded if a source file was saved during the build. */
 async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Promise<void> {
   const { overlay, testerFiles, folder } = recipe;
   // Another process may build the same program, so each uses a private folder and renames it.
@@ -173,6 +178,7 @@ async function buildIntoCache(module: LabModule, lab: Lab, recipe: Recipe): Prom
       });
       errors = await compile(new Map([...overlay, ...borrowed]));
     }
+    if (recipe.isOutdated()) return;
     if (errors !== undefined) {
       const isValidGo = await compilesNatively(module, errors, inputFolder);
       throw compileError(module, errors, borrower, isValidGo);
