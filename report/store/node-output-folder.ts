@@ -20,6 +20,7 @@ import { Trace } from '../../sim/index.ts';
 import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
 import { toJson } from '../export/json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
+import { quoted } from '../shell-word.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 
 /** The folder for results, relative to the working directory. */
@@ -27,6 +28,9 @@ export const OUTPUT = '.faultlab';
 
 const TRACE = 'trace.ndjson';
 const METRICS = 'metrics.json';
+
+/** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
+const MAX_TRACE_MB = 256;
 
 /** Returns the folder of one run. The seed is escaped, because it may contain any character. */
 export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
@@ -51,36 +55,53 @@ export function prepareFolder(folder: string): void {
 /**
  * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
  * `metrics.json` if they were recorded. Points the `latest` link in the root to the run.
+ * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
  */
-export function writeRun(folder: string, report: JobReport, root: string = OUTPUT): void {
+export function writeRun(
+  folder: string,
+  report: JobReport,
+  root: string = OUTPUT,
+  maxTraceMb: number = MAX_TRACE_MB,
+): void {
   const { plan, result, history, model, trace, metrics } = report;
   if (plan === undefined) return;
   prepareFolder(folder);
   const write = (name: string, text: string): void =>
     orFileError(join(folder, name), (file) => writeFileSync(file, text));
-  const look = `npx faultlab view ${folder}`;
-  const stored = { ...result, planHash: planHash(plan), look };
-  write('result.json', `${JSON.stringify(stored, undefined, 2)}\n`);
+  const stored = { ...result, planHash: planHash(plan), look: `npx faultlab view ${folder}` };
+  const writeResult = (traceOmitted?: string): void =>
+    write('result.json', `${JSON.stringify({ ...stored, traceOmitted }, undefined, 2)}\n`);
+  writeResult();
   write('plan.json', `${JSON.stringify(plan, undefined, 2)}\n`);
   const { scenario, seed } = plan;
   const about = { format: 1, kind: 'history', scenario, seed, model };
   writeLines(join(folder, 'history.jsonl'), about, history);
-  if (trace.level !== 'off') writeTrace(folder, plan, Trace.from(trace));
-  else removeStale(join(folder, TRACE));
+  if (trace.level === 'off') removeStale(join(folder, TRACE));
+  else if (!writeTrace(folder, plan, Trace.from(trace), maxTraceMb * 2 ** 20)) {
+    const note =
+      `The trace was not saved, because it is larger than ${maxTraceMb} MB. ` +
+      `To compute it again from the saved plan: npx faultlab replay ${quoted(folder)}`;
+    writeResult(note);
+    process.stderr.write(`${note}\n`);
+  }
   if (metrics === undefined) removeStale(join(folder, METRICS));
   else write(METRICS, `${JSON.stringify(metricsFile(metrics, result))}\n`);
   pointTo(folder, root);
 }
 
-/** Saves a trace as `trace.ndjson` in a folder that exists. */
+/**
+ * Saves a trace as `trace.ndjson` in a folder that exists.
+ * @returns false if the trace has more than `maxBytes`. The folder then has no trace
+ */
 export function writeTrace(
   folder: string,
   { scenario, seed }: Pick<TraceHeader, 'scenario' | 'seed'>,
   trace: Trace,
-): void {
+  maxBytes: number = Infinity,
+): boolean {
   const { level } = trace;
   const header: TraceHeader = { format: TRACE_FORMAT, kind: 'trace', level, scenario, seed };
-  writeLines(join(folder, TRACE), header, trace);
+  return writeLines(join(folder, TRACE), header, trace, maxBytes);
 }
 
 /** Removes a file from an earlier run, which would be mistaken for part of this run. */
@@ -95,15 +116,31 @@ export function planHash(plan: unknown): string {
   return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 12);
 }
 
-function writeLines(path: string, header: object, lines: Iterable<object>): void {
+/** Writes JSON lines. If they exceed `maxBytes`, it removes the file and returns false. */
+function writeLines(
+  path: string,
+  header: object,
+  lines: Iterable<object>,
+  maxBytes = Infinity,
+): boolean {
+  let bytes = 0;
+  function* fitting(): Generator<string, undefined> {
+    for (const line of jsonLines(header, lines)) {
+      bytes += Buffer.byteLength(line);
+      if (bytes > maxBytes) return;
+      yield line;
+    }
+  }
   orFileError(path, () => {
     const file = openSync(path, 'w');
     try {
-      writePieces(file, jsonLines(header, lines));
+      writePieces(file, fitting());
     } finally {
       closeSync(file);
     }
+    if (bytes > maxBytes) rmSync(path);
   });
+  return bytes <= maxBytes;
 }
 
 function* jsonLines(header: object, lines: Iterable<object>): Generator<string, undefined> {

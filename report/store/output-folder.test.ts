@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { quietPlan, Trace } from '../../sim/index.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { Plan } from '../../harness/define/plan.ts';
@@ -63,6 +63,25 @@ test('a history of several megabytes is written line by line, and nothing is los
   expect(JSON.parse(lines[0]!)).toMatchObject({ kind: 'history', seed: '1' });
   expect(lines.slice(1, -1).map((line) => JSON.parse(line) as HistoryLine)).toEqual(history);
   expect(lines.at(-1)).toBe('');
+});
+
+test('a trace above the limit is left out with a note, and the rest of the run is saved', () => {
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => stderr.mockRestore());
+  const trace = new Trace();
+  trace.record({ event: 1, cause: 0, timeUs: 0, kind: 'log', label: 'я'.repeat(600_000) });
+  const folder = runFolder('a/b', '1', root);
+  const noteWith = (maxMb: number): unknown => {
+    writeRun(folder, { ...report, trace: trace.toColumns() }, root, maxMb);
+    const text = readFileSync(join(root, 'latest/result.json'), 'utf8');
+    return (JSON.parse(text) as { traceOmitted?: string }).traceOmitted;
+  };
+
+  expect(noteWith(2)).toBeUndefined();
+  expect(readdirSync(folder)).toContain('trace.ndjson');
+  expect(noteWith(1)).toContain('larger than 1 MB');
+  expect(readdirSync(folder).toSorted()).toEqual(['history.jsonl', 'plan.json', 'result.json']);
+  expect(stderr.mock.calls).toEqual([[expect.stringMatching(/not saved.*faultlab replay/)]]);
 });
 
 test('an unrelated folder named latest is reported, and no temporary link remains', () => {
