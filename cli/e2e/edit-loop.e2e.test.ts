@@ -59,6 +59,12 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     expect((await faultlab('test', module)).code).toBe(64);
   });
 
+  test('starts with the failed seeds that are among the selected ones', async () => {
+    const args = ['test', failingModule().module, '--run', 'Limit2C'];
+    await faultlab(...args, '--seeds', '3..4');
+    expect((await faultlab(...args, '--count', '3')).out).toContain('3 of 3 seeds: 3, 1, 2\n');
+  });
+
   test('sees an edit of a package behind a symbolic link', async () => {
     const { module, setLimit } = failingModule();
     renameSync(path.join(module, 'limits'), path.join(cwd, 'linked'));
@@ -171,6 +177,8 @@ test('a grade in TypeScript stops on request, and repeats its failures', async (
   expect(again.out).toContain('FAIL 1/1 seeds: a/7');
 
   writeFileSync(file, "export { makeRaft } from 'faultlab/raft';");
+  // A grade of another part must leave the failures of 3A stored.
+  await faultlab('grade', file, '--lab', '3B', '--count', '1', '--jobs', '1');
   const fixed = await grade('--only-failed');
   expect(tested(fixed.out)).toEqual(['TestInitialElection3A pass', 'TestReElection3A pass']);
   expect([fixed.out, fixed.code]).toEqual([expect.stringContaining('no score'), 0]);

@@ -1,4 +1,3 @@
-import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import {
   emptyRow,
@@ -12,7 +11,7 @@ import { isUsage } from '../../terminal/errors.ts';
 import { capOf } from './score-cap.ts';
 import { runCourseStage } from './course-stage.ts';
 import { planGrade } from './grade-plan.ts';
-import { gradedTestOf, type GradePlan } from './stages.ts';
+import { testsOf, type GradePlan } from './stages.ts';
 import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { ScenarioRunner } from './scenario-stage.ts';
 import { withStoredFailures } from './rerun-plan.ts';
@@ -33,7 +32,7 @@ export async function grade(
   let plan: GradePlan | undefined;
   try {
     plan = withStoredFailures(await planGrade(job, interrupted), job);
-    const tests = testsOf(plan);
+    const tests = plan.stages.flatMap(testsOf);
     scenarios.plan(tests);
     listener.begin?.(tests, plan.code, plan.notes);
     for (const stage of plan.stages) {
@@ -107,10 +106,4 @@ function gradeWithoutRuns({ name }: GradeJob, rows: readonly GradeRow[]): Grade 
   if (compileErrors !== undefined) return unloadable(name, compileErrors);
   const unsupported = rows.find((row) => row.unsupported !== undefined)?.unsupported;
   return unsupported === undefined ? undefined : unjudged(name, unsupported);
-}
-
-function testsOf({ stages }: GradePlan): GradedTest[] {
-  return stages.flatMap((stage) =>
-    'suite' in stage ? stage.tests.map((test) => gradedTestOf(test, stage)) : stage.tests,
-  );
 }

@@ -109,7 +109,7 @@ async function gradeOnce(
   if (mode === 'quick') {
     const range = seedRange({ count: '1' });
     const job = { ...common, name, file: file!, range, isQuick: true, maxShrunk: 0 };
-    const reporter = storing(mode, json ? new JsonReporter() : new QuickReporter());
+    const reporter = storing(mode, labs, json ? new JsonReporter() : new QuickReporter());
     const result = await grade(job, interrupted, reporter.listen(job));
     reporter.end(result);
     return result.exitCode;
@@ -128,7 +128,7 @@ async function gradeOnce(
   const grades = gradeClass(
     { names, layers: marks, job, isResumed },
     interrupted,
-    isClass ? reporter : storing(mode, reporter),
+    isClass ? reporter : storing(mode, labs, reporter),
   );
   const exitCode = await collectGrades(grades, names, csv);
   if (isClass && !json) {
@@ -158,18 +158,18 @@ function rerunOf(
   if (onlyFailed && mode === 'scored' && stored.length === 0)
     throw new UserCodeError(NO_STORED_FAILURE);
   // Scripts that read the JSON get the tests in the course's order, and so does a table of scores.
-  const isReordered = !json && (mode === 'quick' || bail !== undefined);
+  const isReordered = !json && (mode === 'quick' || bail !== undefined || options.watch === true);
   return { bail, repeated: onlyFailed ? stored : [], earlier: isReordered ? stored : [] };
 }
 
 /** Returns a reporter that also stores the failures of its one solution. */
-function storing(mode: GradeMode, reporter: GradeReporter): GradeReporter {
+function storing(mode: GradeMode, labs: readonly string[], reporter: GradeReporter): GradeReporter {
   const rows: GradeRow[] = [];
   return {
     listen: (job) => combined(reporter.listen(job), { row: (row) => void rows.push(row) }),
     end(result) {
       reporter.end(result);
-      storeFailures(mode, result, rows);
+      storeFailures(mode, result, rows, labs.length > 0);
     },
   };
 }

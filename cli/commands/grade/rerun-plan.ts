@@ -2,12 +2,13 @@
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import type { GradeJob } from './job.ts';
-import { gradedTestOf, type GradePlan } from './stages.ts';
+import { gradedTestOf, testsOf, type GradePlan, type Stage } from './stages.ts';
 import { NO_STORED_FAILURE } from './stored-failures.ts';
 
 /**
- * Moves earlier failures to the front of their lab's tests. For `--only-failed`, it also drops the
- * tests that passed, except that a quick grade continues with Faultlab's scenarios.
+ * Moves earlier failures and their labs to the front. For Go, all official tests still precede the
+ * additional ones, which depend on their results. For `--only-failed`, it also drops the tests that
+ * passed, except that a quick grade continues with Faultlab's scenarios.
  * @throws UserCodeError if `--only-failed` leaves a scored grade without a test
  */
 export function withStoredFailures(plan: GradePlan, job: GradeJob): GradePlan {
@@ -20,11 +21,9 @@ export function withStoredFailures(plan: GradePlan, job: GradeJob): GradePlan {
     keepsScenarios: boolean,
   ): T[] => {
     const rank = (test: T): number => Number(!failed.has(graded(test).name));
-    const group = (test: T): number => {
-      // A quick grade prints one summary per lab, so the tests of a lab stay together.
-      const { lab } = graded(test);
-      return isQuick ? tests.findIndex((other) => graded(other).lab === lab) : 0;
-    };
+    const labs = tests.toSorted((a, b) => rank(a) - rank(b)).map((test) => graded(test).lab);
+    // A quick grade prints one summary per lab, so the tests of a lab stay together.
+    const group = (test: T): number => (isQuick ? labs.indexOf(graded(test).lab) : 0);
     return tests
       .filter(
         (test) =>
@@ -32,7 +31,10 @@ export function withStoredFailures(plan: GradePlan, job: GradeJob): GradePlan {
       )
       .toSorted((a, b) => group(a) - group(b) || rank(a) - rank(b));
   };
-  const stages = plan.stages.map((stage) =>
+  const startsFirst = (stage: Stage): number =>
+    Number(testsOf(stage).some(({ name, isOfficial }) => isOfficial && failed.has(name)));
+  const ordered = plan.stages.toSorted((a, b) => startsFirst(b) - startsFirst(a));
+  const stages = ordered.map((stage) =>
     'suite' in stage
       ? { ...stage, tests: arranged(stage.tests, (test) => gradedTestOf(test, stage), false) }
       : { ...stage, tests: arranged(stage.tests, (test) => test, isQuick) },

@@ -18,10 +18,12 @@ export interface ScenarioStage {
   readonly tests: readonly GradedTest[];
 }
 
+export type Stage = CourseStage | ScenarioStage;
+
 export interface GradePlan {
   readonly code: CodeInfo;
   /** The official tests of all labs come first, and then the additional scenarios. */
-  readonly stages: readonly (CourseStage | ScenarioStage)[];
+  readonly stages: readonly Stage[];
   /** Notes for the user that say which tests decide the verdict, and which are not run. */
   readonly notes: readonly string[];
   /** The official tests that no stage has, because their ports do not apply to Go. */
@@ -34,4 +36,9 @@ export function gradedTestOf(test: CourseTest, { isRaced = false }: CourseStage)
   const flag = isRaced ? ' -race' : '';
   const [name, scenario] = [`${test.name}${flag}`, `go test${flag} ./${folder}`];
   return { name, scenario, lab, part, isOfficial: !isRaced, set: [], weight: 1 };
+}
+
+/** Returns the tests of a stage in the form that the report uses. */
+export function testsOf(stage: Stage): readonly GradedTest[] {
+  return 'suite' in stage ? stage.tests.map((test) => gradedTestOf(test, stage)) : stage.tests;
 }

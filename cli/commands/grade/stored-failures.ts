@@ -41,8 +41,16 @@ export function readFailures(list: string, solution: string): readonly StoredFai
   }
 }
 
-/** Replaces the stored failures of a solution with those in the rows of its latest grade. */
-export function storeFailures(mode: GradeMode, grade: Grade, rows: readonly GradeRow[]): void {
+/**
+ * Updates the stored failures of a solution from the rows of its latest grade.
+ * @param isPartial true if `--lab` has selected the tests
+ */
+export function storeFailures(
+  mode: GradeMode,
+  grade: Grade,
+  rows: readonly GradeRow[],
+  isPartial: boolean,
+): void {
   if (grade.error !== undefined || grade.notJudged !== undefined) return;
   const isUnrun = (row: GradeRow): boolean => mode === 'quick' && row.isOfficial && row.ran === 0;
   const failures = rows.flatMap((row): StoredFailure[] => {
@@ -50,10 +58,11 @@ export function storeFailures(mode: GradeMode, grade: Grade, rows: readonly Grad
     const [seed = isUnrun(row) ? '1' : undefined] = (row.stricter ?? row).failed;
     return seed === undefined ? [] : [{ name: row.test, seed }];
   });
-  // The tests that an incomplete grade has left out keep their earlier failures.
-  const kept = (grade.isInterrupted ? storedFailures(mode, grade.file) : []).filter(
-    ({ name }) => !rows.some(({ test }) => test === name),
-  );
+  // A test that has not run keeps its failure, unless a whole grade shows that the test is gone.
+  const kept = storedFailures(mode, grade.file).filter(({ name }) => {
+    const row = rows.find(({ test }) => test === name);
+    return row === undefined ? isPartial || grade.isInterrupted : row.ran === 0 && !isUnrun(row);
+  });
   try {
     writeFailures(LISTS[mode], grade.file, [...failures, ...kept]);
   } catch (error) {

@@ -1,6 +1,7 @@
 /** Remembers which tests and seeds have failed, to run them first and for `test --only-failed`. */
 import type { TestResult } from '../../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../go/course/node-test-suite.ts';
+import { seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
 import { readFailures, writeFailures, type StoredFailure } from '../grade/stored-failures.ts';
 import { failedRun, type TestInvocation } from './failure-report.ts';
 
@@ -19,6 +20,19 @@ export class LastFailures {
   /** Returns the seeds with which a test failed when they were last run. */
   seedsOf(test: CourseTest): string[] {
     return this.failures.filter(({ name }) => name === nameOf(test)).map(({ seed }) => seed);
+  }
+
+  /** Yields the seeds of a range, starting with those with which the test has failed. */
+  *failedFirst(test: CourseTest, range: SeedRange): Generator<string> {
+    const { prefix, first, last } = range;
+    const failed = new Set(
+      this.seedsOf(test).filter((seed) => {
+        const n = Number.parseInt(seed.slice(prefix.length));
+        return seed === `${prefix}${n}` && n >= first && n <= last;
+      }),
+    );
+    yield* failed;
+    for (const seed of seedsIn(range)) if (!failed.has(seed)) yield seed;
   }
 
   /** Replaces what is known about the seeds that have just run. */

@@ -18,6 +18,7 @@ import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import {
   parseBail,
   parseDuration,
+  seedRange,
   selectedSeeds,
   type EachSeedOptions,
 } from '../../options/seeds.ts';
@@ -125,6 +126,9 @@ async function testOnce(
   if (ordered.length === 0) {
     throw new UserCodeError(NO_STORED_FAILURE);
   }
+  // A student may keep one copy of the code per lab.
+  if (!json)
+    ordered.sort((a, b) => Number(b.tests.some(hasFailed)) - Number(a.tests.some(hasFailed)));
   let remaining = parseBail(options.bail) ?? Infinity;
   const bailed = new AbortController();
   const ended = AbortSignal.any([interrupted, bailed.signal]);
@@ -224,10 +228,13 @@ function sessionFor(
 ): Omit<TestSession, 'onRun' | 'onProgress'> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = invocation;
   const { isRaced = false, isVetted = true } = invocation;
-  const seedsOf = (test: CourseTest): Iterable<string> =>
-    options.onlyFailed === true
-      ? last.seedsOf(test)
-      : (selectedSeeds(options) ?? [options.seed ?? '1']);
+  const { seeds, count } = options;
+  const seedsOf = (test: CourseTest): Iterable<string> => {
+    if (options.onlyFailed === true) return last.seedsOf(test);
+    const selected = selectedSeeds(options);
+    if (selected === undefined) return [options.seed ?? '1'];
+    return options.json === true ? selected : last.failedFirst(test, seedRange({ seeds, count }));
+  };
   const jobs = options.jobs === undefined ? availableCores() : jobsFor(options, Infinity);
   return { suite, tests, seedsOf, jobs, timeoutMs, isStress, isRaced, isVetted };
 }
