@@ -93,8 +93,8 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     const { code, out } = await faultlab('grade', courseTests, '--lab', '2D');
     expect(out).toContain('Official tests of lab 2: the test files in your folder');
     expect(out).toContain('FAIL  TestHang2D  seed 1');
-    expect(out).toContain('Lab 2, official tests: 3 failed');
-    expect(out).toMatch(/Lab 2, Faultlab's scenarios: \d+ not run \(an official test/);
+    expect(out).toContain('Lab 2D, official tests: 3 failed');
+    expect(out).toMatch(/Lab 2D, Faultlab's scenarios: \d+ not run \(an official test/);
     expect(code).toBe(1);
   });
 

@@ -20,9 +20,22 @@ test.skipIf(!hasGo)('grade says what fails first, and writes nothing there', asy
   expect(out).toMatch(/Faultlab's ports of the course's tests, because/);
   expect(err).toContain('your code: Raft');
   expect(out).toContain('FAIL  TestReElection3A  seed 1\n');
-  expect(out).toContain('Lab 3, official tests: 1 passed, 2 failed\n');
+  expect(out).toContain('Lab 3A, official tests: 1 passed, 2 failed\n');
   expect(code).toBe(1);
   expect(readdirSync(fixedLeader, { recursive: true })).toEqual(before);
+  rmSync(here, { recursive: true });
+});
+
+test.skipIf(!hasGo)('grade prints a failure in the simulator before it explains it', async () => {
+  const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
+  const { child, done } = start(['grade', fixedLeader, '--lab', '3A', '--bail'], { cwd: here });
+  child.stdout!.on('data', (text: string) => {
+    if (text.includes('FAIL')) child.kill('SIGINT');
+  });
+  const { out } = await done;
+  expect(out.match(/^FAIL .*/gm)).toEqual(['FAIL  TestReElection3A  seed 1']);
+  // The interrupt has ended the explanation, which quotes the solution.
+  expect(out).not.toContain('raft1/raft.go');
   rmSync(here, { recursive: true });
 });
 
@@ -42,7 +55,7 @@ test.skipIf(!hasGo)('grade continues after a lab that does not compile', async (
   const here = mkdtempSync(path.join(tmpdir(), 'faultlab-go-'));
   const module = withFiles(labsOf2024, { 'kvraft/more.go': 'package kvraft\nvar _ = lost' });
   const { out } = await run(['grade', module, '--lab', '2,4C'], { cwd: here });
-  expect(out).toMatch(/Lab 4, official tests: \d+ not compiled\nLab 2, Faultlab's scenarios: /);
+  expect(out).toMatch(/Lab 4C, official tests: \d+ not compiled\nLab 2, Faultlab's scenarios: /);
   rmSync(here, { recursive: true });
 });
 
@@ -70,7 +83,9 @@ test.skipIf(!hasGo || solutions === undefined)(
     const files = { 'kvraft1/more.go': 'package kvraft\nvar _ = lost' };
     const module = withFiles(path.join(solutions!, 'right'), files);
     const { code, out, err } = await run(['grade', module, '--lab', '3A,4A'], { cwd: here });
-    expect(out).toMatch(/Lab 3, official tests: 3 passed\nLab 4, official tests: \d+ not compiled/);
+    expect(out).toMatch(
+      /Lab 3A, official tests: 3 passed\nLab 4A, official tests: \d+ not compiled/,
+    );
     expect(err).toMatch('kvraft1/more.go:2:9: undefined: lost');
     expect(code).toBe(64);
     rmSync(here, { recursive: true });

@@ -52,6 +52,8 @@ export interface GradeListener {
   begin?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
   /** Called as soon as one of the course's tests has failed, before the failure is explained. */
   failed?(test: GradedTest, seed: string, reason: string): void;
+  /** Called with the row of a simulated test before its failures are explained. */
+  verdict?(row: GradeRow): void;
   row?(row: GradeRow): void;
   /** Called with a description of each step that starts. */
   progress?(step: string): void;

@@ -40,6 +40,8 @@ export class QuickReporter implements GradeReporter {
   /** The first line of a failure whose details have not been printed yet. */
   private heading: string | undefined;
   private groupSizes = new Map<string, number>();
+  /** The parts of each lab that are graded. Empty unless `--lab` names a part. */
+  private readonly parts = new Map<GradeRow['lab'], Set<string>>();
   /** The options that a suggested command must repeat. */
   private options = '';
 
@@ -49,7 +51,10 @@ export class QuickReporter implements GradeReporter {
     this.status.start(`loading ${name}`);
     return {
       begin: (tests, { about }, notes) => {
+        const namesPart = labs.some((lab) => /^\d\D$/.test(lab));
         for (const test of tests) {
+          const { lab, part } = test;
+          if (namesPart) this.parts.set(lab, (this.parts.get(lab) ?? new Set<string>()).add(part));
           this.groupSizes.set(titleOf(test), (this.groupSizes.get(titleOf(test)) ?? 0) + 1);
         }
         print(pc.bold(clean(`Grading ${name}: ${about}`)));
@@ -59,6 +64,10 @@ export class QuickReporter implements GradeReporter {
       failed: (test, seed, reason) => {
         this.status.clear();
         this.printHeading(`${FAILURE_LABELS.failed}  ${clean(test.name)}  seed ${seed}`, reason);
+      },
+      verdict: (row) => {
+        this.status.clear();
+        this.printVerdict(row);
       },
       row: (row) => {
         this.status.clear();
@@ -99,18 +108,25 @@ export class QuickReporter implements GradeReporter {
         print(`${pc.yellow('Unsupported')} in ${row.test}: ${visible(problem)}`);
       else process.stderr.write(`${visible(problem)}\n`);
     }
-    const status = statusOf(row);
     const [failure = row.stricter?.failures[0]] = row.failures;
     if (failure === undefined) return;
-    const { seed, reason = failure.verdict, where, repro } = failure;
+    const { where, repro } = failure;
     const details = failure.details ?? row.stricter?.failures[0]?.details ?? [];
-    const note = status === 'passed with a bug found' ? " (passes by the course's rules)" : '';
     const hasPlace = where === undefined || details.some((line) => line.includes(where));
-    this.printHeading(`${FAILURE_LABELS[status]}  ${clean(row.test)}  seed ${seed}${note}`, reason);
+    this.printVerdict(row);
     this.heading = undefined;
     for (const line of [...(hasPlace ? [] : [`at ${where}`]), ...details, `Repeat: ${repro}`]) {
       print(`      ${clean(line)}`);
     }
+  }
+
+  private printVerdict(row: GradeRow): void {
+    const [failure = row.stricter?.failures[0]] = row.failures;
+    if (failure === undefined) return;
+    const { seed, reason = failure.verdict } = failure;
+    const status = statusOf(row);
+    const note = status === 'passed with a bug found' ? " (passes by the course's rules)" : '';
+    this.printHeading(`${FAILURE_LABELS[status]}  ${clean(row.test)}  seed ${seed}${note}`, reason);
   }
 
   private printHeading(heading: string, reason: string): void {
@@ -127,7 +143,9 @@ export class QuickReporter implements GradeReporter {
       return rows.length === 0 ? [] : [`${rows.length} ${status}${reasons && ` (${reasons})`}`];
     });
     const hasPassed = group.every((row) => statusOf(row) === 'passed');
-    const line = `${titleOf(group[0]!)}: ${counts.join(', ')}`;
+    const parts = this.parts.get(group[0]!.lab);
+    const title = titleOf(group[0]!, parts && [...parts].toSorted().join('/'));
+    const line = `${title}: ${counts.join(', ')}`;
     print(hasPassed ? pc.green(line) : pc.bold(line));
     this.group = [];
   }
@@ -138,11 +156,10 @@ function whyNotRun({ test, ran, notRun, remark }: GradeRow): string[] {
   return ran === 0 && remark !== undefined ? [`${test}: ${remark}`] : [];
 }
 
-function titleOf({
-  lab,
-  isOfficial,
-  scenario,
-}: Pick<GradeRow, 'lab' | 'isOfficial' | 'scenario'>): string {
-  if (scenario.startsWith('go test -race')) return `Lab ${lab}, race detector`;
-  return `Lab ${lab}, ${isOfficial ? 'official tests' : "Faultlab's scenarios"}`;
+function titleOf(
+  { lab, isOfficial, scenario }: Pick<GradeRow, 'lab' | 'isOfficial' | 'scenario'>,
+  name: string = String(lab),
+): string {
+  if (scenario.startsWith('go test -race')) return `Lab ${name}, race detector`;
+  return `Lab ${name}, ${isOfficial ? 'official tests' : "Faultlab's scenarios"}`;
 }

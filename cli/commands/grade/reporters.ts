@@ -130,6 +130,7 @@ export function combined(...listeners: readonly GradeListener[]): GradeListener 
   return {
     begin: (...args) => listeners.forEach((listener) => listener.begin?.(...args)),
     failed: (...args) => listeners.forEach((listener) => listener.failed?.(...args)),
+    verdict: (row) => listeners.forEach((listener) => listener.verdict?.(row)),
     row: (row) => listeners.forEach((listener) => listener.row?.(row)),
     progress: (step) => listeners.forEach((listener) => listener.progress?.(step)),
   };

@@ -182,9 +182,15 @@ export class ScenarioRunner {
       if (!strictResults.includes(result))
         this.kinds.add(withOptions(test, outcome.options), result, file);
     }
-    if (stricter === undefined) return await this.rowOf(test, outcome, isTimed);
-    const strictRow = await this.rowOf(test, stricter, isTimed);
-    return { ...(await this.rowOf(test, outcome, isTimed)), stricter: strictRow };
+    const row = this.rowOf(test, outcome, isTimed);
+    if (stricter === undefined) {
+      this.listener.verdict?.(row);
+      return await this.withDetails(row, test, outcome);
+    }
+    const strictRow = this.rowOf(test, stricter, isTimed);
+    this.listener.verdict?.({ ...row, stricter: strictRow });
+    const explained = await this.withDetails(strictRow, test, stricter);
+    return { ...(await this.withDetails(row, test, outcome)), stricter: explained };
   }
 
   private specOf(file: string, test: GradedTest, allowance: Allowance): TestSpec {
@@ -218,10 +224,18 @@ export class ScenarioRunner {
    * @param isTimed true if the test had a time limit. Such a test counts as complete however few
    *   seeds it ran
    */
-  private async rowOf(test: GradedTest, outcome: SeedResults, isTimed: boolean): Promise<GradeRow> {
-    const { options, range, results } = outcome;
+  private rowOf(test: GradedTest, outcome: SeedResults, isTimed: boolean): GradeRow {
+    const { range, results } = outcome;
     const seeds = isTimed && results.length > 0 ? results.length : seedCount(range);
-    const row = gradeRow(this.job.name, test, seeds, outcome);
+    return gradeRow(this.job.name, test, seeds, outcome);
+  }
+
+  /** Adds the explanation of the first failure to the row of a Go solution. */
+  private async withDetails(
+    row: GradeRow,
+    test: GradedTest,
+    { options, results }: SeedResults,
+  ): Promise<GradeRow> {
     const failure = results.find((result) => !isAsExpected(result));
     if (failure === undefined || !isGoCode(options.impl!)) return row;
     const details = await this.explain(test, options, failure).catch((error: unknown) =>
@@ -242,6 +256,7 @@ export class ScenarioRunner {
     if (this.explained.has(signature) || isCostly(failure)) return undefined;
     this.explained.add(signature);
     if (this.interrupted.aborted) return undefined;
+    this.listener.progress?.(`explaining the failure of ${test.name}`);
     const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
