@@ -43,25 +43,42 @@ export class StatusLine {
 /** The time between two progress lines of a long command whose stderr is not a terminal, in ms. */
 const PIPED_PROGRESS_MS = 10_000;
 
+/** The time between two updates of a terminal's progress line during one long step, in ms. */
+const REDRAW_MS = 1000;
+
 /**
- * The status line of a long command. If stderr is not a terminal, a timer prints the latest status
- * as a plain line, so that the command is not silent during one long step, such as a build.
+ * The status line of a long command. A timer repeats the latest status with its age, so that the
+ * command is not silent during one long step, such as a build or a stuck run. If stderr is not a
+ * terminal, the timer prints plain lines.
  */
 export class ProgressLine extends StatusLine {
   private text = '';
+  private sinceMs = 0;
+  /** True once {@link show} has been called. Until then the caller need not clear the line. */
+  private isShown = false;
   private timer: NodeJS.Timeout | undefined;
 
   /** Starts the timer, which prints `text` until {@link show} replaces it. */
   start(text: string): void {
     this.text = text;
-    if (this.isOn) return;
-    const printLine = (): void => void process.stderr.write(`running: ${this.text}\n`);
-    this.timer ??= setInterval(printLine, PIPED_PROGRESS_MS).unref();
+    this.sinceMs = performance.now();
+    this.isShown = false;
+    const periodMs = this.isOn ? REDRAW_MS : PIPED_PROGRESS_MS;
+    this.timer ??= setInterval(() => this.repeat(), periodMs).unref();
   }
 
   override show(text: string): void {
     this.text = text;
+    this.sinceMs = performance.now();
+    this.isShown = true;
     super.show(text);
+  }
+
+  private repeat(): void {
+    const seconds = Math.round((performance.now() - this.sinceMs) / 1000);
+    const line = seconds > 1 ? `${this.text} (for ${seconds} s)` : this.text;
+    if (!this.isOn) process.stderr.write(`running: ${line}\n`);
+    else if (this.isShown) super.show(line);
   }
 
   /** Stops the timer, and clears the line on a terminal. */

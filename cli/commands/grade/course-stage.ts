@@ -58,6 +58,7 @@ export async function* runCourseStage(
       if (isUnsuccessful(outcome)) failedTests.add(test);
       if (outcome.status === 'failed') {
         listener.failed?.(gradedTestOf(test, stage), outcome.seed, shortReason(outcome));
+        listener.progress?.(`explaining the failure of ${test.name}`);
       }
       await failures.record(test, outcome, folder, interrupted);
     },

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { unloadable } from '../../../report/grade/grade-rows.ts';
+import { ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob } from './job.ts';
 import { QuickReporter } from './quick-reporter.ts';
 import { ClassReporter, JsonReporter, TerminalReporter } from './reporters.ts';
@@ -23,11 +24,24 @@ test.each([QuickReporter, TerminalReporter, JsonReporter, ClassReporter])(
     const reporter = new Reporter(['labs']);
 
     const listener = reporter.listen({ name: 'labs', labs: [] as readonly string[] } as GradeJob);
-    expect(linesWithin(10_000)).toEqual(['running: loading labs\n']);
+    expect(linesWithin(10_000)).toEqual(['running: loading labs (for 10 s)\n']);
     listener.progress?.('TestBackup3B');
-    const step = expect.stringMatching(/^running: .*TestBackup3B\n$/);
+    const step = expect.stringMatching(/^running: .*TestBackup3B \(for [12]0 s\)\n$/);
     expect(linesWithin(20_000)).toEqual([step, step]);
     reporter.end(unloadable('labs', 'does not compile'));
     expect(linesWithin(60_000)).toEqual([]);
   },
 );
+
+test('a terminal shows a long step that has started right after another one', () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const status = new (class extends ProgressLine {
+    protected override readonly isOn = true;
+  })();
+  status.start('loading');
+  status.show('raft/quick');
+  status.show('raft/stuck');
+  vi.advanceTimersByTime(3000);
+  status.stop();
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('raft/stuck (for 3 s)'));
+});

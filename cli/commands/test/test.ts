@@ -189,6 +189,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       const printed = failures.isFirst(test, outcome) ? 0 : failures.detailsOf(test).length;
       // Print the verdict at once, because the explanation takes seconds.
       if (printed === 0 && !json) print(describeFailure(test, outcome));
+      status.show(`explaining the failure of ${test.name}`);
       await failures.record(test, outcome, folder, ended);
       const repeat =
         printed === 0 ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
