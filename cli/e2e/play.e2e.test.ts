@@ -1,9 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { fixedLeader, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
 import { CONFIG_ID, scriptId, type PlaygroundConfig } from '../../report/page/playground-config.ts';
-import { run } from '../testing/built-command.ts';
+import { run, start } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-play-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -26,4 +29,21 @@ test.each([
   const { code, err } = await run(['play', ...args], { cwd: folder });
   expect(code).toBe(64);
   expect(err).toMatch(message);
+});
+
+test.each([
+  { impl: 'raft.ts', ignored: ['play.log', '#raft.ts#'], input: 'settings.json' },
+  ...(hasGo ? [{ impl: '.', ignored: ['raft1/out.txt'], input: 'raft1/raft.go' }] : []),
+])('play repeats the run after a change of $input, but not of $ignored', async (files) => {
+  const cwd = withFiles(fixedLeader, { 'raft.ts': "export { makeRaft } from 'faultlab/raft';" });
+  const { child } = start(['play', '--impl', files.impl, '--no-open'], { cwd });
+  onTestFinished(() => void child.kill('SIGINT'));
+  const url = new URL('edits', String(await once(child.stdout!, 'data')).split(' ')[0]);
+  const versionAfter = async (body: string): Promise<string> =>
+    await (await fetch(url, { method: 'POST', headers: { origin: url.origin }, body })).text();
+  for (const file of files.ignored) appendFileSync(path.join(cwd, file), '\n');
+  await sleep(500);
+  expect(await versionAfter('-1')).toBe('0');
+  appendFileSync(path.join(cwd, files.input), '\n');
+  expect(await versionAfter('0')).not.toBe('0');
 });

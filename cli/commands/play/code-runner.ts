@@ -8,7 +8,7 @@ import { WorkersClosed, type Workers } from '../../../harness/workers/node-worke
 import type { LocalRequest, WorkerReply } from '../../../report/live/protocol.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { newWorkers } from '../../runs.ts';
-import { FileWatch } from '../sweep/file-watch.ts';
+import { FileWatch, isCode } from '../sweep/file-watch.ts';
 import type { PlayCall, Survey } from './play-worker.ts';
 import type { PlayedCode } from './played-code.ts';
 
@@ -50,8 +50,13 @@ export class CodeRunner {
    * @throws WorkerError if the code cannot be loaded, or does not fit the system
    */
   async start(wanted: string | undefined): Promise<Survey> {
+    const { impl, scenarioFile, packs = [] } = this.code;
+    // A Node.js program may read any file, but Go's labs often sit next to the output of `go test`.
+    const isOnlyGo =
+      impl !== undefined && isGoCode(userFile(impl)) && (scenarioFile ?? packs[0]) === undefined;
+    const isRelevant = isOnlyGo ? isCode : undefined;
     // Watch first, so that an edit during a slow build is not missed.
-    void this.watch(new FileWatch(watchedPaths(this.code), this.interrupted));
+    void this.watch(new FileWatch(watchedPaths(this.code), this.interrupted, isRelevant));
     return (await this.call({ kind: 'survey', code: this.code, wanted })) as Survey;
   }
 

@@ -11,6 +11,14 @@ const IGNORED = /(^|[\\/])(\.[^\\/]+|node_modules)([\\/]|$)/;
 
 const CODE = /(\.(go|[cm]?[jt]sx?)|go\.(mod|sum)|faultlab\.json)$/;
 
+/** Matches logs, and the backups and temporary files of Vim, Emacs and JetBrains' editors. */
+const BY_PRODUCT = /\.(log|out|tmp)$|~$|^#.*#$|^4913$|___jb_\w+___$/;
+
+/** Returns true if a file's name is that of source code or its configuration. */
+export function isCode(name: string): boolean {
+  return CODE.test(name);
+}
+
 /** Calls `onChange` with the name of each entry that changes below a folder. */
 function watchTree(root: string, signal: AbortSignal, onChange: (name: string) => void): void {
   const report = (name: string | null): void => {
@@ -57,11 +65,14 @@ export class FileWatch {
   private hasChanged = false;
   private wake = (): void => {};
 
-  /** @param signal stops watching when it is aborted */
+  /**
+   * @param signal stops watching when it is aborted
+   * @param isRelevant selects files by name. Default: all but logs and editors' temporary files
+   */
   constructor(
     paths: readonly string[],
     signal: AbortSignal,
-    isRelevant: (name: string) => boolean = () => true,
+    isRelevant: (name: string) => boolean = (name) => !BY_PRODUCT.test(name),
   ) {
     this.signal = signal;
     signal.addEventListener('abort', () => this.wake(), { once: true });
@@ -136,5 +147,5 @@ export function repeatOnEdit(
   run: (outdated: AbortSignal) => Promise<number>,
 ): Promise<number> {
   const names = files.map((file) => basename(file));
-  return repeatOnChange(files, interrupted, run, (name) => CODE.test(name) || names.includes(name));
+  return repeatOnChange(files, interrupted, run, (name) => isCode(name) || names.includes(name));
 }
