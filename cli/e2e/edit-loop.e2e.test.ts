@@ -90,7 +90,8 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     const original = `package limits // ${bin}\nconst Max = 1\n`;
     const module = withFiles(base, { ...files, 'limits/limits.go': original });
     const file = path.join(module, 'limits/limits.go');
-    const edit = `grep -q 'Max = 2' '${file}' || echo 'package limits; const Max = 2' >'${file}'`;
+    // This Go saves the edit once, right before it first compiles.
+    const edit = `! mkdir '${bin}/saved' 2>&- || echo 'package limits; const Max = 2' >'${file}'`;
     const script = `#!/bin/sh\n[ "$1" = env ] || ${edit}\nPATH=\${PATH#*:} exec go "$@"\n`;
     writeFileSync(path.join(bin, 'go'), script, { mode: 0o755 });
     const env = { PATH: `${bin}:${process.env['PATH']}` };

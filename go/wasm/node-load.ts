@@ -208,7 +208,7 @@ export async function loadGo(
   const hash = hashWithConfig(module, config);
   const runtime = describeRuntime(module, version);
   const load = (lab: Lab): Promise<LoadedProgram> =>
-    reusingLastProgram(JSON.stringify([lab, module, hash, runtime]), () =>
+    reusingLastProgram(module, JSON.stringify([lab, module, hash, runtime]), () =>
       loadProgram(module, lab, config, watch),
     );
   const { layers, ...details } =

@@ -6,6 +6,7 @@ import type { RecordedCode } from '../record/node-instrument.ts';
 import { parseSteps } from '../record/steps.ts';
 import type { Start } from './go-process.ts';
 import { buildModule } from './node-build.ts';
+import { trackEdits } from './node-source-hash.ts';
 import type { GoConfig } from './raft-fields/node-config.ts';
 import { cachedInference, hashInferenceCode } from './raft-fields/node-field-cache.ts';
 import { inferRaftFields, type Inference } from './raft-fields/node-infer-fields.ts';
@@ -21,7 +22,9 @@ export interface LoadedProgram extends Inference {
 }
 
 /** The program that this thread has loaded most recently. */
-let last: { readonly key: string; readonly program: LoadedProgram } | undefined;
+let last:
+  | { readonly key: string; readonly program: LoadedProgram; readonly isOutdated: () => boolean }
+  | undefined;
 
 /**
  * Returns the most recently loaded program if it has the same key, and otherwise calls `load`.
@@ -30,12 +33,15 @@ let last: { readonly key: string; readonly program: LoadedProgram } | undefined;
  * @param key a string that changes whenever an input of the program changes
  */
 export async function reusingLastProgram(
+  module: LabModule,
   key: string,
   load: () => Promise<LoadedProgram>,
 ): Promise<LoadedProgram> {
-  if (last?.key === key) return last.program;
+  if (last?.key === key && !last.isOutdated()) return last.program;
+  // After an edit during the build, the program is not the one that the key describes.
+  const isOutdated = trackEdits(module);
   const program = await load();
-  last = { key, program };
+  last = { key, program, isOutdated };
   return program;
 }
 

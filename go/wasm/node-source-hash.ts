@@ -23,12 +23,12 @@ export function hashSources(module: LabModule): string {
  * them, so the output of a build during which that happens must not be cached.
  */
 export function trackEdits(module: LabModule): () => boolean {
+  const listed = filesOf(module);
+  const inputs = inputsOf(module, listed);
   const timestamps = (): string =>
-    inputsOf(module, filesOf(module))
-      .map(([, file]) => `${file} ${statSync(file, { throwIfNoEntry: false })?.ctimeMs}`)
-      .join('\n');
+    inputs.map(([, file]) => statSync(file, { throwIfNoEntry: false })?.ctimeMs).join();
   const before = timestamps();
-  return () => timestamps() !== before;
+  return () => timestamps() !== before || filesOf(module).join() !== listed.join();
 }
 
 /** Returns the names and absolute paths of some Go files, and of the other inputs of a build. */
@@ -56,10 +56,10 @@ export function unlistedSources(module: LabModule, listed: readonly string[]): s
     const absolute = path.resolve(modFolder, folder);
     return goFilesBelow(absolute).map((file) => path.join(absolute, file));
   });
-  const known = new Set(filesOf(module));
+  const known = new Set(filesOf(module).map((file) => path.join(root, file)));
   return [...importedSources(module, listed), ...trees]
-    .map((file) => path.relative(root, file).replaceAll(path.sep, '/'))
     .filter((file) => !known.has(file))
+    .map((file) => path.relative(root, file).replaceAll(path.sep, '/'))
     .toSorted();
 }
 
@@ -73,7 +73,10 @@ function importedSources(module: LabModule, listed: readonly string[]): string[]
   const files = new Set(listed.map((file) => path.join(module.root, file)));
   const visited = new Set<string>();
   for (const file of files) {
-    for (const imported of importsIn(textOf(file))) {
+    const text = textOf(file);
+    // Imports precede all functions, which would take much longer to scan.
+    const end = text.indexOf('\nfunc ', text.lastIndexOf('import'));
+    for (const imported of importsIn(end === -1 ? text : text.slice(0, end))) {
       const folder = localFolder(module, file, imported.path);
       if (folder === undefined || visited.has(folder)) continue;
       visited.add(folder);
