@@ -89,9 +89,17 @@ function firstFailure(output: string, context: OutputContext): Failure | undefin
   return failure?.status === 'failed' ? (serverDeath(output, context) ?? failure) : failure;
 }
 
+/** Matches the line that the runtime prints when a server's process ends by itself. */
+export const SERVER_DEATH: RegExp = /^faultlab: process (?!worker)(\S+) ended with (.*)$/m;
+
+/** Returns true if a run's reported failure is that a server's process has crashed or exited. */
+export function isServerDeath({ reason = '' }: Pick<TestOutcome, 'reason'>): boolean {
+  return /^\S+ (crashed|exited): /.test(reason);
+}
+
 /** Finds the first server that ended by itself before the test failed. */
 function serverDeath(output: string, context: OutputContext): Failure | undefined {
-  const death = /^faultlab: process (?!worker)(\S+) ended with (.*)$/m.exec(output);
+  const death = SERVER_DEATH.exec(output);
   if (death === null) return undefined;
   const [, name, exit] = death;
   const before = output.slice(0, death.index);

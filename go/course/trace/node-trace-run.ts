@@ -124,7 +124,7 @@ export class RunTracer {
     }
     const output = path.join(folder, OUTPUT_FILE);
     if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');
-    const raw = parseRawTrace(readFileSync(output, 'utf8'));
+    const raw = parseRawTrace(readFileSync(output, 'utf8'), outcome);
     rmSync(folder, { recursive: true });
     return { ...raw, outcome, code: built.code ?? NO_RECORDING };
   }

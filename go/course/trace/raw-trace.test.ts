@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { parseTestOutput } from '../test-output.ts';
+import { convertTrace } from './convert-trace.ts';
+import { failureFacts } from './failure-facts.ts';
+import { parseRawTrace } from './raw-trace.ts';
+
+const printed = (ns: number): string => `\u001E{"kind":"print","ns":${ns},"size":2}\nhi\n`;
+
+test("a server's crash is explained at its own event, not where the tester gives up", () => {
+  const output =
+    `${printed(1e9)}panic: timed out\n\nfaultlab: process s0 ended with exit status 2\n` +
+    `${printed(5e9)}no leader\nfaultlab: failed after 5000 ms\n\nfaultlab: test continues\n`;
+  const module = '6.5840';
+  const outcome = parseTestOutput(output, { test: 'TestElection', module, exit: 1 });
+  const { records } = parseRawTrace(output, outcome);
+  const code = { files: [], sites: [] };
+  const traced = convertTrace(records, { module, fields: undefined, watch: watchRaft, code });
+  expect(failureFacts(traced, outcome, undefined, false)).toEqual({
+    event: 1,
+    findings: [],
+    related: [],
+  });
+});
