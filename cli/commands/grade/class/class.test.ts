@@ -161,3 +161,12 @@ test('a grade is taken up again until the solution or the settings change', () =
   utimesSync(join(name, 'raft.ts'), 1, 1);
   expect(kept.find(name)).toBeUndefined();
 });
+
+test('submissions in long paths outside the current folder each get a report', () => {
+  const kept = new KeptGrades({}, folder);
+  const reports = ['аня', 'боря'].map((student) => {
+    const name = join(folder, 'работы '.repeat(10), student, '🙂'.repeat(63));
+    return kept.keep(name, unloadable(name, 'does not compile'), [student]);
+  });
+  expect(reports.map((file) => readFileSync(file, 'utf8'))).toEqual(['аня\n', 'боря\n']);
+});

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { isAbsolute, join, relative } from 'node:path';
+import { basename, isAbsolute, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { VERSION } from '../../../../harness/define/version.ts';
 import type { Grade } from '../../../../report/grade/grade-rows.ts';
@@ -11,7 +11,15 @@ import { isBeside } from './unpack.ts';
 export function keptFolder(name: string, root: string = OUTPUT): string {
   const path = relative('.', name);
   const isBelow = !path.startsWith('..') && !isAbsolute(path);
-  return join(root, 'grade', isBelow ? path : encodeURIComponent(path));
+  return join(root, 'grade', isBelow ? path : folderNameOf(path));
+}
+
+/** Converts a path to one file name, which may have at most 255 bytes. */
+function folderNameOf(path: string): string {
+  const escaped = encodeURIComponent(path);
+  if (escaped.length <= 255) return escaped;
+  const hash = createHash('sha256').update(path).digest('hex').slice(0, 12);
+  return `${Array.from(basename(path)).slice(0, 60).join('')}-${hash}`;
 }
 
 /** Saves the report and the grade of each submission, and reads grades back for `--resume`. */
