@@ -139,6 +139,18 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     },
   );
 
+  test('Ctrl-C during "go env" is an interrupt, not a problem with Go', async () => {
+    const bin = mkdtempSync(path.join(cwd, 'bin-'));
+    const interrupt = `mkdir '${bin}/pressed' 2>&- && kill -INT $PPID $$`;
+    const script = `#!/bin/sh\n${interrupt}\nPATH=\${PATH#*:} exec go "$@"\n`;
+    writeFileSync(path.join(bin, 'go'), script, { mode: 0o755 });
+    const env = { PATH: `${bin}:${process.env['PATH']}` };
+    expect(await start(['test', courseTests], { cwd, env }).done).toMatchObject({
+      code: 130,
+      err: '',
+    });
+  });
+
   test('--watch runs again after an edit', async () => {
     const { module, setLimit } = failingModule();
     const { child, done } = start(['test', module, '--watch', '--run', 'Limit2C'], { cwd });

@@ -93,15 +93,13 @@ export async function runGo(
  */
 export async function findToolchain(folder: string): Promise<Toolchain> {
   const names = ['GOVERSION', 'GOROOT', 'GOMOD', 'GOMODCACHE', 'GOCACHE'];
-  const { stdout } = await runGo(
-    ['env', ...names, ...COMPILER_SETTINGS],
-    folder,
-    NATIVE_TARGET,
-  ).catch((error: unknown) => {
-    const { code, stderr = '', message } = error as NodeJS.ErrnoException & { stderr?: string };
-    const cause = code === 'ENOENT' ? 'there is no "go" on the PATH' : stderr.trim() || message;
-    throw new UserCodeError(`cannot run Go: ${cause}. ${installAdvice(SUPPORTED_GO.oldest)}`);
-  });
+  const { stdout } = await readGoEnv([...names, ...COMPILER_SETTINGS], folder).catch(
+    (error: unknown) => {
+      const { code, stderr = '', message } = error as NodeJS.ErrnoException & { stderr?: string };
+      const cause = code === 'ENOENT' ? 'there is no "go" on the PATH' : stderr.trim() || message;
+      throw new UserCodeError(`cannot run Go: ${cause}. ${installAdvice(SUPPORTED_GO.oldest)}`);
+    },
+  );
   const [reported = '', root = '', modFile = '', modCache = '', cache = ''] = stdout.split(/\r?\n/);
   // Some builds append their experiments: "go1.26.1 X:nodwarf5". Go 1.15 reports no version.
   const [version = ''] = reported.split(' ');
@@ -124,6 +122,15 @@ export async function findToolchain(folder: string): Promise<Toolchain> {
     buildCache = { GOCACHE: path.join(fallbackCacheFolder(), 'go-build') };
   }
   return { version, root, settings: stdout.split(/\r?\n/).slice(names.length).join() };
+}
+
+/** Runs `go env`, and repeats it if Ctrl-C has ended it, which must not look like a broken Go. */
+function readGoEnv(names: readonly string[], folder: string): ReturnType<typeof runGo> {
+  const read = (): ReturnType<typeof runGo> => runGo(['env', ...names], folder, NATIVE_TARGET);
+  return read().catch((error: unknown) => {
+    if ((error as { signal?: string }).signal !== 'SIGINT') throw error;
+    return read();
+  });
 }
 
 /** Returns why Go's race detector cannot be used on this machine, or undefined if it can. */
