@@ -151,6 +151,41 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     });
   });
 
+  test.each(['test', 'grade'])(
+    '%s --watch --only-failed sees a failure return',
+    async (command) => {
+      const { module, setLimit } = failingModule();
+      // One test fails all the time, so that the list of failures is never empty.
+      const tests = TESTS.replace('{ TestLimit2C(t) }', '{ t.Fatal("always") }');
+      writeFileSync(path.join(module, 'raft/test_test.go'), tests);
+      const args = [command, module, '--lab', '2C'];
+      await faultlab(...args, '--bail', '2');
+      setLimit(1);
+      const { child, done } = start([...args, '--watch', '--only-failed', '--bail'], { cwd });
+      let waits = 0;
+      child.stderr!.on('data', (chunk) => {
+        if (!String(chunk).includes('Waiting for a change')) return;
+        if (++waits === 1) setLimit(2);
+        else child.kill('SIGINT');
+      });
+      expect(verdicts((await done).out).slice(-2)).toEqual([
+        'FAIL TestLimitAgain2C',
+        'FAIL TestLimit2C',
+      ]);
+    },
+  );
+
+  test('grade still starts with the last failure after a compile error', async () => {
+    const { module, setLimit } = failingModule();
+    const summaries: unknown[] = [];
+    for (const limit of [2, NaN, 2]) {
+      setLimit(limit);
+      const { out } = await faultlab('grade', module, '--lab', '2C', '--bail');
+      summaries.push(/official tests: (.*)/.exec(out)?.[1]);
+    }
+    expect(summaries).toEqual(['1 passed, 1 failed', '3 not compiled', '1 failed']);
+  });
+
   test('--watch runs again after an edit', async () => {
     const { module, setLimit } = failingModule();
     const { child, done } = start(['test', module, '--watch', '--run', 'Limit2C'], { cwd });

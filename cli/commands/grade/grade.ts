@@ -27,7 +27,12 @@ import { chooseMode, type GradeMode, type ModeOptions } from './mode.ts';
 import { QuickReporter } from './quick-reporter.ts';
 import { ClassReporter, combined, JsonReporter, TerminalReporter } from './reporters.ts';
 import type { GradeReporter } from './reporters.ts';
-import { NO_STORED_FAILURE, storedFailures, storeFailures } from './stored-failures.ts';
+import {
+  NO_STORED_FAILURE,
+  storedFailures,
+  storeFailures,
+  type StoredFailure,
+} from './stored-failures.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
@@ -69,13 +74,23 @@ export async function gradeCommand(
   if (watched.length !== 1 || !existsSync(watched[0]!)) {
     throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
   }
-  return await repeatOnEdit(watched, interrupted, (ended) => gradeOnce(files, options, ended));
+  // As in `sweep`, `--only-failed` continues to repeat a failure after an edit has fixed it.
+  const seen = new Map<string, StoredFailure>();
+  const failuresSoFar: typeof storedFailures = (mode, solution) => {
+    for (const failure of storedFailures(mode, solution)) seen.set(failure.name, failure);
+    return [...seen.values()];
+  };
+  const read = options.onlyFailed === true ? failuresSoFar : storedFailures;
+  return await repeatOnEdit(watched, interrupted, (ended) =>
+    gradeOnce(files, options, ended, read),
+  );
 }
 
 async function gradeOnce(
   files: readonly string[],
   options: GradeOptions,
   interrupted: AbortSignal,
+  readFailures: typeof storedFailures = storedFailures,
 ): Promise<number> {
   const {
     seeds,
@@ -105,7 +120,8 @@ async function gradeOnce(
   const mayBeQuick = names.length === 1 && chooseMode(options, true) === 'quick';
   const file = mayBeQuick ? await findSolution(name, marks) : undefined;
   const mode = chooseMode(options, file !== undefined && isGoCode(file));
-  const common = { pack, labs, tests, jobs, timeoutMs, ...rerunOf(names, mode, options) };
+  const rerun = rerunOf(names, mode, options, readFailures);
+  const common = { pack, labs, tests, jobs, timeoutMs, ...rerun };
   if (mode === 'quick') {
     const range = seedRange({ count: '1' });
     const job = { ...common, name, file: file!, range, isQuick: true, maxShrunk: 0 };
@@ -131,12 +147,13 @@ async function gradeOnce(
     isClass ? reporter : storing(mode, labs, reporter),
   );
   const exitCode = await collectGrades(grades, names, csv);
-  if (isClass && !json) {
-    print(pc.dim(`The report for each solution is in ${keptFolder('NAME')}/report.txt`));
-    if (interrupted.aborted)
-      print(pc.yellow('Interrupted. Add --resume to the command to continue.'));
-  }
+  if (isClass && !json) printClassEnding(interrupted.aborted);
   return interrupted.aborted ? worstExitCode([exitCode, ExitCode.interrupted]) : exitCode;
+}
+
+function printClassEnding(isInterrupted: boolean): void {
+  print(pc.dim(`The report for each solution is in ${keptFolder('NAME')}/report.txt`));
+  if (isInterrupted) print(pc.yellow('Interrupted. Add --resume to the command to continue.'));
 }
 
 /** Returns the part of a job that `--bail`, `--only-failed` and the last failures determine. */
@@ -144,6 +161,7 @@ function rerunOf(
   names: readonly string[],
   mode: GradeMode,
   options: GradeOptions,
+  readFailures: typeof storedFailures,
 ): Pick<GradeJob, 'bail' | 'repeated' | 'earlier'> {
   const { onlyFailed = false, json = false } = options;
   const bail = parseBail(options.bail);
@@ -154,12 +172,13 @@ function rerunOf(
         'cannot be combined with --csv',
     );
   }
-  const stored = storedFailures(mode, names[0]!);
+  const stored = readFailures(mode, names[0]!);
   if (onlyFailed && mode === 'scored' && stored.length === 0)
     throw new UserCodeError(NO_STORED_FAILURE);
   // Scripts that read the JSON get the tests in the course's order, and so does a table of scores.
   const isReordered = !json && (mode === 'quick' || bail !== undefined || options.watch === true);
-  return { bail, repeated: onlyFailed ? stored : [], earlier: isReordered ? stored : [] };
+  const earlier = isReordered ? stored.filter(({ isUnrun }) => isUnrun !== true) : [];
+  return { bail, repeated: onlyFailed ? stored : [], earlier };
 }
 
 /** Returns a reporter that also stores the failures of its one solution. */

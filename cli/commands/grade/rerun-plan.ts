@@ -47,6 +47,6 @@ export function withStoredFailures(plan: GradePlan, job: GradeJob): GradePlan {
   return {
     ...plan,
     stages,
-    notes: [...plan.notes, `Not run: the ${passed} that passed last time.`],
+    notes: [...plan.notes, `Not run: the ${passed} that did not fail last time.`],
   };
 }

@@ -12,9 +12,13 @@ import type { GradeMode } from './mode.ts';
 export interface StoredFailure {
   readonly name: string;
   readonly seed: string;
+  /** True if the test has not failed, but could not run, as after a compile error. */
+  readonly isUnrun?: boolean | undefined;
 }
 
-const format = z.array(z.object({ name: z.string(), seed: z.string() }));
+const format = z.array(
+  z.object({ name: z.string(), seed: z.string(), isUnrun: z.boolean().optional() }),
+);
 
 /** The error of `--only-failed` if it has nothing to run. */
 export const NO_STORED_FAILURE =
@@ -52,16 +56,18 @@ export function storeFailures(
   isPartial: boolean,
 ): void {
   if (grade.error !== undefined || grade.notJudged !== undefined) return;
-  const isUnrun = (row: GradeRow): boolean => mode === 'quick' && row.isOfficial && row.ran === 0;
-  const failures = rows.flatMap((row): StoredFailure[] => {
-    // Store an official test that did not run as failed, so that `--only-failed` runs it.
-    const [seed = isUnrun(row) ? '1' : undefined] = (row.stricter ?? row).failed;
-    return seed === undefined ? [] : [{ name: row.test, seed }];
-  });
   // A test that has not run keeps its failure, unless a whole grade shows that the test is gone.
   const kept = storedFailures(mode, grade.file).filter(({ name }) => {
     const row = rows.find(({ test }) => test === name);
-    return row === undefined ? isPartial || grade.isInterrupted : row.ran === 0 && !isUnrun(row);
+    return row === undefined ? isPartial || grade.isInterrupted : row.ran === 0;
+  });
+  const failures = rows.flatMap((row): StoredFailure[] => {
+    const { test: name, isOfficial, ran } = row;
+    const [seed] = (row.stricter ?? row).failed;
+    if (seed !== undefined) return [{ name, seed }];
+    // Also store an official test that did not run, so that `--only-failed` runs it.
+    const isUnrun = mode === 'quick' && isOfficial && ran === 0;
+    return isUnrun && !kept.some((one) => one.name === name) ? [{ name, seed: '1', isUnrun }] : [];
   });
   try {
     writeFailures(LISTS[mode], grade.file, [...failures, ...kept]);

@@ -52,6 +52,8 @@ interface Pass {
   readonly options: TestOptions;
   readonly invocation: TestInvocation;
   readonly last: LastFailures;
+  /** The failures that `--only-failed` runs. */
+  readonly repeated: LastFailures;
   /** Aborted by Ctrl-C, and once `--bail` is reached. */
   readonly ended: AbortSignal;
   onFailure(): void;
@@ -97,9 +99,11 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   const interrupted = onInterrupt();
   if (options.watch !== true) return await testOnce(selections, options, invocation, interrupted);
   const folders = selections.map(({ suite }) => relative('.', suite.module.root) || '.');
+  // As in `sweep`, `--only-failed` continues to repeat a failure after an edit has fixed it.
+  const repeated = new LastFailures(invocation);
   return await repeatOnEdit(folders, interrupted, async (outdated) => {
     try {
-      return await testOnce(selectTests(path, options), options, invocation, outdated);
+      return await testOnce(selectTests(path, options), options, invocation, outdated, repeated);
     } catch (error) {
       // An edit may remove the selected tests for a moment.
       throw error instanceof UsageError ? new UserCodeError(error.message) : error;
@@ -112,10 +116,12 @@ async function testOnce(
   options: TestOptions,
   invocation: TestInvocation,
   interrupted: AbortSignal,
+  repeated: LastFailures = new LastFailures(invocation),
 ): Promise<number> {
   const { json = false, onlyFailed = false } = options;
   const last = new LastFailures(invocation);
-  const hasFailed = (test: CourseTest): boolean => last.seedsOf(test).length > 0;
+  const hasFailed = (test: CourseTest): boolean =>
+    (onlyFailed ? repeated : last).seedsOf(test).length > 0;
   const ordered = selections.flatMap((selection) => {
     const { tests } = selection;
     const others = onlyFailed ? [] : tests.filter((test) => !hasFailed(test));
@@ -138,7 +144,7 @@ async function testOnce(
   for (const selection of ordered) {
     if (ended.aborted) break;
     results.push(
-      ...(await runSelection(selection, { options, invocation, last, ended, onFailure })),
+      ...(await runSelection(selection, { options, invocation, last, repeated, ended, onFailure })),
     );
   }
   const notRun = ordered.flatMap(({ tests }) => tests).length - results.length;
@@ -225,13 +231,13 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
 
 function sessionFor(
   { suite, tests }: Selection,
-  { options, invocation, last }: Pass,
+  { options, invocation, last, repeated }: Pass,
 ): Omit<TestSession, 'onRun' | 'onProgress'> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = invocation;
   const { isRaced = false, isVetted = true } = invocation;
   const { seeds, count } = options;
   const seedsOf = (test: CourseTest): Iterable<string> => {
-    if (options.onlyFailed === true) return last.seedsOf(test);
+    if (options.onlyFailed === true) return repeated.seedsOf(test);
     const selected = selectedSeeds(options);
     if (selected === undefined) return [options.seed ?? '1'];
     return options.json === true ? selected : last.failedFirst(test, seedRange({ seeds, count }));
