@@ -54,6 +54,9 @@ describePages("a user's code", (pages) => {
     writeFileSync(file, correct.replace('const term = ++this.currentTerm;', '$& for (;;);'));
     await waitForText(page, '.code-status pre', 'suggests an infinite loop');
 
+    writeFileSync(file, correct.replace('++this.currentTerm;', '$& throw new Error("boom");'));
+    await waitForText(page, '.code-status', /uncaught error: .*boom/);
+
     writeFileSync(file, correct);
     await waitForText(page, '.code-status', /The violation is gone\..*diverges at/);
     await waitForText(page, '.stories button', /lacks a committed entry\s*✓ Held/);

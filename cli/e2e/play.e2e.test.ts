@@ -1,10 +1,12 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { fixedLeader, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { CONFIG_ID, scriptId, type PlaygroundConfig } from '../../report/page/playground-config.ts';
 import { run, start } from '../testing/built-command.ts';
 
@@ -46,4 +48,37 @@ test.each([
   expect(await versionAfter('-1')).toBe('0');
   appendFileSync(path.join(cwd, files.input), '\n');
   expect(await versionAfter('0')).not.toBe('0');
+});
+
+test('play reports bad edits of a Node.js program, and leaves no zombie processes', async () => {
+  const cwd = path.join(folder, 'orders');
+  cpSync(packageFile('examples/orders'), cwd, { recursive: true });
+  const server = path.join(cwd, 'server.js');
+  const original = readFileSync(server, 'utf8');
+  const env = { FAULTLAB_HANG_MS: '1500' };
+  const { child } = start(['play', 'orders.scenario.ts', '--no-open'], { cwd, env });
+  onTestFinished(() => void child.kill('SIGINT'));
+  const url = new URL(String(await once(child.stdout!, 'data')).split(' ')[0]!);
+  const post = async (name: string, body: string): Promise<string> => {
+    const init = { method: 'POST', headers: { origin: url.origin }, body };
+    return await (await fetch(new URL(name, url), init)).text();
+  };
+  const runWith = async (code: string): Promise<string> => {
+    const version = await post('edits', '-1');
+    writeFileSync(server, original.replace('await writes.get(key);', `$&\n${code}`));
+    await post('edits', version);
+    const request = { kind: 'verdict', spec: { scenario: 'orders', seed: '1' } };
+    return await post('request', JSON.stringify({ system: 'orders', request }));
+  };
+
+  expect.soft(await runWith('for (;;);')).toMatch(/infinite loop.*at server\.js:2\d:/);
+  if (process.platform === 'linux') {
+    const processes = execFileSync('ps', ['-eo', 'ppid=,stat=,etimes='], { encoding: 'utf8' });
+    // Skip processes younger than a second, which the spare worker may be about to reap.
+    expect.soft(processes).not.toMatch(new RegExp(`^ *${child.pid} Z\\S* +[1-9]`, 'm'));
+  }
+  // The server catches the stack overflow and replies with a 500, so the clients retry forever.
+  expect(await runWith('(function f() { f(); })();')).toContain(
+    'stopped after 3000 ms of CPU time',
+  );
 });

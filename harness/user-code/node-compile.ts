@@ -71,8 +71,9 @@ export async function compile(
       const why = `cannot load ${name}: it is encoded as UTF-16; save it as UTF-8`;
       throw new UserCodeError(why, { cause: error });
     }
-    const { formatMessagesSync } = await import('esbuild');
-    const text = formatMessagesSync(errors.map(withoutAdvice), { kind: 'error' }).join('').trim();
+    const { formatMessages } = await import('esbuild');
+    const messages = await formatMessages(errors.map(withoutAdvice), { kind: 'error' });
+    const text = messages.join('').trim();
     throw new UserCodeError(`cannot load ${name}:\n${text}`, { cause: error });
   }
 }

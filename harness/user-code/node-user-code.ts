@@ -192,7 +192,8 @@ export function isInBundle(frame: string): boolean {
   return /\bbundle-[0-9a-f]{12}\.js:\d/.test(frame);
 }
 
-function mapFrames(stack: string, filename: string, map: TraceMap, root: string): string {
+/** Replaces a stack's positions in the bundle `filename` with positions in its sources. */
+export function mapFrames(stack: string, filename: string, map: TraceMap, root: string): string {
   const frame = new RegExp(`${filename}:(\\d+):(\\d+)`, 'g');
   return stack.replace(frame, (text, line: string, column: string) => {
     return sourceOf(map, root, { line: Number(line), column: Number(column) }) ?? text;

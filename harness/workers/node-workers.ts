@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { startBundleLog } from '../../nodejs/load/bundle-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
@@ -7,6 +8,7 @@ import { killedRun } from './killed-run.ts';
 import { keepIdle, takeIdle } from './node-idle-threads.ts';
 import type { Limits } from './node-limits.ts';
 import { inOwnSources } from './node-own-sources.ts';
+import { inProgramSources } from './node-program-sources.ts';
 import type { Order } from './node-protocol.ts';
 import { Thread, WorkerError, WorkersClosed, type Reply } from './node-thread.ts';
 import { isPath, loadImplementation } from '../run/node-target.ts';
@@ -54,6 +56,7 @@ export class Workers {
   };
 
   constructor(options: WorkersOptions) {
+    startBundleLog();
     this.options = options;
     this.threads = Array.from({ length: options.count ?? 1 }, () => undefined);
     this.isClosed = options.signal.aborted;
@@ -230,7 +233,7 @@ export class Workers {
 
   /** Maps a stack to the user's sources by loading the code again, because its worker is gone. */
   private async inSources(stack: string, impl: string | undefined): Promise<string> {
-    const own = inOwnSources(stack);
+    const own = await inProgramSources(inOwnSources(stack));
     if (impl === undefined) return own;
     try {
       const { catalogueFor } = (await import(this.options.catalogue.href)) as CatalogueModule;

@@ -12,6 +12,7 @@ import { addBundleSources, runningFile, type SourcePlace } from '../runtime/call
 import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
 import { NotSimulatedError } from '../runtime/unsupported.ts';
+import { logBundle } from './bundle-log.ts';
 import { bundleBody } from './bundle-script.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
@@ -150,7 +151,11 @@ const compiled = new Map<string, CompiledBundle>();
 /** Returns the compiled bundle of a file, which is built once per thread. */
 export function compiledFile(file: string, options: BundleOptions = {}): CompiledBundle {
   const key = JSON.stringify([file, options]);
-  if (!compiled.has(key)) compiled.set(key, new CompiledBundle(bundleFile(file, options)));
+  if (!compiled.has(key)) {
+    const bundle = new CompiledBundle(bundleFile(file, options));
+    compiled.set(key, bundle);
+    logBundle({ filename: bundle.filename, entry: file, options });
+  }
   return compiled.get(key)!;
 }
 

@@ -1,10 +1,13 @@
 /** Repeats the run on screen whenever the user saves their code. */
-import { failureTitle } from '../../report/failed-check.ts';
+import { failureLine, failureName, failureTitle } from '../../report/failed-check.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { EDITS_PATH } from '../../report/live/protocol.ts';
 import type { LocalCode } from '../../report/page/playground-config.ts';
 import { DISCONNECTED, post } from '../live/channels.ts';
 import type { Session } from './session.ts';
+
+/** The maximum number of characters of an error in the banner. */
+const MAX_FAILURE_LENGTH = 200;
 
 /** Resolves to the next version of the code. Rejects if the local process has stopped. */
 export async function nextVersion(known: number): Promise<number> {
@@ -38,5 +41,9 @@ async function repeat(session: Session): Promise<void> {
 }
 
 function failureOf(result: RunResult): string | undefined {
-  return result.verdict === 'pass' ? undefined : failureTitle(result);
+  if (result.verdict === 'pass') return undefined;
+  if (failureName(result) === undefined) return failureTitle(result);
+  // A name such as "uncaught error" does not identify the failure without the error's text.
+  const line = failureLine(result).replace(/\.$/, '');
+  return line.length > MAX_FAILURE_LENGTH ? `${line.slice(0, MAX_FAILURE_LENGTH)}…` : line;
 }

@@ -3,6 +3,7 @@
  * thread serves one version of the user's files, so nothing that it caches can become stale.
  */
 import { limitGoOutput } from '../../../go/wasm/flood-watch.ts';
+import { isGoCode } from '../../../go/wasm/node-loader.ts';
 import { bugsOf, type Pack } from '../../../harness/define/pack.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
 import { Registry } from '../../../harness/define/registry.ts';
@@ -11,7 +12,8 @@ import { MOVE_ID, withLateClients } from '../../../harness/live/moves.ts';
 import { playgroundSpec } from '../../../harness/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../../harness/live/run-spec.ts';
 import type { Job, JobReport } from '../../../harness/run/job.ts';
-import { inspectCode, Target } from '../../../harness/run/node-target.ts';
+import { inspectCode, Target, type JobWatch } from '../../../harness/run/node-target.ts';
+import { userFile } from '../../../harness/user-code/node-user-code.ts';
 import { loadUserPack } from '../../../harness/user-code/node-user-packs.ts';
 import type { WatchdogWriter } from '../../../harness/workers/node-watchdog.ts';
 import { handleRequest } from '../../../report/live/handle-request.ts';
@@ -19,7 +21,9 @@ import type { LocalRequest, WorkerReply } from '../../../report/live/protocol.ts
 import { systemEntry, type SystemEntry } from '../../../report/page/playground-config.ts';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
 import { recordRun, withoutRecording } from '../../terminal/explanation.ts';
+import { withBundler } from './bundler-process.ts';
 import { offeredPacks, packForExports, type PlayedCode } from './played-code.ts';
+import { withRunLimit } from './run-limit.ts';
 
 export { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 
@@ -51,10 +55,11 @@ let player: Promise<CodePlayer> | undefined;
 /** @public */
 export async function handleCall(input: unknown, watchdog: WatchdogWriter): Promise<unknown> {
   const call = input as PlayCall;
-  if (call.kind === 'warm up') return await (await import('esbuild')).transform('');
+  if (call.kind === 'warm up')
+    return await withBundler(async () => await (await import('esbuild')).transform(''));
   limitGoOutput(MAX_GO_LINES);
   watchdog.loading();
-  player ??= CodePlayer.load(call.code, watchdog);
+  player ??= withBundler(() => CodePlayer.load(call.code, watchdog));
   const loaded = await player;
   return await (call.kind === 'survey' ? loaded.survey(call.wanted) : loaded.handle(call));
 }
@@ -120,14 +125,24 @@ class CodePlayer {
     if (!this.targets.has(key)) {
       this.watchdog.loading();
       const spec = { ...code, scenario, bug, overrides: {} };
-      this.targets.set(key, await Target.open(builtIn, spec, userModules, loaders));
+      this.targets.set(
+        key,
+        await withBundler(() => Target.open(builtIn, spec, userModules, loaders)),
+      );
     }
     return this.targets.get(key)!;
   }
 
   private loadedCode(target: Target, { bug }: RunSpec): LoadedCode {
     const { monitor, judging } = this.watchdog;
-    const watch = { planned: (): void => {}, monitor, judging };
+    const { impl } = this.code;
+    // A correct Go solution can be slow, and its runs already have a lower limit of events.
+    const isGo = impl !== undefined && isGoCode(userFile(impl));
+    const watch = (): JobWatch => ({
+      planned: (): void => {},
+      monitor: isGo ? monitor : withRunLimit(monitor),
+      judging,
+    });
     return {
       scenario: target.scenario,
       remarks: [],
@@ -135,7 +150,7 @@ class CodePlayer {
       run: async (drawn, starts, wanted) => {
         const plan = this.code.scenarioFile === undefined ? drawn : withFiniteMoves(drawn);
         const run = (job: Job): Promise<JobReport> =>
-          target.run({ ...job, hasBudget: false }, watch, (own) => withLateClients(own, starts));
+          target.run({ ...job, hasBudget: false }, watch(), (own) => withLateClients(own, starts));
         const isSeen = wanted === 'picture';
         const job = { from: { plan }, isTraced: isSeen, isPictured: isSeen, tracesConsole: true };
         const report = await run(job);
