@@ -3,7 +3,7 @@ import { worldChoices } from '../harness/define/world-choices.ts';
 import type { KnownBug } from '../harness/define/known-bug.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { replayLine, reproLine } from '../report/repro.ts';
-import type { Limits } from '../harness/workers/node-limits.ts';
+import type { Limits, SlowRun } from '../harness/workers/node-limits.ts';
 import { Workers } from '../harness/workers/node-workers.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../harness/run/job.ts';
 import { UsageError } from './terminal/errors.ts';
@@ -186,7 +186,17 @@ export function newWorkers(
   count: number,
   catalogue: URL = CATALOGUE,
 ): Workers {
-  return new Workers({ catalogue, signal, count, ...limits() });
+  return new Workers({ catalogue, signal, count, onSlowRun: printSlowRun, ...limits() });
+}
+
+function printSlowRun({ seed, node, timeUs, event }: SlowRun): void {
+  // On a terminal, first erase the progress line that the command may have drawn.
+  const erase = process.stderr.isTTY ? '\r\u001b[2K' : '';
+  const place = event === 0 ? node : `event ${event} on ${node}`;
+  const seconds = (timeUs / 1e6).toFixed(1);
+  process.stderr.write(
+    `${erase}running: seed ${seed} is at ${seconds} s of virtual time (${place})\n`,
+  );
 }
 
 /** Reads the limits for the code under test from the environment. */

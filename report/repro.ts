@@ -8,6 +8,7 @@ export interface Choices extends WorldChoices {
   readonly scenario: string;
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
+  readonly timeout?: string | undefined;
   readonly pack?: readonly string[] | undefined;
   readonly impl?: string | undefined;
   readonly bug?: string | undefined;
@@ -29,13 +30,14 @@ export function reproLine(choices: Choices, seed: string, codeHash: string | und
 
 /** Converts options back to command-line arguments. */
 export function optionWords(choices: Omit<Choices, 'scenario'>): string[] {
-  const { set = [], faults, input = [] } = choices;
+  const { set = [], faults, timeout, input = [] } = choices;
   const chosen = worldChoices.map((choice) => [`--${choice}`, choices[choice]] as const);
   const options = [
     ...set.map((pair) => ['--set', pair]),
     ...input.map((pattern) => ['--input', pattern]),
     ...chosen.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])),
     ...(faults === undefined ? [] : [['--faults', faults]]),
+    ...(timeout === undefined ? [] : [['--timeout', timeout]]),
     ...codeOptions(choices),
   ];
   return options.flat();

@@ -8,7 +8,6 @@ const TESTS =
   'use the test files of this clean copy of the course instead of those in the solution';
 
 const BAIL = 'stop after the first failure, or after n failures';
-const TIMEOUT = "fail one of the course's tests after this much virtual time (default: 150s)";
 
 export function addGrade(root: Command): void {
   const command = root
@@ -29,7 +28,10 @@ export function addGrade(root: Command): void {
     .option('--only-failed', 'rerun what failed last time; for Go, then continue with new seeds')
     .option('--bail [n]', BAIL)
     .option('--watch', 'grade again whenever one of your files changes, until Ctrl-C')
-    .option('--timeout <time>', `Go only: ${TIMEOUT}`)
+    .option(
+      '--timeout <time>',
+      "fail a run after this much virtual time (default: 150s for the course's Go tests)",
+    )
     .option('--jobs <n>', JOBS)
     .option('--csv <file>', 'write a table with one row per solution')
     .option('--resume', 'continue an interrupted grading of several solutions')
@@ -78,7 +80,7 @@ export function addTest(root: Command): void {
     .option('--only-failed', 'rerun only the tests and seeds that failed when they last ran')
     .option('--bail [n]', BAIL)
     .option('--watch', 'test again whenever one of your files changes, until Ctrl-C')
-    .option('--timeout <time>', TIMEOUT)
+    .option('--timeout <time>', 'fail a test after this much virtual time (default: 150s)')
     .option('--jobs <n>', 'number of tests to run at a time (default: one per core)')
     .option('--verbose', 'print the output of every run')
     .option('--json', 'print one line of JSON per test')

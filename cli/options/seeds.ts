@@ -118,3 +118,8 @@ export function randomSeed(): string {
 export function parseBail(bail: string | true | undefined): number | undefined {
   return bail === undefined ? undefined : bail === true ? 1 : parseCount('--bail', bail);
 }
+
+/** Parses `--timeout`, and rounds it up to whole milliseconds. */
+export function parseTimeout(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : Math.ceil(parseDuration(text, '--timeout'));
+}

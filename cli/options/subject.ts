@@ -67,7 +67,16 @@ export function subject(what: string, options: SubjectOptions): Subject {
     const job: Job = { from: { seed }, isTraced: true };
     return { scenario: what, choices: options, isOtherCode, job };
   }
-  const unfit = [...worldChoices, 'set', 'input', 'faults', 'seeds', 'count', 'seed'] as const;
+  const unfit = [
+    ...worldChoices,
+    'set',
+    'input',
+    'faults',
+    'timeout',
+    'seeds',
+    'count',
+    'seed',
+  ] as const;
   const given = unfit.find((name) => options[name] !== undefined);
   if (given !== undefined) {
     throw new UsageError(

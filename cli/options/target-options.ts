@@ -14,6 +14,8 @@ export interface CodeOptions {
 export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
+  /** A limit of virtual time, such as `30s`. */
+  readonly timeout?: string | undefined;
   readonly strict?: boolean | undefined;
   /** Glob patterns of a job's input files; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
@@ -71,6 +73,7 @@ export function withTargetOptions(command: Command): Command {
     .option('--clocks <name>', "override the scenario's clock profile")
     .option('--hardware <name>', "override the scenario's hardware profile")
     .option('--schedule <name>', `choose how events are ordered: ${schedules.join(', ')}`)
+    .option('--timeout <time>', 'fail a run after this much virtual time, such as 30s')
     .option(
       '--faults <file|none|auto>',
       'replace the random faults with those in a JSON file, or none; ' +

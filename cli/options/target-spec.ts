@@ -9,6 +9,7 @@ import type { TargetSpec } from '../../harness/run/job.ts';
 import { userFile } from '../../harness/user-code/node-user-code.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { inputFiles } from './input-files.ts';
+import { parseTimeout } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
 
 /** Converts command-line options to a {@link TargetSpec}. */
@@ -33,6 +34,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
       ...worldChoicesOf(options),
       params,
       faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults),
+      timeoutMs: parseTimeout(options.timeout),
     },
   };
 }

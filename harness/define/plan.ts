@@ -42,6 +42,8 @@ export interface Plan extends Decisions {
   readonly seed: string;
   readonly streamSeed: string;
   readonly params: JsonObject;
+  /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
+  readonly timeoutMs?: number | undefined;
   /** The code that the plan was run with. A replay uses it unless other code is given. */
   readonly code?: PlanCode | undefined;
 }

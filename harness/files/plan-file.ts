@@ -62,6 +62,7 @@ const plan = z.strictObject({
     }),
   ),
   overrides: z.array(messageOverride),
+  timeoutMs: z.int().min(1).optional(),
   flushOnHeal: z.boolean().optional(),
   code: z
     .strictObject({

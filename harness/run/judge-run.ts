@@ -28,6 +28,7 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
   const waiting = tester.history.lines.filter((line) => line.status === 'pending').length;
   const isOverLimit = world.events >= tester.maxEvents;
   const isDeadlock = !isOverLimit && world.now() < tester.maxSimMs;
+  const isTimeout = !isOverLimit && world.now() === tester.plan.timeoutMs;
   const limit = isOverLimit
     ? `${tester.maxEvents} events`
     : `${tester.maxSimMs} ms of virtual time`;
@@ -41,7 +42,8 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
   return {
     verdict: 'violation',
     class: 'liveness',
-    check: 'the run finishes',
+    // A user's own limit may be too low for correct code, so the usual hints do not apply.
+    check: isTimeout ? 'the run ends within --timeout' : 'the run finishes',
     message: `${cause}; ${waiting} ${waiting === 1 ? 'operation is' : 'operations are'} pending`,
     kind: `${kind}; ${waiting} operations are pending`,
     event: world.events,

@@ -20,6 +20,8 @@ import { VERSION } from '../define/version.ts';
 export interface PlanOverrides extends WorldChoices {
   readonly params?: JsonObject;
   readonly faults?: readonly FaultAction[] | undefined;
+  /** See {@link Plan.timeoutMs}. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /**
@@ -61,6 +63,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     faults: [...faults, ...schedule.faults],
     clients: drawn.clients,
     overrides: drawn.overrides,
+    ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
   };
 }
 

@@ -123,8 +123,9 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.world = world;
     this.history = new History(world.kernel);
     this.implementation = implementation;
-    this.maxSimMs = timeLimit(scenario.maxSimMs, plan.params);
-    this.maxEvents = eventLimit(implementation, this.maxSimMs);
+    const ownLimitMs = timeLimit(scenario.maxSimMs, plan.params);
+    this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity);
+    this.maxEvents = eventLimit(implementation, ownLimitMs);
     this.heapBytes = heapBytes;
     this.readInput = readInput;
     this.isPictured = isPictured;

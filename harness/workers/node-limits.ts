@@ -1,7 +1,7 @@
 import { isDebugged } from '../debug/node-is-debugged.ts';
 import { memoryMbOf } from './node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
-import type { WatchdogReader } from './node-watchdog.ts';
+import type { LastSeen, WatchdogReader } from './node-watchdog.ts';
 
 /** Resource limits for the code under test. */
 export interface Limits {
@@ -9,6 +9,13 @@ export interface Limits {
   readonly hangMs?: number | undefined;
   /** Limit of a worker's heap plus external memory, such as typed arrays, in MB. Default: 2048. */
   readonly memoryMb?: number | undefined;
+  /** Receives the progress of a run that takes long. */
+  readonly onSlowRun?: ((run: SlowRun) => void) | undefined;
+}
+
+/** The latest event of a run that has not finished. */
+export interface SlowRun extends LastSeen {
+  readonly seed: string;
 }
 
 /**
@@ -17,6 +24,9 @@ export interface Limits {
  * compiled code each time, which slows a sweep by 10%.
  */
 export const HEAP_LIMIT_MB = 4096;
+
+/** The CPU time between two reports of a slow run's progress, in ms. */
+const SLOW_MS = 15_000;
 
 /** Minimum time between two memory measurements, in ms. Each one pauses the worker briefly. */
 const MEMORY_PAUSE_MS = 1000;
@@ -54,6 +64,7 @@ export function hangExcess(limitMs: number): Excess {
  * Enforces the memory limit and the hang limit on a worker while it handles a request.
  * @param threadId Node's ID of the worker thread
  * @param exceeded called if the worker exceeds a limit
+ * @param onSlow called each time that the request has used another {@link SLOW_MS} of CPU time
  * @returns a function that stops watching
  */
 export function watchLimits(
@@ -61,15 +72,17 @@ export function watchLimits(
   watchdog: WatchdogReader,
   { hangMs: limitMs = HANG_MS, memoryMb = 2048 }: Limits,
   exceeded: (excess: Excess) => void,
+  onSlow?: () => void,
 ): () => void {
   const time = new ThreadTime(() => clocksOf(watchdog.systemThreadId));
   let nextMemoryMs = 0;
   let nextHeldMs = 0.9 * limitMs;
+  let nextSlowMs = SLOW_MS;
   let largestMb = -Infinity;
   watchdog.start();
 
-  function excess(): Excess | undefined {
-    const heldMs = watchdog.heldMs(time.look());
+  function excess(ranMs: number): Excess | undefined {
+    const heldMs = watchdog.heldMs(ranMs);
     // Code that a debugger has paused has not returned either.
     const isLate = heldMs >= nextHeldMs && !isDebugged();
     const isLarge = process.memoryUsage.rss() > memoryMb * 2 ** 20;
@@ -94,8 +107,12 @@ export function watchLimits(
   }
 
   const timer = setInterval(() => {
-    const found = excess();
-    if (found !== undefined) exceeded(found);
+    const ranMs = time.look();
+    const found = excess(ranMs);
+    if (found !== undefined) return exceeded(found);
+    if (ranMs < nextSlowMs || isDebugged()) return;
+    nextSlowMs = ranMs + SLOW_MS;
+    onSlow?.();
   }, LOOK_MS);
   return () => {
     clearInterval(timer);

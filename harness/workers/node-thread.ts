@@ -5,7 +5,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Finding } from '../judge/verdict.ts';
 import type { Answer, Order, PortableError } from './node-protocol.ts';
 import type { JobReport, Killed } from '../run/job.ts';
-import { HEAP_LIMIT_MB, watchLimits, type Limits } from './node-limits.ts';
+import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
 import { stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import { isInBundle } from '../user-code/node-user-code.ts';
@@ -95,9 +95,13 @@ export class Thread {
   /** Sends a request that runs code under test. Kills the worker if it exceeds a limit. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
-    const endWatch = watchLimits(threadId, this.watchdog, limits, ({ check, what, kind }) => {
+    const onExcess = ({ check, what, kind }: Excess): void => {
       this.reportKilled(check, what, stackOf(threadId, isInBundle), kind);
       void this.kill();
+    };
+    const endWatch = watchLimits(threadId, this.watchdog, limits, onExcess, () => {
+      const seed = order.kind === 'run' ? this.plan?.seed : this.runningSeed;
+      if (seed !== undefined) limits.onSlowRun?.({ ...this.watchdog.lastSeen(), seed });
     });
     this.isBusy = true;
     this.seeds = order.kind === 'seeds' ? order.seeds : [];

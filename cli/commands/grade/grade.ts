@@ -36,7 +36,7 @@ import {
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
-import { parseBail, parseDuration, seedRange } from '../../options/seeds.ts';
+import { parseBail, parseDuration, parseTimeout, seedRange } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions {
@@ -109,10 +109,7 @@ async function gradeOnce(
   // Without --lab, a folder or an archive may also contain a solution of any system.
   const marks = labs.length > 0 ? layers : [...layers, ...systemExports(packs)];
   const extraMs = options.duration === undefined ? undefined : parseDuration(options.duration);
-  const timeoutMs =
-    options.timeout === undefined
-      ? undefined
-      : Math.ceil(parseDuration(options.timeout, '--timeout'));
+  const timeoutMs = parseTimeout(options.timeout);
   const names = listSubmissions(patterns, csv);
   const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
   const name = names[0]!;

@@ -5,6 +5,7 @@ import type { RunResult } from '../../../harness/judge/result.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import type { GradeRow } from '../../../report/grade/grade-rows.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
 import { isUsage } from '../../terminal/errors.ts';
 import type { StoredFailure } from './stored-failures.ts';
 
@@ -24,7 +25,7 @@ export interface GradeJob {
   readonly range: SeedRange;
   /** The time that the chaos scenarios share for further seeds, in ms. Default: none. */
   readonly extraMs?: number | undefined;
-  /** The limit for the virtual time of one of the course's Go tests, in ms. */
+  /** The limit for the virtual time of each run, in ms. */
   readonly timeoutMs?: number | undefined;
   /** The number of runs at a time. Default: up to one per core. */
   readonly jobs: number | undefined;
@@ -41,6 +42,16 @@ export interface GradeJob {
   readonly repeated?: readonly StoredFailure[];
   /** The stored failures whose tests run first. */
   readonly earlier?: readonly StoredFailure[];
+}
+
+/** Returns the options with which a grade runs a test's scenario on the code in `file`. */
+export function runOptionsOf(
+  { pack, timeoutMs }: GradeJob,
+  file: string,
+  { set, schedule }: GradedTest,
+): TargetOptions {
+  const timeout = timeoutMs === undefined ? undefined : `${timeoutMs}ms`;
+  return { impl: file, set, schedule, pack, timeout };
 }
 
 /** Receives the progress of a grade. */

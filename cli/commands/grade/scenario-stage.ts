@@ -12,7 +12,13 @@ import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts
 import type { TargetOptions } from '../../options/target-options.ts';
 import { explanationOf, plainLines } from '../../terminal/explanation.ts';
 import type { ScenarioStage } from './stages.ts';
-import { isAboutSolution, type GradeJob, type GradeListener, type LastRun } from './job.ts';
+import {
+  isAboutSolution,
+  runOptionsOf,
+  type GradeJob,
+  type GradeListener,
+  type LastRun,
+} from './job.ts';
 import { isHopeless } from './limits.ts';
 import {
   policyFor,
@@ -194,14 +200,13 @@ export class ScenarioRunner {
   }
 
   private specOf(file: string, test: GradedTest, allowance: Allowance): TestSpec {
-    const { pack } = this.job;
-    const { scenario, set, schedule, isOfficial, eventChecks } = test;
+    const { scenario, isOfficial, eventChecks } = test;
     // If the grade reaches its limit of runs that hang while this test is in progress, the test
     // still runs one seed. That includes its repetition with only the course's checks.
     const minRuns = this.hasTooManyCostlyRuns() ? 0 : 1;
     return {
       scenario,
-      options: { impl: file, set, schedule, pack },
+      options: runOptionsOf(this.job, file, test),
       ...allowance,
       workers: this.policy.workersPerTest,
       isOfficial,

@@ -1,6 +1,6 @@
 import { identityOf } from '../../../harness/judge/result.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
-import type { GradeJob, LastRun } from './job.ts';
+import { runOptionsOf, type GradeJob, type LastRun } from './job.ts';
 import { Runs } from '../../runs.ts';
 
 /** State that a solution shares between nodes or runs, which no single test can detect. */
@@ -18,15 +18,14 @@ const MAX_VARIABLES = 5;
  * different result shows that the solution keeps state outside of its nodes.
  */
 export async function findSharedState(
-  { pack }: GradeJob,
+  job: GradeJob,
   { variables }: CodeInfo,
   last: LastRun | undefined,
   interrupted: AbortSignal,
 ): Promise<readonly SharedState[]> {
   if (last === undefined) return [];
   const { file, test, result } = last;
-  const { set, schedule } = test;
-  const options = { impl: file, set, schedule, pack };
+  const options = runOptionsOf(job, file, test);
   const runs = await Runs.open(test.scenario, options, interrupted);
   const names = variables.slice(0, MAX_VARIABLES).map(({ name, where }) => `${name} (${where})`);
   const more = variables.length > names.length ? ', ...' : '';

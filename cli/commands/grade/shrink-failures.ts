@@ -8,7 +8,7 @@ import { ESSENTIAL_ONLY } from '../../../harness/run/scenario-tester.ts';
 import type { FailureKind } from '../../../report/grade/grade-rows.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { keptFolder } from './class/kept.ts';
-import { unlessClosed, type GradeJob, type GradeListener } from './job.ts';
+import { runOptionsOf, unlessClosed, type GradeJob, type GradeListener } from './job.ts';
 import { isQuietScenario } from './system-scenarios.ts';
 import { explanationOf } from '../../terminal/explanation.ts';
 import { Runs } from '../../runs.ts';
@@ -62,14 +62,15 @@ export function hintFor(result: RunResult): Hint | undefined {
 
 async function shrinkFailure(
   kind: FailureKind,
-  { name, pack }: GradeJob,
+  job: GradeJob,
   interrupted: AbortSignal,
 ): Promise<FailureKind> {
   if (interrupted.aborted) return kind;
   const { file, test, smallest: failure, signature } = kind;
   const { seed, events, verdict } = failure;
-  const { scenario, set, schedule } = test;
-  const runs = await Runs.open(scenario, { impl: file, set, schedule, pack }, interrupted);
+  const { name } = job;
+  const { scenario, set } = test;
+  const runs = await Runs.open(scenario, runOptionsOf(job, file, test), interrupted);
   try {
     // A scenario that measures the heap has no plan to shrink.
     if (runs.info.once) return kind;

@@ -17,7 +17,7 @@ import { seconds } from '../../../report/text/run.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import {
   parseBail,
-  parseDuration,
+  parseTimeout,
   seedRange,
   selectedSeeds,
   type EachSeedOptions,
@@ -77,9 +77,7 @@ const MAX_LISTED_SEEDS = 10;
 export async function testCommand(path: string, options: TestOptions): Promise<number> {
   // Check this first, because `--bail FOLDER` takes the folder as its value.
   parseBail(options.bail);
-  const { timeout } = options;
-  const timeoutMs =
-    timeout === undefined ? DEFAULT_TIMEOUT_MS : Math.ceil(parseDuration(timeout, '--timeout'));
+  const timeoutMs = parseTimeout(options.timeout) ?? DEFAULT_TIMEOUT_MS;
   const { tests, stress: isStress, race: isRaced, vet: isVetted } = options;
   const invocation = { path, tests, timeoutMs, isStress, isRaced, isVetted };
   const selections = selectTests(path, options);
