@@ -12,7 +12,7 @@ import type { Table } from './table.ts';
 
 /** Bugs in the example Raft, each with a seed of `raft/chaos-5` that fails. */
 const BUGS = [
-  ['compares logs by length', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;', '4'],
+  ['compares logs by length', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;', '5'],
   ['keeps its vote in a new term', /^ {4}this\.votedFor = undefined;$/m, '', '1'],
 ] as const;
 

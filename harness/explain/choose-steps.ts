@@ -2,7 +2,7 @@
 import { groupBy } from '../group-by.ts';
 import { codeLine, placeOf } from './code-lines.ts';
 import type { Moment, Story, StoryKind } from './explanation.ts';
-import type { SiteKind, Step } from './recording.ts';
+import type { Site, SiteKind, Step } from './recording.ts';
 import { isNodeStart, type RunEvent, type RunIndex } from './run-index.ts';
 
 /** An event that a story wants to show. */
@@ -209,24 +209,32 @@ function shareWithCallers(index: RunIndex, lines: readonly Line[]): void {
 }
 
 /**
- * Raises the lines of a function that an interesting line depends on: the condition before it, and
- * the variables that it mentions.
+ * Raises the lines of a function that an interesting line depends on: the condition before it, the
+ * variables that it mentions, and the comparisons on the further lines of its statement.
  */
 function shareWithInputs(index: RunIndex, lines: readonly Line[]): void {
   const described = lines.map((line) => {
     const { text } = codeLine(index.recording, line.steps);
     return {
       line,
+      text,
+      site: index.siteOf(line.steps[0]!),
       names: new Set(text.match(/(?<![.\w$])[\w$]+/g)),
       declared: COPY.test(text) ? undefined : DECLARED.exec(text)?.[1],
       isDecision: /^(} )?(else )?(if|case|while)\b/.test(text),
     };
   });
-  for (const [i, { line, names, isDecision }] of [...described.entries()].toReversed()) {
+  for (const [i, { line, text, site, names, isDecision }] of [
+    ...described.entries(),
+  ].toReversed()) {
     const earlier = described.slice(0, i).filter((one) => one.line.score > -Infinity);
     const guard = isDecision ? undefined : earlier.findLast((one) => one.isDecision);
-    for (const { line: one } of earlier.filter((e) => e === guard || names.has(e.declared ?? '')))
-      one.score = Math.max(one.score, line.score);
+    const isPart = (other: Site): boolean =>
+      other.kind === 'condition' && other.line > site.line && text.includes(other.text);
+    const inputs = earlier.filter(
+      (one) => one === guard || names.has(one.declared ?? '') || isPart(one.site),
+    );
+    for (const { line: one } of inputs) one.score = Math.max(one.score, line.score);
   }
 }
 
