@@ -10,7 +10,7 @@ export interface Bandwidth extends FaultBase, Messages {
 }
 
 export const bandwidth: FaultKind<Bandwidth> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem({ bytesPerMs }) {
     if (Number.isInteger(bytesPerMs) && bytesPerMs >= 1) return undefined;
     return { field: 'bytesPerMs', why: `expected a positive integer, got ${bytesPerMs}` };

@@ -16,7 +16,7 @@ export interface BitRot extends DiskFault {
 }
 
 export const bitRot: FaultKind<BitRot> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `bit-rot ${describeTarget(node)}, ${ppm} ppm of files`,
   start: (site, action) =>

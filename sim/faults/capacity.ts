@@ -15,7 +15,7 @@ export interface Capacity extends FaultBase, Messages {
 }
 
 export const capacity: FaultKind<Capacity> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem({ messages }) {
     if (Number.isInteger(messages) && messages >= 1) return undefined;
     return { field: 'messages', why: `expected a positive integer, got ${messages}` };

@@ -34,7 +34,7 @@ export interface ClockFault extends FaultBase {
 const MAX_OFFSET_MS = 1e9;
 
 export const clock: FaultKind<ClockFault> = {
-  awaitsMatch: ({ untilSend }) => untilSend === true,
+  isAwaited: ({ untilSend }) => untilSend === true,
   problem({ offsetMs = 0, driftPpm = 0, skipMs = 0, untilSend, flapMs }) {
     if (typeof skipMs !== 'number' || !(skipMs >= 0 && skipMs <= MAX_OFFSET_MS)) {
       return {

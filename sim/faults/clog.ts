@@ -8,7 +8,7 @@ export interface Clog extends FaultBase, Messages {
 }
 
 export const clog: FaultKind<Clog> = {
-  isAwaited: true,
+  isAwaited: () => true,
   describe: (action) => `hold up ${describeMessages(action)}`,
   start(site, action) {
     const held: (() => void)[] = [];

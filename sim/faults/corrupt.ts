@@ -12,7 +12,7 @@ export interface Corrupt extends FaultBase, Messages {
 }
 
 export const corrupt: FaultKind<Corrupt> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: (action) => `damage ${action.ppm / 10_000} % of ${describeMessages(action)}`,
   start(site, action) {

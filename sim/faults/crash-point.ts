@@ -29,7 +29,7 @@ export interface CrashPoint extends FaultBase {
 const SIDES: readonly string[] = ['before', 'after'];
 
 export const crashPoint: FaultKind<CrashPoint> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem({ life = 1, call, when, point, nth = 1, downMs }) {
     const naming = namesProblem('when', when === undefined ? when : [when], SIDES);
     if (naming !== undefined) return naming;

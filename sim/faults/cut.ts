@@ -11,7 +11,7 @@ export interface Cut extends FaultBase, Messages {
 }
 
 export const cut: FaultKind<Cut> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
   describe: (action) => `cut ${describeMessages(action)}`,
   start: (site, action) =>

@@ -22,7 +22,7 @@ export interface Delay extends FaultBase, Messages {
 }
 
 export const delay: FaultKind<Delay> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ extraMs, ppm, typePpm }) =>
     rangeProblem('extraMs', extraMs) ?? ppmProblem('ppm', ppm) ?? ppmProblem('typePpm', typePpm),
   describe: (action) =>

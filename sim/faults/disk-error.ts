@@ -19,7 +19,7 @@ export interface DiskErrors extends DiskFault {
 const ACCESSES: readonly DiskAccess[] = ['read', 'write', 'fsync'];
 
 export const diskError: FaultKind<DiskErrors> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ops, ppm }) => ppmProblem('ppm', ppm) ?? namesProblem('ops', ops, ACCESSES),
   describe: ({ node, ops, ppm }) =>
     `disk-error ${describeTarget(node)}, ${ppm} ppm of ${ops?.join(' ') ?? 'all operations'}`,

@@ -11,7 +11,7 @@ export interface DiskFull extends DiskFault {
 }
 
 export const diskFull: FaultKind<DiskFull> = {
-  isAwaited: true,
+  isAwaited: () => true,
   describe: ({ node }) => `disk-full ${describeTarget(node)}`,
   start: (site, action) =>
     overDisks(site, action, () => ({

@@ -11,7 +11,7 @@ export interface DiskSlow extends DiskFault {
 }
 
 export const diskSlow: FaultKind<DiskSlow> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ extraMs }) => rangeProblem('extraMs', extraMs),
   describe: ({ node, extraMs }) => `disk-slow ${describeTarget(node)} by ${extraMs.join('-')} ms`,
   start: (site, action) =>

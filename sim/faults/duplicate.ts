@@ -21,7 +21,7 @@ export interface Duplicate extends FaultBase, Messages {
 }
 
 export const duplicate: FaultKind<Duplicate> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm, laterMs, typePpm }) =>
     ppmProblem('ppm', ppm) ?? rangeProblem('laterMs', laterMs) ?? ppmProblem('typePpm', typePpm),
   describe: (action) =>

@@ -51,12 +51,10 @@ export type Lift = () => void;
 /** The implementation of one kind of fault. Each kind has its own file in this folder. */
 export interface FaultKind<A extends FaultBase> {
   /**
-   * True for kinds of fault that can be active without affecting anything, such as message loss on
-   * an unused link. Such a fault is reported as having no effect until it calls `site.matched`.
+   * Returns true if the fault can be active without affecting anything, such as message loss on an
+   * unused link. Such a fault is reported as having no effect until it calls `site.matched`.
    */
-  readonly isAwaited?: boolean;
-  /** Replaces `isAwaited` for a kind in which only some actions can be without an effect. */
-  awaitsMatch?(action: A): boolean;
+  isAwaited?(action: A): boolean;
   /** Validates the kind-specific fields. Targets and times are validated elsewhere. */
   problem?(action: A): Problem | undefined;
   /** Returns a short description for traces and tables, such as `crash s0`. */

@@ -206,8 +206,7 @@ export class Faults {
     });
     this.started.push(action);
     const hasNoTarget = targetsOf(action).some(({ target }) => nodesOf(target).length === 0);
-    const isAwaited = kind.awaitsMatch?.(action) ?? kind.isAwaited;
-    if (hasNoTarget || isAwaited === true) this.idle.add(action.id);
+    if (hasNoTarget || kind.isAwaited?.(action) === true) this.idle.add(action.id);
     else this.idle.delete(action.id);
     this.times.set(action.id, { fromUs: this.kernel.now, untilUs: Infinity });
     this.active.set(action.id, kind.start(this.site, action));

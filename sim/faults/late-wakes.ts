@@ -12,7 +12,7 @@ export interface LateWakes extends FaultBase {
 }
 
 export const lateWakes: FaultKind<LateWakes> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ lateMs }) => rangeProblem('lateMs', lateMs),
   describe: ({ lateMs }) => `delay task wake-ups by ${lateMs.join('-')} ms`,
   start(site, { id, lateMs }) {

@@ -17,7 +17,7 @@ export interface Limp extends FaultBase {
 }
 
 export const limp: FaultKind<Limp> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem({ factor, of }) {
     if (!Number.isInteger(factor) || factor < 2 || factor > 1000) {
       return { field: 'factor', why: `expected an integer from 2 to 1000, got ${factor}` };

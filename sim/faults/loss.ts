@@ -12,7 +12,7 @@ export interface Loss extends FaultBase, Messages {
 }
 
 export const loss: FaultKind<Loss> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm, burstPpm }) => ppmProblem('ppm', ppm) ?? ppmProblem('burstPpm', burstPpm),
   describe: (action) => `lose ${action.ppm / 10_000} % of ${describeMessages(action)}`,
   start(site, action) {

@@ -19,7 +19,7 @@ export interface MisdirectedWrite extends DiskFault {
 }
 
 export const misdirectedWrite: FaultKind<MisdirectedWrite> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `misdirected-write ${describeTarget(node)}, ${ppm} ppm of writes`,
   start: (site, action) =>

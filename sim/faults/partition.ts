@@ -16,7 +16,7 @@ export interface Partition extends FaultBase {
 }
 
 export const partition: FaultKind<Partition> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
   describe: ({ groups }) => `partition ${groups.map((group) => group.join(' ')).join(' | ')}`,
   start(site, { id, groups, flapMs }) {

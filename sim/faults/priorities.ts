@@ -20,7 +20,7 @@ export interface Priorities extends FaultBase, Messages {
 }
 
 export const priorities: FaultKind<Priorities> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ windowMs }) => rangeProblem('windowMs', [1, windowMs]),
   describe: (action) => `priorities within ${action.windowMs} ms: ${describeMessages(action)}`,
   start: (site, action) =>

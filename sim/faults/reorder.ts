@@ -14,7 +14,7 @@ export interface Reorder extends FaultBase, Messages {
 }
 
 export const reorder: FaultKind<Reorder> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem({ windowMs, ppm }) {
     const isWindow = Number.isInteger(windowMs) && windowMs >= 1 && windowMs <= 3_600_000;
     if (isWindow) return ppmProblem('ppm', ppm);

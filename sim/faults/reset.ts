@@ -15,7 +15,7 @@ export interface Reset extends FaultBase {
 }
 
 export const reset: FaultKind<Reset> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ peer }) =>
     peer === undefined || typeof peer === 'string'
       ? undefined

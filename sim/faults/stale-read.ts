@@ -18,7 +18,7 @@ export interface StaleRead extends DiskFault {
 }
 
 export const staleRead: FaultKind<StaleRead> = {
-  isAwaited: true,
+  isAwaited: () => true,
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `stale-read ${describeTarget(node)}, ${ppm} ppm of files`,
   start: (site, action) =>
