@@ -27,6 +27,8 @@ export interface TestOutcome {
   readonly reason?: string;
   /** Why Faultlab has ended a failed run. Undefined if the test has failed by itself. */
   readonly stop?: 'deadlock' | 'timeout' | 'goroutines' | 'loop';
+  /** The name of the server whose crash or exit is the failure. Undefined for other failures. */
+  readonly deadServer?: string;
   /** Where the test failed, panicked or hung, innermost call first. */
   readonly stack: readonly Frame[];
   /** The student's goroutines that were stuck at that time, most suspicious first. */
@@ -50,7 +52,10 @@ export interface OutputContext {
   readonly exit: number | string;
 }
 
-type Failure = Pick<TestOutcome, 'status' | 'reason' | 'stop' | 'stack' | 'blocked' | 'virtualMs'>;
+type Failure = Pick<
+  TestOutcome,
+  'status' | 'reason' | 'stop' | 'deadServer' | 'stack' | 'blocked' | 'virtualMs'
+>;
 
 /** Decides the outcome of a test from its output. */
 export function parseTestOutput(output: string, context: OutputContext): TestOutcome {
@@ -92,16 +97,11 @@ function firstFailure(output: string, context: OutputContext): Failure | undefin
 /** Matches the line that the runtime prints when a server's process ends by itself. */
 export const SERVER_DEATH: RegExp = /^faultlab: process (?!worker)(\S+) ended with (.*)$/m;
 
-/** Returns true if a run's reported failure is that a server's process has crashed or exited. */
-export function isServerDeath({ reason = '' }: Pick<TestOutcome, 'reason'>): boolean {
-  return /^\S+ (crashed|exited): /.test(reason);
-}
-
 /** Finds the first server that ended by itself before the test failed. */
 function serverDeath(output: string, context: OutputContext): Failure | undefined {
   const death = SERVER_DEATH.exec(output);
   if (death === null) return undefined;
-  const [, name, exit] = death;
+  const [, name = '', exit] = death;
   const before = output.slice(0, death.index);
   if (before.includes('\nfaultlab: failed after ')) return undefined;
   const exitAt = before.lastIndexOf(`\nfaultlab: exit on ${name}\n`);
@@ -110,11 +110,17 @@ function serverDeath(output: string, context: OutputContext): Failure | undefine
     const own = before.slice(before.lastIndexOf('\nfaultlab: process ') + 1);
     const { status, reason, stack } = crash(own, context);
     const cause = status === 'failed' ? reason : exit;
-    return { status, reason: `${name} crashed: ${cause}`, stack, blocked: [] };
+    return { status, reason: `${name} crashed: ${cause}`, deadServer: name, stack, blocked: [] };
   }
   const stack = before.slice(exitAt);
   const reason = `${name} exited: ${failureMessage(before.slice(0, exitAt), stack)}`;
-  return { status: 'failed', reason, stack: framesIn(stack, context.module), blocked: [] };
+  return {
+    status: 'failed',
+    reason,
+    deadServer: name,
+    stack: framesIn(stack, context.module),
+    blocked: [],
+  };
 }
 
 function cleanExit(output: string, { test }: OutputContext): Pick<Failure, 'status' | 'reason'> {

@@ -1,6 +1,6 @@
 /** Describes a failed test of the course in the terms of the explanation engine. */
 import type { RunResult } from '../../../harness/judge/result.ts';
-import { isServerDeath, type TestOutcome } from '../test-output.ts';
+import type { TestOutcome } from '../test-output.ts';
 import { describeCall, rejectedCall, stuckCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { explainHistory } from './history.ts';
@@ -48,7 +48,7 @@ export function failureFacts(
     return { event: broken.event, subject: broken.subject, findings: [], related: [] };
   }
   const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
-  if (isServerDeath(outcome) && !isTruncated)
+  if (outcome.deadServer !== undefined && !isTruncated)
     return { event: last?.event, findings: [], related: [] };
   const endNs = Math.max(
     (last?.timeUs ?? 0) * 1000,

@@ -1,7 +1,7 @@
 /** Parses the records that ../tracer/ writes among the output of a test. */
 import { shortFunctionName } from '../../build/source-text.ts';
 import { isStudentFrame, type Frame } from '../stacks.ts';
-import { isServerDeath, SERVER_DEATH, type TestOutcome } from '../test-output.ts';
+import { SERVER_DEATH, type TestOutcome } from '../test-output.ts';
 
 /** One execution of a statement of the student's code. */
 export interface RawSite {
@@ -95,7 +95,7 @@ const MAX_RECORDS = 800_000;
 /** Returns the records in a traced test's output. What follows the failure is only cleanup. */
 export function parseRawTrace(output: string, outcome: TestOutcome): RawTrace {
   // The other servers continue for seconds before the tester misses one that has died.
-  const end = output.search(isServerDeath(outcome) ? SERVER_DEATH : FAILURE);
+  const end = output.search(outcome.deadServer === undefined ? FAILURE : SERVER_DEATH);
   const [, ...pieces] = (end === -1 ? output : output.slice(0, end)).split(RECORD_START);
   const records: RawRecord[] = [];
   for (const piece of pieces) {
