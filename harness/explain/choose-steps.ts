@@ -210,7 +210,7 @@ function shareWithCallers(index: RunIndex, lines: readonly Line[]): void {
 
 /**
  * Raises the lines of a function that an interesting line depends on: the condition before it, the
- * variables that it mentions, and the comparisons on the further lines of its statement.
+ * variables that it mentions, and the comparisons on its statement's continuation lines.
  */
 function shareWithInputs(index: RunIndex, lines: readonly Line[]): void {
   const described = lines.map((line) => {

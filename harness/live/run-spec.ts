@@ -14,7 +14,7 @@ export interface RunSpec {
   /** @deprecated Use `bug`. */
   readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
-  /** True if `params` lists the differences from the scenario's `formerDefaults`. */
+  /** True for a link of a version before 0.5.0. The scenario's `formerDefaults` then apply. */
   readonly hasFormerDefaults?: boolean | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;

@@ -9,7 +9,7 @@ import type { FieldsView, LogView, View } from '../../harness/define/view.ts';
 const MAX_COLUMNS = 4;
 
 /** The maximum number of rows in the default table of operations or messages. */
-const MAX_OPERATIONS = 8;
+const MAX_ROWS = 8;
 
 /**
  * Returns the cluster view for a scenario, with defaults for its node looks and panels.
@@ -114,7 +114,7 @@ const operationsPanel: Panel = {
   caption: "To see a server's state here instead, pass it to env.show.",
   read: ({ operations }) => ({
     columns: ['client', 'operation', 'result'],
-    rows: operations.slice(-MAX_OPERATIONS).map(({ client, input, untilMs, output }) => ({
+    rows: operations.slice(-MAX_ROWS).map(({ client, input, untilMs, output }) => ({
       id: client,
       cells: [cellText(input), untilMs === undefined ? 'pending' : cellText(output) || 'done'],
     })),
@@ -128,12 +128,12 @@ const messagesPanel: Panel = {
   kind: 'table',
   title: 'Latest messages',
   read({ messages }) {
-    const recent = messages.slice(-20 * MAX_OPERATIONS);
+    const recent = messages.slice(-20 * MAX_ROWS);
     const named = recent.filter(({ type }) => !TCP_SEGMENT.test(type));
     return {
       columns: ['from', 'to', 'message'],
       rows: (named.length > 0 ? named : recent)
-        .slice(-MAX_OPERATIONS)
+        .slice(-MAX_ROWS)
         .map(({ from, to, type }) => ({ id: from, cells: [to, type] })),
     };
   },

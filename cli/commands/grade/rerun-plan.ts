@@ -31,9 +31,9 @@ export function withStoredFailures(plan: GradePlan, job: GradeJob): GradePlan {
       )
       .toSorted((a, b) => group(a) - group(b) || rank(a) - rank(b));
   };
-  const startsFirst = (stage: Stage): number =>
+  const priorityOf = (stage: Stage): number =>
     Number(testsOf(stage).some(({ name, isOfficial }) => isOfficial && failed.has(name)));
-  const ordered = plan.stages.toSorted((a, b) => startsFirst(b) - startsFirst(a));
+  const ordered = plan.stages.toSorted((a, b) => priorityOf(b) - priorityOf(a));
   const stages = ordered.map((stage) =>
     'suite' in stage
       ? { ...stage, tests: arranged(stage.tests, (test) => gradedTestOf(test, stage), false) }
