@@ -231,6 +231,14 @@ function withFaults(
   return { ...plan, faults, flushOnHeal: true };
 }
 
+/** Returns an unused ID for the `nth` fault to add. The IDs of a shrunk plan have gaps. */
+export function nextFaultId({ faults }: Plan, nth: number = 1): string {
+  const used = faults
+    .filter(({ id }) => id.startsWith(AIMED))
+    .map(({ id }) => Number.parseInt(id.slice(AIMED.length), 10) || 0);
+  return `${AIMED}${Math.max(faults.length, ...used) + nth}`;
+}
+
 /** Returns a function that draws the inputs of a recipe for the `nth` fault to add to a plan. */
 function aimsAt(
   { plan, seen, tolerance }: ObservedPlan,
@@ -249,7 +257,7 @@ function aimsAt(
   const shared = { random, limitMs, fromUs, all, messages, message, step };
   return (kind, nth = 1) => ({
     ...shared,
-    id: `${AIMED}${plan.faults.length + nth}`,
+    id: nextFaultId(plan, nth),
     ms: drawDuration(timersMs, limitMs, random),
     allowed: tolerance.targetsOf(kind),
   });

@@ -2,14 +2,19 @@ import type { Random } from '../../sim/index.ts';
 import type { Tolerance } from '../define/tolerance.ts';
 import type { Observer } from './observer.ts';
 
+/** The simulator rejects a fault that delays messages by more than an hour. */
+const MAX_FAULT_MS = 3_600_000;
+
 /** Returns the times of a fault that starts at `atUs`. */
 export function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
   return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };
 }
 
-/** Returns `maxMs` of the user's settings, or its default. */
+/** Returns `maxMs` of the user's settings, up to an hour, or its default. */
 export function longestFaultMs({ limits }: Tolerance, { timersMs }: Observer): number {
-  return limits.autoFaults.maxMs ?? Math.min(60_000, Math.max(5000, 3 * Math.max(...timersMs)));
+  const { maxMs } = limits.autoFaults;
+  if (maxMs !== undefined) return Math.min(maxMs, MAX_FAULT_MS);
+  return Math.min(60_000, Math.max(5000, 3 * Math.max(...timersMs)));
 }
 
 /** Draws an integer from 1 to `max`. Each power of two is equally likely. */

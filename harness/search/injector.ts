@@ -8,8 +8,8 @@ import type {
 } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { InjectedFault } from '../define/tester.ts';
-import { AIMED, type Tolerance } from '../define/tolerance.ts';
-import type { ObservedPlan } from './aim-fault.ts';
+import type { Tolerance } from '../define/tolerance.ts';
+import { nextFaultId, type ObservedPlan } from './aim-fault.ts';
 import { drawTimeoutMs, lasting, longestFaultMs } from './durations.ts';
 import type { Listener, Observer } from './observer.ts';
 
@@ -73,13 +73,15 @@ export class Injector {
   add(fault: InjectedFault, ms: number, afterUs: number = 0): FaultAction | undefined {
     const { world, plan } = this;
     const { now } = world.kernel;
-    const id = `${AIMED}${plan.faults.length + 1}`;
+    const id = nextFaultId(plan);
     // A crash point must be armed in this event, and ends by itself.
     const isPoint = fault.kind === 'crash-point';
-    const times = isPoint ? { atMs: now / 1000 } : lasting(now + 1 + afterUs, ms);
+    // With random ties, a replay could run this event before a fault that starts at the same time.
+    const armedUs = plan.ties === 'random' ? Math.max(0, now - 1) : now;
+    const times = isPoint ? { atMs: armedUs / 1000 } : lasting(now + 1 + afterUs, ms);
     const action = { id, ...fault, ...times } as FaultAction;
     if (!this.append(plan.faults, action, { faults: [action], overrides: [] })) return undefined;
-    if (isPoint) world.begin(action);
+    if (isPoint) world.begin({ ...fault, id });
     else world.inject([action]);
     return action;
   }

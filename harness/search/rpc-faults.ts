@@ -123,7 +123,8 @@ export class RpcFaults {
     if (round?.trial !== undefined || t.now() < (this.outageEndsMs.get(from) ?? 0)) return;
     if (this.atReply.has(`${to} ${from} ${type}.reply`)) return;
     const target = this.targetOf(message);
-    if (target === undefined) return;
+    // A solution may call a node that does not exist, which a fault cannot name.
+    if (target === undefined || t.world.network.endpoint(to) === undefined) return;
     for (const trial of this.trialsOf(message, target)) {
       const key = [trial.name, type, roleOf(from), roleOf(to), target.variant].join();
       const left = countdowns.get(key) ?? this.random.between(0, trial.maxSkipped);

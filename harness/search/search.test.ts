@@ -270,3 +270,42 @@ test('eventually rejects a boolean, whose meaning would be a guess', async () =>
 
   expect(result.reason).toContain('the function for "x" returned true');
 });
+
+test('a maxMs beyond the longest possible delay gives valid plans', async () => {
+  const settings = { ...crashesOnly, crash: false, delay: true, maxMs: 2 ** 32 };
+  const runs = aimedRuns(makePlan(healing, '1'), limitedTo(settings, runHealing));
+  const verdicts = new Set<string>();
+  for await (const one of runs) verdicts.add(one.run.result.verdict);
+
+  expect(verdicts).toEqual(new Set(['pass']));
+});
+
+test('a search can start from a shrunk plan, whose IDs have gaps', async () => {
+  const faults: FaultAction[] = [{ id: 'auto-2', kind: 'pause', node: 'a', atMs: 1, untilMs: 2 }];
+  const ids = new Set<string>();
+  for await (const { plan } of aimedRuns(makePlan(scenario, '1', { faults }), { run })) {
+    for (const { id } of plan.faults) ids.add(id);
+  }
+
+  expect(ids).toContain('auto-3');
+});
+
+test('with random ties, a crash point also fires in the replay', async () => {
+  const saving = defineScenario({
+    name: 'saving',
+    description: 'a node writes to its disk',
+    world: { ties: 'random' },
+    autoFaults: { ...crashesOnly, maxFaults: 1 },
+    setup: (t) => t.addNode('a', (env) => void env.setTimer(5, () => env.disk.save('x', '1'))),
+    run: (t) => t.sleep(10),
+  });
+  const runSaving: Runner['run'] = (plan, how) =>
+    runPlan(saving, plan, { ...how, host: nodeHost() });
+  const crashes = new Set<number | undefined>();
+  for await (const { plan } of aimedRuns(makePlan(saving, '1'), { run: runSaving })) {
+    const isInjected = plan.streamSeed !== plan.seed && plan.faults[0]?.kind === 'crash-point';
+    if (isInjected) crashes.add((await runSaving(plan, {})).result.activity['crashes']);
+  }
+
+  expect(crashes).toEqual(new Set([1]));
+});
