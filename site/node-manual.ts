@@ -28,6 +28,7 @@ export const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'scenarios',
     'node',
     'systems',
+    'defining-systems',
     'gallery',
     'checker',
     'consistency',

@@ -1,4 +1,4 @@
-/** Checks the code and claims in docs/testing.md and docs/from-go.md. */
+/** Checks the code and claims in the manual's pages about the API. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import * as testing from './index.ts';
@@ -58,9 +58,14 @@ describe('docs/from-go.md', () => {
   });
 });
 
-test('the examples of docs/api.md are those that examples/api-tour.test.ts runs', () => {
-  const source = read('examples/api-tour.test.ts').replaceAll(/\s/g, '');
-  const examples = read('docs/api.md').match(/(?<=```ts\n)[^]*?(?=```)/g)!;
+test.each([
+  ['docs/api.md', 'examples/api-tour.test.ts'],
+  ['docs/defining-systems.md', 'examples/quorum-store.ts'],
+  ['docs/faults.md', 'examples/crash-points.test.ts'],
+])('the TypeScript in %s is quoted from %s', (page, file) => {
+  const source = read(file).replaceAll(/\s/g, '');
+  const examples = read(page).match(/(?<=```ts\n)[^]*?(?=```)/g)!;
+  const excerpts = examples.flatMap((code) => code.split(/\n\n|\/\/ \.\.\./));
 
-  expect(examples.filter((code) => !source.includes(code.replaceAll(/\s/g, '')))).toEqual([]);
+  expect(excerpts.filter((code) => !source.includes(code.replaceAll(/\s/g, '')))).toEqual([]);
 });

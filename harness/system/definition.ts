@@ -140,7 +140,7 @@ export interface SystemScenario<
   run?(t: Tester<P, L>, cluster: Cluster<O>): Promise<void>;
 }
 
-/** The scenarios that {@link defineSystem} generates. docs/systems.md describes them. */
+/** The scenarios that {@link defineSystem} generates. See docs/defining-systems.md. */
 export type StandardScenarioName =
   | 'chaos'
   | 'crash-at-point'

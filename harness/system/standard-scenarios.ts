@@ -1,4 +1,4 @@
-/** The scenarios that every system gets. docs/systems.md describes them for users. */
+/** The scenarios that every system gets. docs/defining-systems.md describes them for users. */
 import type { AimedFaults } from '../../sim/index.ts';
 import type { CrashLimits } from '../define/assumptions.ts';
 import { lastingKinds, planChaos, replicatedKinds } from '../define/chaos.ts';
