@@ -63,6 +63,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     faults: [...faults, ...schedule.faults],
     clients: drawn.clients,
     overrides: drawn.overrides,
+    ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
     ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
   };
 }

@@ -66,3 +66,26 @@ test('a draw from one named stream does not change the others', async () => {
   expect(new Set(draws).size).toBe(3);
   expect(await drawsAfter(5)).toEqual(draws);
 });
+
+test.each([true, false])('a scenario can set flushOnHeal to %s', async (flushOnHeal) => {
+  let hasArrived = false;
+  const scenario = defineScenario({
+    name: 'flush',
+    description: 'heals while a message is delayed',
+    world: {
+      flushOnHeal,
+      faults: [{ id: 'late', kind: 'delay', atMs: 0, extraMs: [5000, 5000] }],
+    },
+    setup(t) {
+      t.addNode('a', (env) => env.receive({ ping: () => void (hasArrived = true) }));
+      t.addNode('b', (env) => env.send('a', 'ping', null));
+    },
+    async run(t) {
+      await t.sleep(100);
+      t.heal();
+      await t.sleep(100);
+    },
+  });
+  await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost() });
+  expect(hasArrived).toBe(flushOnHeal);
+});
