@@ -1,5 +1,5 @@
 /** Tests the `figure` command. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -30,4 +30,25 @@ test.each([
 
   expect(code).toBe(64);
   expect(err).toContain(message);
+});
+
+test('a figure without a number of runs is rejected', async () => {
+  writeFileSync(
+    join(cwd, 'pack.mjs'),
+    `import { definePack, defineScenario } from 'faultlab/scenarios';
+    export default definePack({
+      name: 'own',
+      title: 'Own',
+      scenarios: [defineScenario({ name: 'own/one', description: 'empty', setup() {} })],
+      figures: [{
+        name: '1', title: 'One', source: 'none', scenario: 'own/one', measure: 'n',
+        axes: { x: 'x', y: 'y' },
+        curves: [{ name: 'a', set: {}, points: [[50, 1]], tolerance: 0 }],
+      }],
+    });`,
+  );
+  const { code, err } = await faultlab('figure own/1 --pack pack.mjs');
+
+  expect(err).toContain('figure "1": "runs" must be at least 1, but is undefined');
+  expect(code).toBe(64);
 });

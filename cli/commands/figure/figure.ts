@@ -87,6 +87,9 @@ const BATCH = 20;
 function batchesOf(figure: Figure, wanted: number | undefined): Batch[] {
   return runsOf(figure).flatMap((runs, index) => {
     const count = wanted ?? runs.curve.runs ?? figure.runs;
+    if (!(count >= 1)) {
+      throw new UsageError(`figure "${figure.name}": "runs" must be at least 1, but is ${count}`);
+    }
     const seeds = Array.from({ length: count }, (_, i) => String(i + 1));
     return Array.from({ length: Math.ceil(count / BATCH) }, (_, i) => {
       return { ...runs, index, seeds: seeds.slice(i * BATCH, (i + 1) * BATCH) };
