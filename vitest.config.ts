@@ -26,7 +26,7 @@ const go = [
 const slow = [
   ...named('.prop.test.ts'),
   'cli/e2e/!(smoke).e2e.test.ts',
-  'testing/package.e2e.test.ts',
+  'testing/*.e2e.test.ts',
   'examples/gallery/*.test.ts',
   'scenarios/{lab*,regressions}/**/*.test.ts',
   'scenarios/{lessons,planted-bugs,questions,system-examples}.test.ts',
