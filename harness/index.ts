@@ -92,7 +92,7 @@ export {
   type Selector,
 } from './define/scenario.ts';
 export type { KnownBug } from './define/known-bug.ts';
-export type { FieldsView, View as PackView } from './define/view.ts';
+export type { FieldsView, LogView, TableView, View as PackView } from './define/view.ts';
 export type { InjectedFault, Tester } from './define/tester.ts';
 export type { LastEntry, MessageLabel, MessagesView, Sent } from './define/view.ts';
 export { consistent, isolated } from './judge/levels.ts';

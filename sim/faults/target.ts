@@ -12,7 +12,7 @@ export type NodeTarget =
 
 /**
  * Selects the messages that a fault affects. An absent field matches everything. `between` matches
- * both directions between two targets, or between one target and all other nodes.
+ * both directions between two targets, or all messages to or from a single target.
  */
 export interface Messages {
   readonly from?: NodeTarget | undefined;
