@@ -214,7 +214,8 @@ export class FailureRecorder {
     } catch (error) {
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
-      return [...explainOutcome(outcome), `No trace: ${prefix}${describeThrown(error).message}`];
+      const note = `No trace: ${prefix}${describeThrown(error).message}`;
+      return [...explainOutcome(outcome), ...wrapDetail(note)];
     }
     if (traced === undefined) return explainOutcome(outcome);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);

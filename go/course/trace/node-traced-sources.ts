@@ -12,38 +12,57 @@ const TRACER_PACKAGE = 'faultlab/tracer';
 /** An edit of the tester. `$&` and `$1` in the replacement stand for the match and its groups. */
 type Edit = readonly [pattern: RegExp, replacement: string];
 
-/** The edits of labrpc.go. Each must match. */
-const NETWORK_EDITS: readonly Edit[] = [
-  [
-    /(func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+) [\w{}]+, (\w+) [\w{}]+\)) bool \{/g,
+/** The header of `Call`. Students add parameters before or after the course's three. */
+const CALL_HEADER = new RegExp(
+  String.raw`(func \((\w+) \*ClientEnd\) Call\([^()]*?\b(\w+) string,\s*` +
+    String.raw`(\w+)(?: interface\{\}| any)?,\s*(\w+) (?:interface\{\}|any)[^()]*\)) bool \{`,
+  'g',
+);
+
+/** The edits of labrpc.go, by the code that they change. Each must match. */
+const NETWORK_EDITS: Readonly<Record<string, Edit>> = {
+  'the signature of Call': [
+    CALL_HEADER,
     '$1 (faultlabOK bool) { defer faultlabTracer.Call($2.endname, $3, $4, $5, &faultlabOK)();',
   ],
-  [/^type reqMsg struct \{/gm, '$& faultlabCall int64;'],
-  [/\breq := reqMsg\{\}/g, 'req := reqMsg{faultlabCall: faultlabTracer.CurrentCall()}'],
-  [
+  'the type reqMsg': [/^type reqMsg struct \{/gm, '$& faultlabCall int64;'],
+  'the creation of the request in Call': [
+    /\breq := reqMsg\{(?=\s*(?:\}|\w+:))/g,
+    '$&faultlabCall: faultlabTracer.CurrentCall(),',
+  ],
+  'the call of readEndnameInfo': [
     /\benabled, servername, server, .* := [\w.]+\.[rR]eadEndnameInfo\(req\.endname\)/g,
     '$&; faultlabTracer.Route(req.faultlabCall, servername, enabled && server != nil)',
   ],
-  [
+  'the call of the handler in dispatch': [
     /\bfunction\.Call\(\[\]reflect\.Value\{svc\.rcvr, args\.Elem\(\), replyv\}\)/g,
     'faultlabHandled := faultlabTracer.Handle(svc.rcvr, methname, replyv); $&; faultlabHandled()',
   ],
-  [/^func MakeService\((\w+) [\w{}]+\).*?\{/gm, '$& faultlabTracer.Serve($1);'],
-  [/\*Network\) AddServer\((\w+) .*?\) +\{/g, '$& faultlabTracer.AddServer($1);'],
-  [/\*Network\) DeleteServer\((\w+) .*?\) +\{/g, '$& faultlabTracer.Network("crash", $1, nil);'],
-  [
+  'the signature of MakeService': [
+    /^func MakeService\((\w+) [\w{}]+\).*?\{/gm,
+    '$& faultlabTracer.Serve($1);',
+  ],
+  'the signature of AddServer': [
+    /\*Network\) AddServer\((\w+) .*?\) +\{/g,
+    '$& faultlabTracer.AddServer($1);',
+  ],
+  'the signature of DeleteServer': [
+    /\*Network\) DeleteServer\((\w+) .*?\) +\{/g,
+    '$& faultlabTracer.Network("crash", $1, nil);',
+  ],
+  'the signature of Connect': [
     /\*Network\) Connect\((\w+)[^,]*, (\w+) .*?\) +\{/g,
     '$& faultlabTracer.Network("end", $1, $2);',
   ],
-  [
+  'the signature of Enable': [
     /\*Network\) Enable\((\w+) .*?, (\w+) bool\) +\{/g,
     '$& faultlabTracer.Network("link", $1, $2);',
   ],
-  [
+  'the signature of Reliable': [
     /\*Network\) (Reliable|LongReordering)\((\w+) bool\) +\{/g,
     '$& faultlabTracer.Network("mode", "$1", $2);',
   ],
-];
+};
 
 /** The edits of the tester's other files. They apply wherever they match. */
 const TESTER_EDITS: readonly Edit[] = [
@@ -127,10 +146,15 @@ function traceFile(file: string, source: string, { raft }: LabModule): string {
   if (file !== 'labrpc/labrpc.go') {
     return isRaft || file.startsWith('tester1/') ? edited(source, TESTER_EDITS) : source;
   }
-  if (NETWORK_EDITS.some(([pattern]) => source.search(pattern) === -1)) {
-    throw new UserCodeError("labrpc/labrpc.go differs from the course's. Use --tests");
+  for (const [part, [pattern]] of Object.entries(NETWORK_EDITS)) {
+    if (source.search(pattern) !== -1) continue;
+    throw new UserCodeError(
+      `Faultlab cannot add its hooks to ${file}, because ${part} differs from the course's. ` +
+        "If your code also compiles with the course's labrpc, pass --tests with an unmodified " +
+        'copy of the course.',
+    );
   }
-  return edited(source, NETWORK_EDITS);
+  return edited(source, Object.values(NETWORK_EDITS));
 }
 
 function edited(source: string, edits: readonly Edit[]): string {

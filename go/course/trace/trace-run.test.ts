@@ -1,0 +1,58 @@
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { findModule } from '../../build/node-module.ts';
+import { edited, hasGo, tracedModule } from '../../testing/node-solutions.ts';
+import { readTestSuite } from '../node-test-suite.ts';
+import { RunTracer, type TracedRun } from './node-trace-run.ts';
+
+const LABRPC = 'labrpc/labrpc.go';
+const RAFT = 'raft1/raft.go';
+
+function traceFirstTest(module: string): Promise<TracedRun | undefined> {
+  const suite = readTestSuite(findModule(module));
+  const tracer = new RunTracer(suite, watchRaft);
+  const ended = new AbortController();
+  onTestFinished(() => {
+    ended.abort();
+    tracer.close();
+  });
+  const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
+  return tracer.trace(settings, undefined, ended.signal);
+}
+
+describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 300_000 }, () => {
+  test('accepts a labrpc whose Call and request have been extended', async () => {
+    const module = [
+      [LABRPC, 'given interface{}, reply interface{})', 'given, reply any, label string)'],
+      [LABRPC, 'type reqMsg struct {', 'type reqMsg struct {\n\tlabel string'],
+      [LABRPC, 'reqMsg{}', 'reqMsg{label: label}'],
+      [RAFT, '&Reply{})', '&Reply{}, "heartbeat")'],
+    ].reduce((folder, [file, from, to]) => edited(folder, file!, from!, to!), tracedModule());
+    const { trace } = (await traceFirstTest(module))!;
+    const sent = trace.records.filter(({ kind }) => kind === 'send');
+    expect(sent.slice(0, 2)).toMatchObject([
+      { label: 'Ping', payload: { from: 0 } },
+      { label: 'Ping.reply', payload: { ok: true } },
+    ]);
+  });
+
+  test('names the part of labrpc that does not fit, and says when --tests helps', async () => {
+    const module = edited(tracedModule(), LABRPC, 'interface{}) bool {', 'interface{}) any {');
+    await expect(traceFirstTest(module)).rejects.toThrow(
+      /the signature of Call differs.* If your code also compiles with the course's labrpc, /,
+    );
+  });
+
+  test('stops a run after two minutes, and does not try again without the recorder', async () => {
+    const realTimeout = AbortSignal.timeout.bind(AbortSignal);
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => realTimeout(50));
+    onTestFinished(() => timeout.mockRestore());
+    // This system call waits in real time, so the run outlasts the shortened limit on any machine.
+    const wait = 'syscall.Select(0, nil, nil, nil, &syscall.Timeval{Sec: 10})';
+    const slow = edited(tracedModule(), RAFT, 'os.Stdout', `${wait}; os.Stdout`);
+    await expect(traceFirstTest(edited(slow, RAFT, '"os"', '"os"; "syscall"'))).rejects.toThrow(
+      "repeating the run with Faultlab's hooks took over 120 s",
+    );
+    expect(timeout.mock.calls).toEqual([[120_000]]);
+  });
+});
