@@ -16,6 +16,7 @@ import {
 } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from '../build/node-module.ts';
+import { findPersisterEdits } from './node-persister-edits.ts';
 import { loadProgram, reusingLastProgram, type LoadedProgram } from './node-program.ts';
 import { hashSources } from '../build/node-build-inputs.ts';
 import { whyRenamed } from '../build/node-renamed.ts';
@@ -230,12 +231,18 @@ export async function loadGo(
     isSlow: true,
     evaluate: () => layers,
     load: () => layers,
-    mapStack: (stack) => stack.replaceAll(`(${module.name}/`, `(${relative('.', module.root)}/`),
+    mapStack: (stack) => withRelativePaths(stack, module),
     frameOf: () => undefined,
     variables: () => [],
     checkBuiltins: () => {},
     rejectUnsupported: (result) => rejectUnsupported(path, result),
   };
+}
+
+/** Makes the file names in a stack relative to the working directory. Go prints import paths. */
+function withRelativePaths(stack: string, { name, root }: LabModule): string {
+  const folder = relative('.', root);
+  return stack.replaceAll(`(${name}/`, () => (folder === '' ? '(' : `(${folder}/`));
 }
 
 function hashWithConfig(module: LabModule, { file, raftFields, maxStallMs }: GoConfig): string {
@@ -301,6 +308,7 @@ async function buildLayers(
     describeOrigins(origins),
     note,
     trialFailure,
+    /^lab[345]/.test(lab) ? findPersisterEdits(module).note : undefined,
     isLogHidden ? HIDDEN_LOG.remark : undefined,
     UNTESTED[lab],
     ...counters.map(describeIdCounter),

@@ -11,7 +11,8 @@ import { instrument } from './instrument.ts';
 import { filesOf, sourcesOf, type LabModule } from '../build/node-module.ts';
 import { withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { goFilesIn, readPackage } from '../build/node-sources.ts';
-import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
+import { maskCommentsAndLiterals } from '../build/source-text.ts';
+import { findPersisterEdits } from './node-persister-edits.ts';
 
 /** The course's packages that are replaced completely by Faultlab's versions in go/shims. */
 const REPLACED_PACKAGES = ['labrpc', 'labgob', 'tester1', 'kvtest1'];
@@ -107,12 +108,12 @@ function readShims(module: LabModule): Map<string, string> {
     const [folder = ''] = file.split('/');
     const source = adaptShim(module, readFileSync(path.join(shimFolder, entry), 'utf8'));
     if (file === PERSISTER_SHIM) {
-      const hidden = source.replace('faultlabHidesFields = false', 'faultlabHidesFields = true');
-      const tester = hidden.replace(/^package raft/m, 'package tester');
-      shims.set('tester1/persister.go', withoutChangedSaves(module, 'tester1', tester));
-      if (module.raft === 'raft') {
-        shims.set(file, withoutChangedSaves(module, 'raft', adaptPersister(module, source)));
-      }
+      // The build borrows the student's version of each method that is missing (borrower.ts).
+      const { methods } = findPersisterEdits(module);
+      const shim = removeDeclarations(source, methods);
+      const hidden = shim.replace('faultlabHidesFields = false', 'faultlabHidesFields = true');
+      shims.set('tester1/persister.go', hidden.replace(/^package raft/m, 'package tester'));
+      if (module.raft === 'raft') shims.set(file, adaptPersister(module, shim));
     } else if (EXTENDED_PACKAGES.includes(folder)) {
       if (module.raft === 'raft') shims.set(file, source);
     } else shims.set(REPLACED_PACKAGES.includes(folder) ? file : `faultlab/${file}`, source);
@@ -152,19 +153,4 @@ function adaptPersister({ root, edition }: LabModule, source: string): string {
     'faultlabEmptyIsNil = false',
     `faultlabEmptyIsNil = ${edition === 2020}`,
   );
-}
-
-/**
- * Returns Faultlab's `Persister` without the Save methods that the student has changed, so that the
- * build borrows the student's (borrower.ts). The course's Save methods contain no `if`, so one that
- * does has been changed, for example to keep the snapshot when the argument is nil.
- */
-function withoutChangedSaves({ root }: LabModule, folder: string, shim: string): string {
-  const file = path.join(root, folder, 'persister.go');
-  if (!existsSync(file)) return shim;
-  const source = maskCommentsAndLiterals(readFileSync(file, 'utf8'));
-  const changed = functionsIn(source).filter(
-    ({ name, start, end }) => name.startsWith('Save') && /\bif\b/.test(source.slice(start, end)),
-  );
-  return removeDeclarations(shim, new Set(changed.map(({ name }) => `Persister.${name}`)));
 }
