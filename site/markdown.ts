@@ -44,7 +44,7 @@ export function renderMarkdown(
       link({ href, tokens, text: label }: Tokens.Link) {
         const content = this.parser.parseInline(tokens);
         const to = targetOf(href);
-        if (to === undefined) return content;
+        if (to === undefined) return withPath(content, href);
         const shown = /^\S+\.md`?$/.test(label) && to.title ? escaped(to.title) : content;
         return `<a href="${escaped(to.href)}">${shown}</a>`;
       },
@@ -77,6 +77,12 @@ export function renderMarkdown(
   const html = marked.parse(text, { async: false });
   // Code scrolls sideways, which must also be possible with the keyboard.
   return { title, body: new Markup(html.replaceAll('<pre>', '<pre tabindex="0">')) };
+}
+
+/** Adds the path of a file that the site lacks to a link's text, so that readers can find it. */
+function withPath(content: string, href: string): string {
+  const file = escaped(href.replaceAll(/^(\.\.?\/)+|#.*/g, ''));
+  return content.includes(file) ? content : `${content} (<code class="long">${file}</code>)`;
 }
 
 /** Returns the anchor that GitHub generates for a heading, so that links work in both places. */
