@@ -30,6 +30,7 @@ export type { Owner } from './kernel/event.ts';
 export { MAX_EVENTS_AT_ONE_INSTANT } from './kernel/step-loop.ts';
 export { formatUs, msToUs, usToMs } from './kernel/time.ts';
 export type { Env, Interval, Peer, Program, TypedPeer } from './machine/env.ts';
+export { worldKeyOf } from './machine/incarnation-env.ts';
 export { firstRequestNumber } from './machine/request-numbers.ts';
 export type {
   CallHandler,

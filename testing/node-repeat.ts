@@ -83,8 +83,8 @@ export async function runRepeatably(
   const cause = drewRandom ? 'real randomness' : 'a real clock, real randomness, or earlier state';
   const difference = `two runs of seed ${seed} differ, because the code uses ${cause}`;
   const reason = `${used?.message ?? difference}. ${ADVICE}`;
-  // Layers such as `perfectRsm(5)` hold state on purpose, and are meant for one run. That cannot be
-  // told from a leak until the test uses them again.
+  // A mock may hold state on purpose, and be meant for one run. That cannot be distinguished from a
+  // leak until the test uses the mock again.
   const mayBeSingleUse = code.length > 0 && own.runs === 1 && repeat === undefined;
   if (used !== undefined || drewRandom || !mayBeSingleUse) {
     return { ...first, result: asLeak(first.result, reason, used?.stack) };

@@ -17,8 +17,8 @@ interface Server {
 async function runScript(
   faults: readonly FaultAction[],
   work: (server: Server) => void,
+  { make = perfectRsm(5), clusters = [['s0', 's1', 's2']] } = {},
 ): Promise<Server[]> {
-  const make = perfectRsm(5);
   const servers = new Map<string, Server>();
   const world = new World(1, { host: nodeHost(), plan: { faults }, isStrict: true });
   for (const me of [0, 1, 2]) {
@@ -26,7 +26,8 @@ async function runScript(
       const machine = new ListMachine();
       const persister = new MemoryPersister();
       const { make: makeRaft } = new ScriptedRaft();
-      const host = { peers: [], me, persister, maxRaftState: 100, makeRaft };
+      const peers = clusters.find((ids) => ids.includes(env.id))!.map((id) => env.peer(id));
+      const host = { peers, me, persister, maxRaftState: 100, makeRaft };
       const server = { env, rsm: make(env, host, machine), machine };
       servers.set(env.id, server);
       work(server);
@@ -38,7 +39,21 @@ async function runScript(
   return [...servers.values()];
 }
 
+const proposeOwnId = ({ env, rsm }: Server): void => rsm.propose!(env.id, () => {});
+
 describe('perfectRsm', () => {
+  test('starts every run with an empty log', async () => {
+    const make = perfectRsm(5);
+    await runScript([], proposeOwnId, { make });
+    const [first] = await runScript([], proposeOwnId, { make });
+    expect(first!.machine.items).toEqual(['s0', 's1', 's2']);
+  });
+
+  test('keeps a separate log for each cluster', async () => {
+    const servers = await runScript([], proposeOwnId, { clusters: [['s0', 's1'], ['s2']] });
+    expect(servers.map(({ machine }) => machine.items.join())).toEqual(['s0,s1', 's0,s1', 's2']);
+  });
+
   test('applies all requests on all servers in the same order', async () => {
     const answers: SubmitResult[] = [];
     const servers = await runScript([], ({ env, rsm }) => {

@@ -1,6 +1,9 @@
-import { type Env, pack } from '../../sim/index.ts';
+import { type Env, pack, worldKeyOf } from '../../sim/index.ts';
 import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from './contract.ts';
 import { Replica } from './replica.ts';
+
+/** The key that all servers with a mock `env` share. */
+const NO_WORLD = {};
 
 /**
  * An ideal replacement for Raft and the replicated state machine, for testing services and for
@@ -8,7 +11,7 @@ import { Replica } from './replica.ts';
  * apply them in the same order after a fixed delay. Nodes do not exchange messages. The log is
  * stored outside them and survives their crashes.
  *
- * The result serves one cluster, so call this function again for each cluster.
+ * The result can be reused, because it keeps a separate log for each run and each list of peers.
  * @param latencyMs the ms from a request to its result, and the maximum further delay until other
  * servers apply it
  * @throws RangeError if `latencyMs` is not positive
@@ -17,8 +20,15 @@ export function perfectRsm(latencyMs: number): MakeRsm {
   // With zero latency, the servers would poll the log forever without time advancing.
   if (!(latencyMs > 0))
     throw new RangeError(`perfectRsm: latencyMs must be positive, got ${latencyMs}`);
-  const log: unknown[] = [];
-  const make: MakeRsm = (env: Env, { me }: RsmHost, machine: StateMachine): Rsm => {
+  const logsByWorld = new WeakMap<object, Map<string, unknown[]>>();
+  const logOf = (world: object, cluster: string): unknown[] => {
+    if (!logsByWorld.has(world)) logsByWorld.set(world, new Map());
+    const logs = logsByWorld.get(world)!;
+    if (!logs.has(cluster)) logs.set(cluster, []);
+    return logs.get(cluster)!;
+  };
+  const make: MakeRsm = (env: Env, { me, peers }: RsmHost, machine: StateMachine): Rsm => {
+    const log = logOf(worldKeyOf(env) ?? NO_WORLD, peers.map(({ id }) => id).join());
     const replica = new Replica(env.id, machine);
     /** Applies all new log entries, and returns the result of the last one. */
     const catchUp = (): unknown => {

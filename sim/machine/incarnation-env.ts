@@ -40,6 +40,14 @@ export interface Surroundings {
 }
 
 /**
+ * Returns an opaque object that is the same for all nodes of a world, as a key for state that a
+ * mock shares among them. Returns undefined if `env` is itself a mock.
+ */
+export function worldKeyOf(env: Env): object | undefined {
+  return (env as NodeEnv)['self']?.kernel;
+}
+
+/**
  * Implements {@link Env} for one incarnation. Each call first checks that the incarnation is alive.
  */
 export class NodeEnv implements Env {
