@@ -85,7 +85,8 @@ test('every file gets its output and its CSV row, even if other files are broken
   const line = ['grade', '*.ts', '--lab', '3A', '--count', '1', '--csv', 'grades.csv'];
   const { code, out, err } = await grade(line);
 
-  expect({ code, err }).toEqual({ code: 1, err: '' });
+  expect(code).toBe(1);
+  expect(err).toMatch(/^about \d+ (s|min) for \d+ more submissions\n$/);
   const csv = readFileSync(join(folder, 'grades.csv'), 'utf8');
   expect(csv).toMatch(/^\uFEFFfile,code,/);
   const blocks = new Map(
@@ -177,6 +178,7 @@ test('a part that is not written yet takes one line', async () => {
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ 3A +0\/\d+ +lab 3A is not written yet$[^]*^ Next: write lab 3A/m);
+  expect(out).toMatch(/^ Not listed: (\d+) tests that stopped [^]* 0 of \1 tests pass/m);
   expect(out).not.toContain('FAIL');
 });
 

@@ -1,6 +1,7 @@
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { briefFailureBlock, groupShare, sweepBlock } from '../../report/text/run.ts';
+import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 
@@ -60,10 +61,4 @@ export function defaultReporter(): Reporter {
       }
     },
   };
-}
-
-/** Formats an estimated time in whole seconds or minutes. */
-function roughly(ms: number): string {
-  const seconds = Math.ceil(ms / 1000);
-  return seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
 }

@@ -37,6 +37,9 @@ export function stopProgress(): void {
   timer = undefined;
 }
 
+/** The text of a progress line. A function is called again whenever the line is repeated. */
+type Status = string | (() => string);
+
 /**
  * The progress of a long command, on stderr. A terminal overwrites the line in place. A timer
  * repeats the latest status with its age, so that the command is not silent during one long step,
@@ -44,7 +47,7 @@ export function stopProgress(): void {
  */
 export class ProgressLine {
   protected readonly isOn: boolean;
-  private text = '';
+  private text: Status = '';
   private sinceMs = 0;
   private drawnMs = 0;
   /** True once {@link show} has been called. Until then the caller need not clear the line. */
@@ -57,7 +60,7 @@ export class ProgressLine {
   }
 
   /** Starts the timer, which prints `text` until {@link show} replaces it. */
-  start(text: string): void {
+  start(text: Status): void {
     this.text = text;
     this.sinceMs = performance.now();
     this.isShown = false;
@@ -67,10 +70,10 @@ export class ProgressLine {
     this.ownTimer = timer;
   }
 
-  show(text: string): void {
+  show(text: Status): void {
     this.start(text);
     this.isShown = true;
-    this.draw(text);
+    this.draw(this.currentText());
   }
 
   /** Erases the line on a terminal, so that results can be printed. The timer continues. */
@@ -84,9 +87,13 @@ export class ProgressLine {
     this.clear();
   }
 
+  private currentText(): string {
+    return typeof this.text === 'string' ? this.text : this.text();
+  }
+
   private repeat(): void {
     const seconds = Math.round((performance.now() - this.sinceMs) / 1000);
-    const line = seconds > 1 ? `${this.text} (for ${seconds} s)` : this.text;
+    const line = this.currentText() + (seconds > 1 ? ` (for ${seconds} s)` : '');
     if (!this.isOn && !process.stderr.isTTY) process.stderr.write(`running: ${line}\n`);
     else if (this.isShown) this.draw(line);
   }

@@ -55,7 +55,7 @@ export class GradeTable {
   /** Why the previous test could not run. The same reason is not printed again. */
   private lastProblem: string | undefined;
   private readonly failedRows: GradeRow[] = [];
-  /** The tests that ended at a stub of the skeleton. Only the table of the parts mentions them. */
+  /** The tests that ended at a stub of the skeleton. They are counted instead of listed. */
   private readonly unwrittenRows: GradeRow[] = [];
 
   constructor(form: GradeForm) {
@@ -111,7 +111,10 @@ export class GradeTable {
     const task = stub && `write lab ${stub.unwrittenPart}${stub.where ? `, at ${stub.where}` : ''}`;
     const repro = (kind?.smallest ?? first)?.repro ?? task;
     const next = kind?.folder === undefined ? repro : `npx faultlab view ${quoted(kind.folder)}`;
+    const omitted = counted(this.unwrittenRows.length, 'test');
+    const note = `Not listed: ${omitted} that stopped at code that is not written yet.`;
     return [
+      ...(stub === undefined ? [] : wrap(note, ' ', width)),
       '',
       ...failureLines(kinds, maxExplained - Number(isExplained), width),
       ...gradeLines(grade, partLines(grade, this.failedRows, this.unwrittenRows), width),

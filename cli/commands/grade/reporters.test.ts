@@ -45,3 +45,22 @@ test('a terminal shows a long step that has started right after another one', ()
   status.stop();
   expect(write).toHaveBeenCalledWith(expect.stringContaining('raft/stuck (for 3 s)'));
 });
+
+test('the estimate for a class counts down in whole seconds, until it is exceeded', () => {
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const reporter = new ClassReporter(['anna', 'ben']);
+  reporter.listen({ name: 'anna' } as GradeJob);
+  vi.advanceTimersByTime(25_608);
+  write.mockClear();
+  reporter.end({ ...unloadable('anna', ''), error: undefined, runs: 1 });
+  reporter.listen({ name: 'ben' } as GradeJob);
+  vi.advanceTimersByTime(30_000);
+
+  expect(write.mock.calls.flat()).toEqual([
+    'about 26 s for 1 more submission\n',
+    'running: loading ben  about 16 s left in total (for 10 s)\n',
+    'running: loading ben  about 6 s left in total (for 20 s)\n',
+    'running: loading ben (for 30 s)\n',
+  ]);
+});

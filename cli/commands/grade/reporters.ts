@@ -1,7 +1,8 @@
 import { statusOf, type Grade, type GradeRow } from '../../../harness/grade/grade-rows.ts';
 import { clean, visible, widthOf } from '../../../report/text/fold.ts';
 import { classHeading, classLines, GradeTable, scoreText } from '../../../report/text/grade.ts';
-import { seconds } from '../../../report/text/run.ts';
+import { counted } from '../../../report/text/run.ts';
+import { roughly } from '../../terminal/estimate.ts';
 import { pageWidth, print, printJson, ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob, GradeListener } from './job.ts';
 import type { TestReport } from '../../reporters/test-report.ts';
@@ -120,12 +121,11 @@ function errorOf({ file, error = '' }: Grade): string {
 export class ClassReporter implements GradeReporter {
   private readonly status = new ProgressLine();
   private readonly nameWidth: number;
-  private readonly startedMs = performance.now();
   private remaining: number;
-  /**
-   * The number of solutions whose grading has started. Grades reused by `--resume` do not count.
-   */
-  private graded = 0;
+  /** The time at which the current solution started. Undefined between two solutions. */
+  private startedMs: number | undefined;
+  /** The grading time of each solution whose tests ran. Grades that `--resume` reuses have none. */
+  private readonly durationsMs: number[] = [];
   private hasHeading = false;
 
   constructor(names: readonly string[]) {
@@ -134,9 +134,12 @@ export class ClassReporter implements GradeReporter {
   }
 
   listen({ name }: GradeJob): GradeListener {
-    this.graded++;
-    const estimate = this.graded === 1 ? '' : `  ${this.timeLeft()}`;
-    return progressListener(`${name}${estimate}`, this.status);
+    const startedMs = performance.now();
+    this.startedMs = startedMs;
+    return progressListener(name, this.status, () => {
+      const leftMs = this.timeLeftMs(performance.now() - startedMs);
+      return leftMs > 0 ? `  about ${roughly(leftMs)} left in total` : '';
+    });
   }
 
   end(grade: Grade): void {
@@ -145,17 +148,27 @@ export class ClassReporter implements GradeReporter {
     this.hasHeading = true;
     print(classLines(grade, this.nameWidth, pageWidth()));
     this.remaining--;
+    const { startedMs } = this;
+    this.startedMs = undefined;
+    if (startedMs === undefined || grade.runs === 0) return;
+    this.durationsMs.push(performance.now() - startedMs);
     // Print the estimated remaining time once. The status line also shows the estimate, but a
     // terminal overwrites that line.
-    if (this.graded === 1 && this.remaining > 0 && grade.runs > 0) {
-      process.stderr.write(`${this.timeLeft()}\n`);
+    if (this.durationsMs.length === 1 && this.remaining > 0) {
+      const rest = counted(this.remaining, 'more submission');
+      process.stderr.write(`about ${roughly(this.timeLeftMs(0))} for ${rest}\n`);
     }
   }
 
-  /** Estimates the remaining time from the mean time of the solutions so far. */
-  private timeLeft(): string {
-    const meanMs = (performance.now() - this.startedMs) / Math.max(1, this.graded - 1);
-    return `about ${seconds(meanMs * this.remaining)} for the other ${this.remaining}`;
+  /**
+   * Estimates the remaining time from the mean time of the solutions so far. Returns 0 if there is
+   * no mean yet, or if the last solution has exceeded it.
+   * @param elapsedMs the time spent on the current solution
+   */
+  private timeLeftMs(elapsedMs: number): number {
+    const totalMs = this.durationsMs.reduce((sum, ms) => sum + ms, 0);
+    const meanMs = totalMs / Math.max(1, this.durationsMs.length);
+    return meanMs * this.remaining - Math.min(elapsedMs, meanMs);
   }
 }
 
@@ -170,13 +183,18 @@ export function combined(...listeners: readonly GradeListener[]): GradeListener 
   };
 }
 
-function progressListener(name: string, status: ProgressLine): GradeListener {
-  status.start(`loading ${name}`);
+function progressListener(
+  name: string,
+  status: ProgressLine,
+  estimate = (): string => '',
+): GradeListener {
+  status.start(() => `loading ${name}${estimate()}`);
   let total = 0;
   let done = 0;
   return {
     begin: (tests) => void (total = tests.length),
     row: () => void done++,
-    progress: (step) => status.show(`${name}  ${done} of ${total} tests done  ${step}`),
+    progress: (step) =>
+      status.show(() => `${name}${estimate()}  ${done} of ${total} tests done  ${step}`),
   };
 }
