@@ -48,7 +48,7 @@ export class DistinctFailures {
    */
   addFound(run: Run, seed: string): void {
     const { expected, reason = `expected a ${expected}` } = run.result;
-    if (this.runs.size === 0) this.print(`seed ${seed} fails: ${reason}`);
+    if (this.runs.size === 0) this.print(`seed ${seed} fails (before shrinking): ${reason}`);
     this.add(run);
   }
 

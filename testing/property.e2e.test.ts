@@ -42,6 +42,7 @@ test('a failure in a test can be replayed, and its regression passes after the f
   const [digest = 'no digest'] = /digest \w+/.exec(failed.text) ?? [];
 
   expect(failed.code).toBe(1);
+  expect(failed.text).toContain('fails (before shrinking): the balance is');
   for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
     expect(faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
   }

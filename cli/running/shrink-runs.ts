@@ -1,5 +1,6 @@
 import { shrinkPlan, type Failure, type Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import type { RunPlan } from '../../harness/shrink/trials.ts';
+import { sizeText } from '../../report/text/shrink.ts';
 import { ProgressLine } from '../terminal/output.ts';
 import type { Runs } from '../runs.ts';
 
@@ -22,9 +23,7 @@ export async function shrinkRuns(
       maxRuns,
       isStopped: () => interrupted.aborted,
       seen: ({ runs: done, size }) => {
-        const { faults, clients, intents, overrides } = size;
-        const left = `${faults} faults, ${clients} clients, ${intents} operations`;
-        status.show(`${name}  run ${done} of ${maxRuns}: ${left}, ${overrides} message faults`);
+        status.show(`${name}  run ${done} of ${maxRuns}: ${sizeText(size)}`);
       },
     },
   );

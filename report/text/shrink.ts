@@ -11,17 +11,38 @@ import { alignColumns } from './table.ts';
 /** Maximum number of lines about clients. The plan file has the rest. */
 const MAX_CLIENT_LINES = 20;
 
-const ROWS: readonly (readonly [name: string, count: keyof PlanSize])[] = [
-  ['faults', 'faults'],
-  ['message faults', 'overrides'],
-  ['clients', 'clients'],
-  ['operations', 'intents'],
-  ['events', 'events'],
+const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
+  ['fault', 'faults'],
+  ['message fault', 'overrides'],
+  ['client', 'clients'],
+  ['operation', 'intents'],
+  ['event', 'events'],
 ];
+
+/**
+ * Returns the rows that apply to a plan. A plan does not list the clients and operations that are
+ * fixed in its scenario's code, so a count of 0 would wrongly suggest that the run has none.
+ */
+function sizeRows(size: PlanSize): typeof ROWS {
+  return ROWS.filter(
+    ([, count]) => size[count] > 0 || (count !== 'clients' && count !== 'intents'),
+  );
+}
+
+/** Formats the size of a plan in one line, such as `2 faults, 0 message faults, 80 events`. */
+export function sizeText(size: PlanSize): string {
+  return sizeRows(size)
+    .map(([noun, count]) => counted(size[count], noun))
+    .join(', ');
+}
 
 /** Formats the sizes of a plan before and after shrinking, and everything that remains in it. */
 export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: number): string {
-  const rows = ROWS.map(([name, count]) => [`  ${name}`, `${before[count]}`, `${after[count]}`]);
+  const rows = sizeRows(before).map(([noun, count]) => [
+    `  ${noun}s`,
+    `${before[count]}`,
+    `${after[count]}`,
+  ]);
   const table = [['', 'before', 'after'], ...rows];
   const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });
   const lines = [

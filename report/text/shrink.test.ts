@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
+import { shrunkBlock } from './shrink.ts';
+
+const plan: Partial<Shrunk['plan']> = { clients: [], faults: [], overrides: [] };
+const after = { faults: 0, overrides: 0, clients: 0, intents: 0, events: 9 };
+
+function shrunkFrom(clients: number, intents: number): string {
+  const before = { ...after, clients, intents };
+  return shrunkBlock({ plan, before, after, runs: 1 } as Shrunk, 10);
+}
+
+test('clients and operations are counted only if the original plan lists some', () => {
+  expect(shrunkFrom(2, 6)).toMatch(/clients +2 +0\n +operations +6 +0/);
+  expect(shrunkFrom(0, 0)).not.toMatch(/clients|operations/);
+});
