@@ -31,7 +31,8 @@ const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegE
   ['list', 0, /ZooKeeper/],
   ['bugs', 0, /LK1/],
   ['figure pbft/messages --jobs 1', 0, /1 of 1 curves match/],
-  ['doctor', 0, /digest/],
+  // The results of all rows start in the same column.
+  ['doctor', 0, /worker:\n(.{48}the same\n)+.*digest/],
   ['completion bash', 0, /complete /],
   ['help run', 0, /Usage: faultlab run/],
 ];

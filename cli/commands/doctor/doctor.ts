@@ -119,7 +119,9 @@ function printAbout(about: About): void {
 }
 
 function printSelfTest({ scenario, known, digests, isOk }: SelfTest): void {
-  print(`  ${known}  ${scenario.padEnd(24)}  ${isOk ? pc.green('the same') : pc.red('DIFFERS')}`);
+  const width = Math.max(...Object.keys(knownDigests).map((name) => name.length));
+  const outcome = isOk ? pc.green('the same') : pc.red('DIFFERS');
+  print(`  ${known}  ${scenario.padEnd(width)}  ${outcome}`);
   if (isOk) return;
   for (const { way, digest } of digests) {
     print(`  ${digest || '-'.padEnd(16)}  ${way}${digest === known ? '' : '   <- differs'}`);
