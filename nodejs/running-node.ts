@@ -15,6 +15,8 @@ export interface NodeRun {
   warn(text: string): void;
   /** Records a line that a program has printed, so that `verify` can compare the output of runs. */
   printed(line: string): void;
+  /** Records the hash of code or data that a node has loaded from the host's files. */
+  loaded(hash: string): void;
   /** The version of Faultlab that wrote the run's plan. */
   readonly plan: { readonly faultlab: string };
 }

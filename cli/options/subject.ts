@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import type { Plan } from '../../harness/define/plan.ts';
 import {
   parsePlanOrRegression,
@@ -8,7 +8,7 @@ import {
 import type { RunResult } from '../../harness/judge/result.ts';
 import { worldChoices } from '../../harness/define/world-choices.ts';
 import { parseJson } from '../../harness/files/json-file.ts';
-import { planHash } from '../../report/store/node-output-folder.ts';
+import { OUTPUT, planHash } from '../../report/store/node-output-folder.ts';
 import type { Job } from '../../harness/run/job.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { EachSeedOptions } from './seeds.ts';
@@ -44,6 +44,7 @@ export interface Recording {
   readonly digest: string;
   readonly faultlab: string;
   readonly codeHash: string | undefined;
+  readonly programsHash?: string | undefined;
   readonly runtime?: CodeRuntime | undefined;
 }
 
@@ -60,8 +61,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
   if (!/\.json$/i.test(file)) {
     // An argument that starts like a path is a mistyped path, not a scenario name.
     if (/^(\.|\/|~)/.test(what) && !existsSync(what)) {
-      const advice = what.startsWith('.faultlab') ? '; save a run first with "faultlab run"' : '';
-      throw new UsageError(`${what}: no such file or folder${advice}`);
+      throw new UsageError(`${what}: no such file or folder${savingAdvice(what)}`);
     }
     const { seed = '1' } = options;
     if (seed === '') throw new UsageError('--seed is empty; give a number or a string');
@@ -114,15 +114,25 @@ export function subject(what: string, options: SubjectOptions): Subject {
   };
 }
 
+/** Names the command that saves runs at a path. Returns '' for a path outside the output folder. */
+function savingAdvice(path: string): string {
+  const [root, folder] = relative('.', path).split(sep);
+  if (root !== OUTPUT) return '';
+  return folder === 'test' || folder === 'grade'
+    ? `; "faultlab ${folder}" saves a run there when a test fails`
+    : '; save a run first with "faultlab run"';
+}
+
 /** Reads the result next to a plan. Returns undefined if the plan has been edited since. */
 function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | undefined {
   const result = (parseJson(readText(resultFile), resultFile) ?? {}) as Partial<StoredResult>;
-  const { digest, planHash: hashThen = hash } = result;
+  const { digest, programsHash, planHash: hashThen = hash } = result;
   if (typeof digest !== 'string' || hashThen !== hash) return undefined;
   return {
     digest,
     faultlab: plan.faultlab,
     codeHash: plan.code?.hash,
+    programsHash,
     runtime: plan.code?.runtime,
   };
 }

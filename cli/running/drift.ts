@@ -19,10 +19,15 @@ export function driftOf(
     const advice = 'Restore these settings to reproduce the recorded run.';
     return { text: `${had}; ${changes.join('; ')}. ${advice}`, isSameCode: false };
   }
-  const isSameCode = recorded.faultlab === VERSION && recorded.codeHash === plan?.code?.hash;
-  const why = isSameCode
-    ? 'the Faultlab version and your code are unchanged, so either the run is ' +
-      'nondeterministic or Faultlab itself was edited'
-    : 'the code has changed since then';
-  return { text: `${had}; ${why}`, isSameCode };
+  if (recorded.faultlab !== VERSION || recorded.codeHash !== plan?.code?.hash) {
+    return { text: `${had}; the code has changed since then`, isSameCode: false };
+  }
+  if (recorded.programsHash !== result.programsHash) {
+    const why = 'the Node.js programs or the files that they load have changed since then';
+    return { text: `${had}; ${why}`, isSameCode: false };
+  }
+  const why =
+    'the Faultlab version and your code are unchanged, so either the run is ' +
+    'nondeterministic or Faultlab itself was edited';
+  return { text: `${had}; ${why}`, isSameCode: true };
 }

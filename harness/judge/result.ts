@@ -39,6 +39,11 @@ export interface RunResult {
   readonly digest: string;
   /** A hash of the lines that Node.js programs printed, which `digest` does not cover. */
   readonly outputDigest?: string | undefined;
+  /**
+   * A hash of the Node.js programs and the copied files that nodes loaded during the run. The code
+   * hash in the plan covers only the code that is loaded before the run.
+   */
+  readonly programsHash?: string | undefined;
   /** Problems that did not decide the verdict, such as uncaught exceptions with their stacks. */
   readonly warnings?: readonly string[] | undefined;
   readonly events: number;

@@ -1,5 +1,6 @@
 import {
   checkBudget,
+  hashString,
   PlanError,
   World,
   YIELD_EVERY,
@@ -321,6 +322,9 @@ function resultOf(
     ...(tester.warnings.size > 0 && { warnings: [...tester.warnings] }),
     ...(tester.outputHash !== undefined && {
       outputDigest: (tester.outputHash >>> 0).toString(16),
+    }),
+    ...(tester.loadedHashes.size > 0 && {
+      programsHash: (hashString([...tester.loadedHashes].toSorted().join()) >>> 0).toString(16),
     }),
     probes: hitProbes(scenario, tester),
     awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),

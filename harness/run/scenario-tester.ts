@@ -64,6 +64,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly evidence: PassEvidence = new PassEvidence();
   /** A hash of the lines that Node.js programs have printed. Undefined if there were none. */
   outputHash: number | undefined = undefined;
+  /** The hashes of the Node.js code and the copied files that nodes have loaded. */
+  readonly loadedHashes: Set<string> = new Set();
   readonly table: TableRow[] = [];
   /** The value that the scenario's `setup` returned. */
   cluster: unknown = undefined;
@@ -378,6 +380,10 @@ export class ScenarioTester implements Tester<unknown, Layers> {
 
   printed(line: string): void {
     this.outputHash = hashString(`${this.outputHash} ${line}`);
+  }
+
+  loaded(hash: string): void {
+    this.loadedHashes.add(hash);
   }
 
   row(cells: TableRow): void {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { currentProcess } from '../runtime/current.ts';
@@ -24,7 +25,8 @@ export function installFiles(
   { copy = [], files = {} }: Installation,
 ): void {
   if (copy.length === 0 && Object.keys(files).length === 0) return;
-  const { disk } = currentProcess().env;
+  const { env, run } = currentProcess();
+  const { disk } = env;
   // The program cannot see this name, because it is not an absolute path.
   const marker = `installed ${main}`;
   if (disk.exists(marker)) return;
@@ -35,7 +37,11 @@ export function installFiles(
   const copyTree = (name: string): void => {
     const real = resolve(folder, name);
     reportInputs([real]);
-    if (!statSync(real).isDirectory()) return save(name, readFileSync(real));
+    if (!statSync(real).isDirectory()) {
+      const content = readFileSync(real);
+      run.loaded(createHash('sha256').update(`${name}\0`).update(content).digest('hex'));
+      return save(name, content);
+    }
     fileSystem().install(posix.resolve(fileSystem().cwd, name));
     for (const inner of readdirSync(real).toSorted()) copyTree(`${name}/${inner}`);
   };

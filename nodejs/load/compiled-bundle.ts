@@ -7,6 +7,7 @@ import { realPathOf } from '../disk/file-system.ts';
 import { isHostGlobal, processGlobals, type Globals } from '../globals.ts';
 import { beforeModuleRuns, undoableDefiners } from '../isolation/patches.ts';
 import { setBuiltinLoader } from '../modules/process.ts';
+import { runningNode } from '../running-node.ts';
 import { addBundleSources, runningFile } from '../runtime/call-sites.ts';
 import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
@@ -143,7 +144,10 @@ const hasMain = perProcess(() => ({ value: false }));
 const compiled = new Map<string, CompiledBundle>();
 onEdit(() => compiled.clear());
 
-/** Returns the compiled bundle of a file, which is built once per thread. */
+/**
+ * Returns the compiled bundle of a file, which is built once per thread. If a node is running, its
+ * run records the bundle's hash.
+ */
 export function compiledFile(file: string, options: BundleOptions = {}): CompiledBundle {
   const key = JSON.stringify([file, options]);
   if (!compiled.has(key)) {
@@ -151,7 +155,9 @@ export function compiledFile(file: string, options: BundleOptions = {}): Compile
     compiled.set(key, bundle);
     logBundle({ filename: bundle.filename, entry: file, options });
   }
-  return compiled.get(key)!;
+  const code = compiled.get(key)!;
+  runningNode()?.run.loaded(code.hash);
+  return code;
 }
 
 /**

@@ -116,6 +116,7 @@ function createInertProcess(): SimulatedProcess {
     refuse() {},
     warn() {},
     printed() {},
+    loaded() {},
     plan: { faultlab: '' },
   };
   let created!: SimulatedProcess;

@@ -1,0 +1,60 @@
+/** Tests what `replay` reports after the files of a Node.js program have been edited. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { start, type Outcome } from '../testing/built-command.ts';
+import { ExitCode } from '../../harness/judge/exit-code.ts';
+
+const FILES: Readonly<Record<string, string>> = {
+  'wait.scenario.js': `
+    import { defineScenario } from 'faultlab';
+    import { nodeProgram } from 'faultlab/nodejs';
+    export default defineScenario({
+      name: 'wait',
+      description: 'runs a program that waits',
+      setup: (t) => t.addClient('c', nodeProgram('main.cjs', { copy: ['copied.txt'] })),
+      run: (t) => t.clientsDone(),
+    });`,
+  'main.cjs': `
+    const copied = Number(require('fs').readFileSync('copied.txt'));
+    const dynamic = require(require('path').resolve('dynamic.cjs'));
+    setTimeout(() => {}, 100 + copied + dynamic);`,
+  'dynamic.cjs': 'module.exports = 100;',
+  'copied.txt': '100',
+};
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-edited-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+/** Runs a command in a new process, because a process bundles each program only once. */
+const faultlab = (line: string): Promise<Outcome> => start(line, { cwd }).done;
+
+function writeFiles(edited?: string): void {
+  for (const [name, text] of Object.entries(FILES)) {
+    writeFileSync(join(cwd, name), name === edited ? text.replace('100', '200') : text);
+  }
+}
+
+beforeAll(async () => {
+  writeFiles();
+  await faultlab('run wait.scenario.js');
+});
+
+test.each(['main.cjs', 'dynamic.cjs', 'copied.txt'])('an edit of %s is reported', async (name) => {
+  writeFiles(name);
+  const { code, err } = await faultlab('replay .faultlab/latest');
+
+  expect(err).toContain('the Node.js programs or the files that they load have changed');
+  expect(code).toBe(ExitCode.asExpected);
+});
+
+test('a different digest without an edit is nondeterminism', async () => {
+  writeFiles();
+  const file = join(cwd, '.faultlab/latest/result.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/"digest": "\w+"/, '"digest": "0"'));
+  const { code, err } = await faultlab('replay .faultlab/latest');
+
+  expect(err).toContain('your code are unchanged');
+  expect(code).toBe(ExitCode.nondeterminism);
+});
