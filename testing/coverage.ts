@@ -40,7 +40,9 @@ export class Coverage {
   private readonly probes: Record<string, number> = {};
   private readonly types = new Set<string>();
   /** The kinds of fault that the search may add, but that have had no effect in any run. */
-  private untried: Set<string> | undefined;
+  private ineffective: Set<string> | undefined;
+  /** The kinds of fault that were in some plan, with or without an effect. */
+  private readonly triedKinds = new Set<string | undefined>();
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
@@ -54,13 +56,14 @@ export class Coverage {
     this.hasHadEffect ||= tried > idleFaults.length + unmatchedOverrides;
     this.tally.add(result);
     if (seen !== undefined && limits !== undefined)
-      this.untried ??= new Set(new Tolerance(limits, plan).kinds());
+      this.ineffective ??= new Set(new Tolerance(limits, plan).kinds());
+    for (const fault of plan.faults) this.triedKinds.add(settingsFor(fault)[0]);
     const faults = plan.faults.filter(({ id }) => !idleFaults.includes(id));
     for (const one of [...faults, ...plan.overrides.filter(({ untilHeal }) => untilHeal)]) {
       const [setting] = settingsFor(one);
       const kind = 'kind' in one ? one.kind : setting!;
       this.faults[kind] = (this.faults[kind] ?? 0) + 1;
-      if (setting !== undefined) this.untried?.delete(setting);
+      if (setting !== undefined) this.ineffective?.delete(setting);
     }
     for (const name of Object.keys(result.probes)) this.probes[name] = (this.probes[name] ?? 0) + 1;
     for (const { type } of seen?.messages ?? []) this.types.add(type);
@@ -114,10 +117,13 @@ export class Coverage {
     const unreached = scenario.probes.filter(({ name }) => !(name in probes));
     const { regressions, nearbyPlans, skipped = [] } = replayed;
     const searched = `${counted(runs, 'run')} from seed ${seed}`;
-    const untried = [...(this.untried ?? [])];
+    const ineffective = [...(this.ineffective ?? [])];
+    const idle = ineffective.filter((kind) => this.triedKinds.has(kind));
+    const untried = ineffective.filter((kind) => !this.triedKinds.has(kind));
     const lines = [
       `pass  ${scenario.name}  ${searched}, ${seconds(simMs)} simulated`,
       `faults: ${listed(faults) || 'none had an effect'}`,
+      idle.length > 0 && `faults tried without effect: ${idle.join(', ')}`,
       untried.length > 0 && `faults never tried: ${untried.join(', ')}`,
       shortfall ?? false,
       `messages: ${messages}${messageTypes.length > 0 ? ` (${messageTypes.join(', ')})` : ''}`,

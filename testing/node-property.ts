@@ -29,6 +29,7 @@ import { withCommand } from './run-scenario.ts';
 import { sampleOne } from './fast-check-versions.ts';
 import { checkCall } from './node-check-call.ts';
 import { awaitedInTest } from './node-test-runner.ts';
+import { warnOnce } from './node-warning.ts';
 
 /** Options of {@link testProperty}. */
 export interface PropertyOptions
@@ -145,9 +146,11 @@ async function* search(
       : await sampleOne(plans, numbers.uint32());
   const run: Runner['run'] = (plan, how) => runInTest(scenario, plan, options, how);
   const { autoFaults = needsAutoFaults(scenario, options) } = options;
+  const warn = (text: string): void =>
+    warnOnce(`${scenario.name} seed ${seed}: ${text}`, scenario.name + text.replaceAll(/\d+/g, ''));
   for (let n = 1; ; n++) {
     if (autoFaults === false) yield { run: await run(await planOf(n), {}) };
-    else yield* aimedRuns(await planOf(n), { run });
+    else yield* aimedRuns(await planOf(n), { run, warn });
   }
 }
 

@@ -97,6 +97,37 @@ describe('testProperty', () => {
     expect(await messageOf(outcome)).toContain(text);
   });
 
+  test('warns of a failure that its replay does not repeat', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => void vi.restoreAllMocks());
+    let runs = 0;
+    const flaky = defineScenario({
+      ...journal(),
+      async run(t) {
+        await t.sleep(50);
+        t.expect('is lucky', ++runs !== 15, () => 'bad luck');
+      },
+    });
+    await testProperty(flaky, { ...quickly, runs: 20, repeat: false });
+
+    expect(warn.mock.calls.join(' ')).toMatch(/passed when it was replayed.*is lucky: bad luck/s);
+  });
+
+  test('distinguishes faults without an effect from those that were never tried', async () => {
+    vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => void vi.restoreAllMocks());
+    const faults = [{ id: 'late', kind: 'pause', node: 'server', atMs: 3_000_000 } as const];
+    const { text } = await testProperty(journal(), {
+      ...quickly,
+      runs: 1,
+      faults,
+      autoFaults: true,
+    });
+
+    expect(text).toContain('faults tried without effect: pause\n');
+    expect(text).toContain('faults never tried: crash, partition,');
+  });
+
   test('fails if a required probe is never reached', async () => {
     const scenario = { ...journal(), probes: [{ name: 'compaction', within: 3 }] };
     await expect(testProperty(scenario, { ...quickly, runs: 3 })).rejects.toThrow(

@@ -30,12 +30,16 @@ export interface AutoFaults extends Partial<
    * one. Default: no limit.
    */
   readonly maxFaults?: number;
-  /** The maximum number of servers that are crashed or paused at once. Default: no limit. */
+  /**
+   * The maximum number of servers that are crashed or paused at once, including those that the
+   * scenario crashes with `t.crash`. Default: no limit.
+   */
   readonly maxDown?: number;
   /**
-   * The longest duration of a fault or delay, in ms. Delays of one message count together, and so
-   * do overlapping outages of one node or link. By default, each single fault lasts at most 5,000
-   * ms, or three times the longest timer in the run, up to a minute.
+   * The longest duration of a fault or delay, in ms, even if several combine. If one node sends to
+   * another every `p` ms, and `p` is at most `maxMs / 2`, the added faults never leave the receiver
+   * without a message for more than `maxMs + 2 * p` ms. By default, each single fault lasts at most
+   * 5,000 ms, or three times the longest timer in the run, up to a minute.
    */
   readonly maxMs?: number;
 }

@@ -1,33 +1,51 @@
 /**
- * Measures what several faults do together. Two delays of one message add up, and two overlapping
- * pauses of one node are a single longer pause. The results are upper bounds: they ignore the types
+ * Measures what several faults do together. Two delays of one message add up, and two outages in
+ * quick succession are a single longer outage. The results are upper bounds: they ignore the types
  * of messages, and assume the worst where a plan does not say when something happens.
  */
 import { linksOf, type FaultAction, type MessageOverride, type Messages } from '../../sim/index.ts';
+import { groupBy } from '../group-by.ts';
 import { sum } from '../sum.ts';
 
 /** The name of an effect on one node or link, and its largest possible length in ms. */
 type Effect = readonly [name: string, ms: number];
 
+/** The kinds of fault during which one node may not hear from another at all. */
+const OUTAGES = new Set(['crash', 'crash-point', 'pause', 'partition', 'cut', 'loss']);
+
 /**
- * Returns the longest outage of each node and link, the longest delay on each link, and the largest
- * error of each clock. The faults must name their nodes, and not use selectors.
+ * Returns the longest outage between each two nodes, the longest delay on each link, and the
+ * largest error of each clock. The faults must name their nodes, and not use selectors.
+ * @param calmMs the time without faults after which an outage counts as over
  */
 export function combinedEffects(
   entries: readonly (FaultAction | MessageOverride)[],
-  nodes: readonly string[],
+  plannedNodes: readonly string[],
+  calmMs: number,
 ): Effect[] {
   const faults = entries.filter((one) => 'kind' in one).toSorted((a, b) => a.atMs - b.atMs);
-  const overrides = entries.filter((one) => 'link' in one);
-  const onLinks = faults.filter((fault) => !('node' in fault));
-  const coverage = onLinks.map(linksCoveredBy);
-  return nodes.flatMap((from) => [
-    ...nodeEffects(from, faults),
-    ...nodes.flatMap((to) => {
-      const covering = onLinks.filter((_, i) => coverage[i]!(from, to));
-      return covering.length === 0 ? [] : linkEffects(`${from}>${to}`, covering, overrides);
-    }),
-  ]);
+  const overrides = groupBy(
+    entries.filter((one) => 'link' in one),
+    ({ link }) => link,
+  );
+  const ends = [...overrides.keys()].flatMap((link) => link.split('>'));
+  const nodes = [...new Set([...plannedNodes, ...ends])];
+  const coverage = faults.map(linksCoveredBy);
+  const effects: Effect[] = [];
+  for (const a of nodes) {
+    for (const b of nodes) {
+      const onLink = faults.filter((_, i) => coverage[i]!(a, b));
+      const forced = overrides.get(`${a}>${b}`) ?? [];
+      effects.push([`delay on ${a}>${b}`, totalDelayMs(onLink, forced)]);
+      if (a === b) effects.push([`clock of ${a}`, peak(onLink, clockErrorMs)]);
+      if (a > b) continue;
+      // Both directions count together, because a request is of no use without its reply.
+      const between = faults.filter((_, i) => coverage[i]!(a, b) || coverage[i]!(b, a));
+      const bothWays = new Set([...forced, ...(overrides.get(`${b}>${a}`) ?? [])]);
+      effects.push([`outage between ${a} and ${b}`, outageMs(between, [...bothWays], calmMs)]);
+    }
+  }
+  return effects;
 }
 
 /** Returns the longest delay that a fault or override gives a message when it is sent, in ms. */
@@ -38,45 +56,57 @@ export function delayMs(one: FaultAction | MessageOverride): number {
   return one.kind === 'priorities' ? one.windowMs : 0;
 }
 
-function nodeEffects(node: string, all: readonly FaultAction[]): Effect[] {
-  const faults = all.filter((fault) => 'node' in fault && [fault.node].flat().includes(node));
-  // A crash point can fire just before another outage, or as soon as the node has restarted.
-  const pointsMs = sum(faults, (fault) => (fault.kind === 'crash-point' ? fault.downMs : 0));
-  const offsetMs = (fault: FaultAction): number =>
-    fault.kind === 'clock' ? Math.abs(fault.offsetMs ?? 0) : 0;
-  return [
-    [`outage of ${node}`, pointsMs + longestChainMs(faults, ['crash', 'pause'])],
-    [`clock of ${node}`, peak(faults, offsetMs)],
-  ];
+function clockErrorMs(fault: FaultAction): number {
+  return fault.kind === 'clock' ? Math.abs(fault.offsetMs ?? 0) : 0;
 }
 
-function linkEffects(
-  link: string,
+function totalDelayMs(
   faults: readonly FaultAction[],
   overrides: readonly MessageOverride[],
-): Effect[] {
+): number {
   // An override replaces the delays of the faults, but a clog can still hold its message.
-  const forcedMs = overrides.filter((one) => one.link === link).map(delayMs);
-  const travelMs = Math.max(peak(faults, delayMs), ...forcedMs);
-  return [
-    [`outage of ${link}`, longestChainMs(faults, ['partition', 'cut', 'loss'])],
-    [`delay on ${link}`, travelMs + longestChainMs(faults, ['clog'])],
-  ];
+  const clogs = faults.filter(({ kind }) => kind === 'clog');
+  return Math.max(peak(faults, delayMs), ...overrides.map(delayMs)) + longestChainMs(clogs, 0);
 }
 
+/**
+ * Returns the longest outage that the entries between two nodes cause. Delays alone are no outage,
+ * but they prolong one, because they can move a message into it or hold up the first one after it.
+ */
+function outageMs(
+  all: readonly FaultAction[],
+  overrides: readonly MessageOverride[],
+  calmMs: number,
+): number {
+  const faults = all.filter(({ kind }) => kind !== 'clock' && kind !== 'duplicate');
+  // These entries can strike at any time, so nothing else can be kept at a distance from them.
+  const isUntimed =
+    overrides.some(({ fate }) => (typeof fate === 'string' ? fate : fate.and) === 'drop') ||
+    faults.some(({ kind, untilMs }) => kind === 'crash-point' && untilMs === undefined);
+  if (isUntimed) return faults.length + overrides.length > 1 ? Infinity : 0;
+  if (!faults.some(({ kind }) => OUTAGES.has(kind))) return 0;
+  // A single late message has no known time either, so assume one at each end of each outage.
+  const marginMs = 2 * Math.max(0, ...overrides.map(delayMs));
+  return longestChainMs(faults, calmMs + marginMs) + marginMs;
+}
+
+/** Returns a test for the links that a fault affects. A node's fault affects all of its links. */
 function linksCoveredBy(fault: FaultAction): (from: string, to: string) => boolean {
+  if ('node' in fault) {
+    const nodes = [fault.node].flat();
+    return (from, to) => nodes.includes(from) || nodes.includes(to);
+  }
   if (fault.kind !== 'partition') return linksOf(fault as Messages);
   const sideOf = (id: string): number =>
     fault.groups.findIndex((group) => [group].flat().includes(id));
   return (from, to) => sideOf(from) !== sideOf(to) && Math.min(sideOf(from), sideOf(to)) >= 0;
 }
 
-/** Returns the longest interval that faults of some kinds cover. They must be sorted by start. */
-function longestChainMs(faults: readonly FaultAction[], kinds: FaultAction['kind'][]): number {
-  let [longestMs, startMs, endMs] = [0, 0, -1];
-  for (const { kind, atMs, untilMs = Infinity } of faults) {
-    if (!kinds.includes(kind)) continue;
-    if (atMs > endMs) startMs = atMs;
+/** Returns the longest interval that faults, sorted by start, cover with no gap above `gapMs`. */
+function longestChainMs(faults: readonly FaultAction[], gapMs: number): number {
+  let [longestMs, startMs, endMs] = [0, 0, -Infinity];
+  for (const { atMs, untilMs = Infinity } of faults) {
+    if (atMs > endMs + gapMs) startMs = atMs;
     endMs = Math.max(endMs, untilMs);
     longestMs = Math.max(longestMs, endMs - startMs);
   }

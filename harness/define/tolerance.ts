@@ -8,6 +8,7 @@ import {
   type FaultBudget,
   type MessageOverride,
   type Messages,
+  type NetworkProfile,
   type NodeTarget,
 } from '../../sim/index.ts';
 import { assumptionsBrokenBy, type CrashLimits } from './assumptions.ts';
@@ -30,6 +31,8 @@ export interface FaultLimits {
   readonly nodes: readonly PlannedNode[];
   readonly budget?: FaultBudget | undefined;
   readonly crashes?: CrashLimits | undefined;
+  /** The sets of nodes that the scenario itself kept down at one time, before it healed. */
+  readonly ownCrashes?: readonly (readonly string[])[] | undefined;
 }
 
 type Disturbances = Pick<Plan, 'faults' | 'overrides'>;
@@ -118,6 +121,13 @@ export class Tolerance {
     );
   }
 
+  /** Returns true if a steady network may be replaced by one with a profile's jitter and loss. */
+  allowsJitter({ requestLossPpm, replyLossPpm }: NetworkProfile): boolean {
+    const { delay = true, loss = true, maxMs } = this.limits.autoFaults;
+    const isLossless = requestLossPpm + replyLossPpm === 0;
+    return delay === true && maxMs === undefined && (loss === true || isLossless);
+  }
+
   /** Returns the kinds of fault that may affect at least one node. */
   kinds(): AutoFaultKind[] {
     return autoFaultKinds.filter((kind) => this.targetsOf(kind).length > 0);
@@ -143,7 +153,7 @@ export class Tolerance {
     }
     if (maxFaults !== undefined) found.push(['maxFaults', aimedEntries(plan).length - maxFaults]);
     if (maxMs === undefined) return found;
-    for (const [name, ms] of combinedEffects(aimedEntries(plan), [...this.nodes.keys()])) {
+    for (const [name, ms] of combinedEffects(aimedEntries(plan), [...this.nodes.keys()], maxMs)) {
       found.push([name, Math.round(1000 * (ms - maxMs))]);
     }
     return found;
@@ -153,16 +163,31 @@ export class Tolerance {
     const { faults } = plan;
     const { autoFaults, nodes, budget, crashes } = this.limits;
     const { maxDown } = autoFaults;
-    const beyond = (one: FaultBudget): number => faults.length - withinBudget(faults, one).length;
-    const found: Excess[] = budget === undefined ? [] : [['budget', beyond(budget)]];
+    const found = budget === undefined ? [] : this.budgetExcesses('budget', faults, budget);
     if (maxDown !== undefined) {
       const servers = nodes.filter(({ isClient }) => !isClient).map(({ id }) => id);
-      found.push(['maxDown', beyond({ nodes: servers, most: maxDown, wipes: Infinity })]);
+      const limit = { nodes: servers, most: maxDown, wipes: Infinity };
+      found.push(...this.budgetExcesses('maxDown', faults, limit));
     }
     if (crashes === undefined) return found;
     const clients = nodes.filter(({ isClient }) => isClient).map(({ id }) => id);
     for (const { id } of assumptionsBrokenBy(faults, crashes, clients)) found.push([id, 1]);
     return [...found, ...unrecoveredCrashes(plan, crashes)];
+  }
+
+  /**
+   * Counts the faults beyond a budget. An added fault can change when the scenario crashes a node,
+   * and which one, so the search leaves room for the scenario's crashes during the whole run.
+   */
+  private budgetExcesses(name: string, faults: Plan['faults'], budget: FaultBudget): Excess[] {
+    const { ownCrashes = [] } = this.limits;
+    const total: Excess = [name, faults.length - withinBudget(faults, budget).length];
+    const counts = ownCrashes.map((down) => down.filter((id) => budget.nodes.includes(id)).length);
+    const reserved = Math.max(0, ...counts);
+    if (reserved === 0 || budget.most >= budget.nodes.length) return [total];
+    const fitting = withinBudget(faults, { ...budget, most: budget.most - reserved });
+    const beyond = faults.filter((one) => one.id.startsWith(AIMED) && !fitting.includes(one));
+    return [total, [`${name} with own crashes`, beyond.length]];
   }
 
   /** Returns true if the entry touches only nodes or links that the setting `kind` allows. */

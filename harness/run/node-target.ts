@@ -126,7 +126,9 @@ export class Target {
   ): Promise<JobReport & { readonly plan: Plan }> {
     const { from, sharesModules = false, seeksGlobals = false } = job;
     watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
-    const plan = 'plan' in from ? from.plan : await this.planOf(from.seed, watch);
+    const warnings: string[] = [];
+    const warn = (text: string): void => void warnings.push(text);
+    const plan = 'plan' in from ? from.plan : await this.planOf(from.seed, watch, warn);
     if (!('plan' in from)) watch?.planned(plan);
     const { spec } = this;
     const scenario = vary(this.scenario);
@@ -141,11 +143,13 @@ export class Target {
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
     const { idleFaults } = report;
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
+    warnings.push(...(report.result.warnings ?? []));
+    const warned = warnings.length > 0 ? { warnings } : {};
     const decoders = job.isPictured === true ? this.code : [];
     return {
       ...report,
       trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
-      result: { ...report.result, ...this.mapped(report.result), ...idle },
+      result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned },
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };
   }
@@ -193,7 +197,11 @@ export class Target {
   }
 
   /** Returns a seed's plan. With aimed faults, that is the first that fails, or else the last. */
-  private async planOf(seed: string, watch: JobWatch | undefined): Promise<Plan> {
+  private async planOf(
+    seed: string,
+    watch: JobWatch | undefined,
+    warn: Runner['warn'],
+  ): Promise<Plan> {
     const { scenario, implementation, spec } = this;
     let last = this.draw(seed);
     if (spec.hasAutoFaults !== true) return last;
@@ -203,7 +211,7 @@ export class Target {
       planned(plan);
       return runPlan(scenario, plan, { ...options, ...how, host: nodeHost() });
     };
-    const runs = aimedRuns(last, { run, planned });
+    const runs = aimedRuns(last, { run, planned, warn });
     for await (const { plan } of runs) last = plan;
     return last;
   }

@@ -94,6 +94,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly maxSimMs: number;
   /** The maximum number of events in the run. */
   readonly maxEvents: number;
+  /** The nodes that were kept down after each call of {@link crash}, until the world healed. */
+  readonly ownCrashes: string[][] = [];
   private readonly scenario: Scenario;
   private readonly implementation: Implementation;
   /** Each incarnation's own instance of the code under test, keyed by the incarnation's env. */
@@ -229,6 +231,7 @@ export class ScenarioTester implements Tester<unknown, Layers> {
       this.evidence.isHealedAtStart = false;
       this.world.holdDown(id);
     }
+    if (this.world.healedMs === undefined) this.ownCrashes.push([...this.crashed]);
   }
 
   restart(nodes: string | readonly string[]): void {

@@ -7,7 +7,7 @@ import type { AutoFaultKind } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED, type Tolerance } from '../define/tolerance.ts';
 import { groupBy } from '../group-by.ts';
-import { lasting, logUniform, longestFaultMs } from './durations.ts';
+import { lasting, logUniform, longestFaultMs, withDeadline } from './durations.ts';
 import type { Observer, SentMessage } from './observer.ts';
 
 /** A plan, with what was observed when it ran. */
@@ -225,7 +225,7 @@ function withFaults(
   { plan, tolerance }: ObservedPlan,
   added: readonly FaultAction[],
 ): Plan | undefined {
-  const faults = [...plan.faults, ...added];
+  const faults = [...plan.faults, ...added.map((fault) => withDeadline(fault, tolerance))];
   if (!tolerance.allows({ ...plan, faults })) return undefined;
   // A scenario that waits after healing cannot know for how long its messages were delayed.
   return { ...plan, faults, flushOnHeal: true };

@@ -17,6 +17,8 @@ export interface Runner {
   readonly run: (plan: Plan, options: Pick<RunOptions, 'attach'>) => Promise<Run>;
   /** Called whenever the plan of the current run grows, in case that run never returns. */
   readonly planned?: ((plan: Plan) => void) | undefined;
+  /** Called with a description of each failure that its replay did not repeat. */
+  readonly warn?: ((text: string) => void) | undefined;
 }
 
 /** One run of a search. `seen` is empty if the run's faults were chosen while it ran. */
@@ -66,7 +68,11 @@ async function* variantsOf(base: AimedRun, runner: Runner): Runs {
   let last = base;
   for (let left = random.chance(1, 2) ? RANDOM_NETWORKS : 0; left > 0; left--) {
     const plan = withRandomNetwork(base, random);
-    if (plan !== undefined) yield (last = await observe(plan, runner, base.tolerance));
+    if (plan === undefined) continue;
+    last = await observe(plan, runner, base.tolerance);
+    if (hasOtherNodes(last.run, base.run))
+      last = await observe({ ...plan, streamSeed: base.plan.streamSeed }, runner, base.tolerance);
+    yield last;
   }
   // Each fault is aimed at the previous run, so it can hit the recovery from an earlier fault.
   const kinds = drawKinds(base.tolerance, random);
@@ -88,18 +94,34 @@ async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<A
   return { plan, run, seen, tolerance };
 }
 
-/** Runs a plan with other random streams, and lets the strategies add faults to it. */
+/**
+ * Returns true if `setup` has drawn other nodes from other random streams. Such a run has to be
+ * repeated with the first run's streams, because the faults and limits name the first run's nodes.
+ */
+function hasOtherNodes({ nodes }: Run, first: Run): boolean {
+  // A run has no nodes if it hung or if `setup` threw. That failure must be reported.
+  const idsOf = (some: Run['nodes']): string =>
+    some
+      .map(({ id }) => id)
+      .sort()
+      .join();
+  return nodes.length > 0 && idsOf(nodes) !== idsOf(first.nodes);
+}
+
+/** Runs a plan, by default with other random streams, and lets the strategies add faults to it. */
 async function runWith(
   strategies: readonly Strategy[],
   base: AimedRun,
   variant: number,
   runner: Runner,
+  keepsStreams: boolean = false,
 ): Promise<AimedRun> {
-  const streamSeed = `${base.plan.streamSeed}/${variant}`;
+  const streamSeed = keepsStreams ? base.plan.streamSeed : `${base.plan.streamSeed}/${variant}`;
+  const stream = keepsStreams ? `search/${variant}` : 'search';
   const start: Plan = { ...base.plan, streamSeed, flushOnHeal: true };
   let plan = start;
   const attach: RunOptions['attach'] = (world) => {
-    const injector = new Injector(world, { ...base, plan: start }, world.streams.once('search'));
+    const injector = new Injector(world, { ...base, plan: start }, world.streams.once(stream));
     injector.onChange = runner.planned;
     plan = injector.plan;
     const listeners = strategies.map((strategy) => strategy(injector));
@@ -115,9 +137,20 @@ async function runWith(
     });
   };
   const live = await runner.run(start, { attach });
+  if (!keepsStreams && hasOtherNodes(live, base.run))
+    return await runWith(strategies, base, variant, runner, true);
   // Report a failure from a run of the plan alone, so that its digest and events are a replay's.
   const isFinal = isAsExpected(live.result) || ['hang', 'leak'].includes(live.result.check!);
   const run = isFinal ? { ...live, plan } : await runner.run(plan, {});
+  if (!isFinal && isAsExpected(run.result)) {
+    const { verdict, checkTitle = verdict, reason = 'unexpected verdict' } = live.result;
+    runner.warn?.(
+      'a run of the search failed, but passed when it was replayed. Some state may outlive a ' +
+        'run, such as a module-level variable, or the replay may have reordered a fault and an ' +
+        'event of the same microsecond. A longer search may find a failure that repeats.\n' +
+        `The failure was: ${checkTitle}: ${reason}`,
+    );
+  }
   return { plan, run, seen: new Observer(), tolerance: base.tolerance };
 }
 

@@ -1,5 +1,6 @@
-import type { Random } from '../../sim/index.ts';
+import type { FaultAction, Random } from '../../sim/index.ts';
 import type { Tolerance } from '../define/tolerance.ts';
+import { wholeUs } from '../shrink/numbers.ts';
 import type { Observer } from './observer.ts';
 
 /** The simulator rejects a fault that delays messages by more than an hour. */
@@ -8,6 +9,17 @@ const MAX_FAULT_MS = 3_600_000;
 /** Returns the times of a fault that starts at `atUs`. */
 export function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
   return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };
+}
+
+/**
+ * Gives a crash point an end if `maxMs` is set. Without one, it could fire at any time, and so
+ * could not be combined with other faults. The point must be reached within 1 ms of its start.
+ */
+export function withDeadline(fault: FaultAction, { limits }: Tolerance): FaultAction {
+  const { maxMs } = limits.autoFaults;
+  if (fault.kind !== 'crash-point' || maxMs === undefined) return fault;
+  const downMs = Math.min(fault.downMs, maxMs - 1);
+  return { ...fault, downMs, untilMs: wholeUs(fault.atMs + downMs + 1) };
 }
 
 /** Returns `maxMs` of the user's settings, up to an hour, or its default. */

@@ -10,7 +10,7 @@ import type { Plan } from '../define/plan.ts';
 import type { InjectedFault } from '../define/tester.ts';
 import type { Tolerance } from '../define/tolerance.ts';
 import { nextFaultId, type ObservedPlan } from './aim-fault.ts';
-import { drawTimeoutMs, lasting, longestFaultMs } from './durations.ts';
+import { drawTimeoutMs, lasting, longestFaultMs, withDeadline } from './durations.ts';
 import type { Listener, Observer } from './observer.ts';
 
 /** Decides on faults while a run is in progress. It must draw only from the injector's `random`. */
@@ -79,9 +79,9 @@ export class Injector {
     // With random ties, a replay could run this event before a fault that starts at the same time.
     const armedUs = plan.ties === 'random' ? Math.max(0, now - 1) : now;
     const times = isPoint ? { atMs: armedUs / 1000 } : lasting(now + 1 + afterUs, ms);
-    const action = { id, ...fault, ...times } as FaultAction;
+    const action = withDeadline({ id, ...fault, ...times }, this.tolerance);
     if (!this.append(plan.faults, action, { faults: [action], overrides: [] })) return undefined;
-    if (isPoint) world.begin({ ...fault, id });
+    if (isPoint) world.begin({ ...action, atMs: world.now() });
     else world.inject([action]);
     return action;
   }
@@ -95,9 +95,13 @@ export class Injector {
     world.kernel.schedule('action', undefined, Math.round(atMs * 1000), () => world.lift(old.id));
   }
 
-  /** Returns the fate that loses a message, or that delays it for long if it may not be lost. */
+  /** Returns the fate that loses a message, or that delays it for long, as the limits allow. */
   withhold(message: InterceptedMessage): OverrideFate | undefined {
-    return this.force(message, 'drop') ?? this.delay(message, this.drawMs(1, 5));
+    const drop = (): OverrideFate | undefined => this.force(message, 'drop');
+    const delay = (): OverrideFate | undefined => this.delay(message, this.drawMs(1, 5));
+    // With `maxMs`, a lost message rules out all other faults between its two nodes.
+    const prefersDelay = this.tolerance.limits.autoFaults.maxMs !== undefined;
+    return prefersDelay ? (delay() ?? drop()) : (drop() ?? delay());
   }
 
   /** Returns the fate that delays a message, or undefined if that is not tolerated. */

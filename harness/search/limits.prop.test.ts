@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
-import type { AutoFaults } from '../define/auto-faults.ts';
+import { autoFaultKinds, type AutoFaultKind, type AutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
@@ -13,6 +13,7 @@ import { aimedRuns } from './aimed-plans.ts';
 import { searchNearby } from './nearby-plans.ts';
 
 const NODES = ['a', 'b', 'c'];
+const LINKS = ['a b', 'a c', 'b a', 'b c', 'c a', 'c b'];
 const TICK_MS = 10;
 const RUN_MS = 100;
 /** An upper bound for the latency of the network without faults. */
@@ -25,6 +26,12 @@ class Experience {
   clockErrorMs = 0;
   downAtOnce = 0;
   duplicates = 0;
+  silenceMs = 0;
+  /** The time of the latest arrival on each link. */
+  readonly heardMs = new Map<string, number>();
+  readonly started = new Set<string>();
+  readonly crashed = new Set<string>();
+  readonly paused = new Set<string>();
   readonly received = new Set<string>();
   readonly punctual = new Set<string>();
 }
@@ -33,11 +40,14 @@ let worst = new Experience();
 
 /** Sends the true time to both peers at each tick. */
 function gossip(env: Env, now: () => number): void {
+  if (worst.started.has(env.id)) worst.crashed.add(env.id);
+  worst.started.add(env.id);
   env.receive({
     time(sentMs: number, from: string) {
       const id = `${from} ${env.id} ${sentMs}`;
       if (worst.received.has(id)) worst.duplicates++;
       worst.received.add(id);
+      worst.heardMs.set(`${from} ${env.id}`, now());
       if (now() - sentMs <= LATENCY_MS) worst.punctual.add(id);
       worst.delayMs = Math.max(worst.delayMs, now() - sentMs - LATENCY_MS);
     },
@@ -45,6 +55,7 @@ function gossip(env: Env, now: () => number): void {
   let tickedMs = now();
   const tick = (): void => {
     worst.pauseMs = Math.max(worst.pauseMs, Math.round(now() - tickedMs) - TICK_MS);
+    if (Math.round(now() - tickedMs) > TICK_MS) worst.paused.add(env.id);
     tickedMs = now();
     worst.clockErrorMs = Math.max(worst.clockErrorMs, Math.round(Math.abs(env.now() - now())));
     for (const file of ['x', 'y']) env.disk.save(file, '1');
@@ -68,6 +79,8 @@ function scenarioWith(autoFaults: AutoFaults, missing: number): Scenario {
       while (t.now() < RUN_MS + TICK_MS / 2) {
         const down = NODES.filter((id) => t.world.machine(id).life?.alive !== true);
         worst.downAtOnce = Math.max(worst.downAtOnce, down.length);
+        const heardMs = Math.min(...LINKS.map((link) => worst.heardMs.get(link) ?? 0));
+        worst.silenceMs = Math.max(worst.silenceMs, t.now() - heardMs - LATENCY_MS);
         await t.sleep(1);
       }
       const sent = (6 * RUN_MS) / TICK_MS;
@@ -79,9 +92,18 @@ function scenarioWith(autoFaults: AutoFaults, missing: number): Scenario {
 function expectWithin(limits: AutoFaults, plan: Plan, { result }: Run): void {
   const { maxMs = Infinity, maxFaults = Infinity, maxDown = Infinity } = limits;
   const added = [...plan.faults, ...plan.overrides];
+  const isListed = (kind: AutoFaultKind, id: string): boolean =>
+    [limits[kind]].flat().some((one) => one === true || one === id);
+  const spared = NODES.filter((id) => !autoFaultKinds.some((kind) => isListed(kind, id)));
+  const punctualOn = (link: string): number =>
+    [...worst.punctual].filter((id) => id.startsWith(link)).length;
   const broken = Object.entries({
     maxFaults: added.length > maxFaults,
     maxDown: worst.downAtOnce > maxDown,
+    silence: 2 * TICK_MS <= maxMs && worst.silenceMs > maxMs + 2 * TICK_MS,
+    crashList: [...worst.crashed].some((id) => !isListed('crash', id)),
+    pauseList: [...worst.paused].some((id) => !isListed('pause', id)),
+    sparedLink: spared.length === 2 && punctualOn(spared.join(' ')) < RUN_MS / TICK_MS,
     // A message also waits for a receiver that is paused.
     delay: !limits.pause && worst.delayMs > (limits.delay || limits.duplicate ? maxMs : 0),
     pause: worst.pauseMs > (limits.pause ? maxMs : 0),
@@ -94,7 +116,7 @@ function expectWithin(limits: AutoFaults, plan: Plan, { result }: Run): void {
 }
 
 /** Most kinds are off, so that faults of one kind often overlap. */
-const on = fc.constantFrom(false, false, true);
+const on = fc.constantFrom<(boolean | string[])[]>(false, false, false, true, ['a']);
 const kinds = {
   crash: on,
   pause: on,
@@ -141,6 +163,10 @@ test('the search, shrinking and nearby plans stay within autoFaults', async () =
   const examples = [1, 2].flatMap((seed): Parameters<typeof holds>[] => [
     [{ ...off, clock: true, delay: true, maxMs: 30 }, seed, 99],
     [{ ...off, loss: true, delay: true, maxFaults: 2 }, seed, 8],
+    [{ ...off, delay: false, loss: true, maxMs: 20 }, seed, 99],
+    [{ ...off, delay: false, partition: true, maxMs: 20 }, seed, 99],
+    [{ ...off, delay: false, crash: true, maxMs: 20 }, seed, 99],
+    [{ ...off, delay: true, crash: ['a'], pause: true, loss: true, maxMs: 20 }, seed, 99],
   ]);
   await fc.assert(property, { examples, endOnFailure: true });
 

@@ -54,7 +54,7 @@ export async function searchNearby<R extends { readonly result: RunResult }>({
   let other: R | undefined;
   let eventsLeft = count === undefined ? MAX_EVENTS : Infinity;
   for (let i = 1; i <= (count ?? NEARBY_PLANS) && eventsLeft > 0; i++) {
-    const nearby = nearbyPlan(plan, i, limits.autoFaults.maxMs ?? Infinity);
+    const nearby = nearbyPlan(plan, i, tolerance);
     if (!tolerance.allows(nearby)) continue;
     try {
       const found = await run(nearby);
@@ -74,7 +74,8 @@ export async function searchNearby<R extends { readonly result: RunResult }>({
 }
 
 /** Returns the plan with other random streams, and usually also with slightly other faults. */
-function nearbyPlan(plan: Plan, index: number, maxMs: number): Plan {
+function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
+  const { maxMs = Infinity } = tolerance.limits.autoFaults;
   const random = new Streams(plan.streamSeed).stream(`nearby/${index}`);
   const reseeded = { ...plan, streamSeed: `nearby-${index}` };
   if (index % 4 === 1) return reseeded;
@@ -82,9 +83,10 @@ function nearbyPlan(plan: Plan, index: number, maxMs: number): Plan {
     return widened(reseeded, maxMs, random);
   // The first profile that a steady one stands in for is the one that only adds jitter.
   const jittery = [...profiles.values()].find(({ steady }) => steady === plan.profile);
+  const hasJitter = random.chance(1, 3) && jittery !== undefined && tolerance.allowsJitter(jittery);
   return {
     ...reseeded,
-    profile: random.chance(1, 3) ? (jittery?.name ?? plan.profile) : plan.profile,
+    profile: hasJitter ? jittery.name : plan.profile,
     faults: plan.faults.map((fault) => nearbyFault(fault, maxMs, random)),
     overrides: plan.overrides.map((one) => ({ ...one, n: nudged(one.n, 0, 2, random) })),
   };

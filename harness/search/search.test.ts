@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
-import { defineScenario } from '../define/scenario.ts';
+import { defineScenario, type Scenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
@@ -308,4 +308,102 @@ test('with random ties, a crash point also fires in the replay', async () => {
   }
 
   expect(crashes).toEqual(new Set([1]));
+});
+
+/** Returns all runs of the searches from four seeds. */
+async function searched(one: Scenario): Promise<Run[]> {
+  const runner: Runner = { run: (plan, how) => runPlan(one, plan, { ...how, host: nodeHost() }) };
+  const runs: Run[] = [];
+  for (const seed of '1234') {
+    for await (const found of aimedRuns(makePlan(one, seed), runner)) runs.push(found.run);
+  }
+  return runs;
+}
+
+test.for([
+  [{}, ['steady', 'lan']],
+  [{ delay: false }, ['steady']],
+  [{ delay: ['a'] }, ['steady']],
+  [{ loss: false }, ['steady']],
+  [{ maxMs: 10 }, ['steady']],
+] as const)('with %j, nearby plans use the profiles %j', async ([autoFaults, expected]) => {
+  const plan = makePlan(scenario, '1', { profile: 'steady' });
+  const used = new Set<string>();
+  await searchNearby({
+    plan,
+    count: 20,
+    expected: { verdict: 'violation', signature: 'none' },
+    limits: (await run(plan, { autoFaults })).limits,
+    run: (nearby) => (used.add(nearby.profile), run(nearby)),
+  });
+
+  expect([...used]).toEqual(expected);
+});
+
+test.for([
+  ['maxDown 1', { autoFaults: { maxDown: 1 } }, 1],
+  ['a budget of 1', { budget: () => ({ nodes: ['a', 'b'], most: 1 }) }, 1],
+  ['maxDown 2', { autoFaults: { maxDown: 2 } }, 2],
+] as const)("the scenario's own crash counts towards %s", async ([, limit, expected]) => {
+  let maxDown = 0;
+  const crashing = defineScenario({
+    ...scenario,
+    ...limit,
+    async run(t) {
+      await t.sleep(3);
+      t.crash('a');
+      await t.sleep(3);
+      const down = ['a', 'b'].filter((id) => t.world.machine(id).life?.alive !== true);
+      maxDown = Math.max(maxDown, down.length);
+    },
+  });
+  await searched(crashing);
+
+  expect(maxDown).toBe(expected);
+});
+
+test('the search works if setup draws the number of nodes', async () => {
+  const runs = await searched(
+    defineScenario({
+      ...scenario,
+      setup(t) {
+        const ids = ['a', 'b', 'd', 'e'].slice(t.world.streams.stream('size').below(3));
+        t.addNodes(ids, (env) => env.serve({ ping: () => 'pong' }));
+        t.addClient('c', async (env) => {
+          for (const to of [...ids, ...ids]) await env.call(to, 'ping', null);
+        });
+      },
+    }),
+  );
+
+  expect(new Set(runs.map(({ result }) => result.verdict))).toEqual(new Set(['pass']));
+  expect(runs.filter(({ plan }) => plan.faults.length > 0).length).toBeGreaterThan(50);
+});
+
+test('with maxMs, crash points still combine with other crashes', async () => {
+  const runs = await searched(
+    defineScenario({
+      name: 'saving',
+      description: 'a node writes to its disk after each start',
+      world: { ties: 'random' },
+      autoFaults: { ...crashesOnly, maxMs: 100 },
+      setup: (t) => t.addNode('a', (env) => void env.setTimer(5, () => env.disk.save('x', '1'))),
+      run: (t) => t.sleep(100),
+    }),
+  );
+  const fired = runs.map(({ plan, idleFaults }) =>
+    plan.faults.filter(({ id }) => !idleFaults.includes(id)).map(({ kind }) => kind),
+  );
+
+  expect(runs.filter(({ plan }) => plan.faults.some((one) => lengthMs(one) > 100))).toEqual([]);
+  expect(fired).toContainEqual(expect.arrayContaining(['crash', 'crash-point']));
+});
+
+test('a single crash point shrinks to one without a deadline', async () => {
+  const place = { node: 'b', call: 1, downMs: 60 };
+  const point: FaultAction = { id: 'auto-1', kind: 'crash-point', atMs: 0, ...place };
+  const plan = makePlan(notes, '1', { faults: [{ ...point, untilMs: 61 }] });
+  const shrunk = await shrink({ ...notes, autoFaults: { maxMs: 100 } }, plan, { host: nodeHost() });
+
+  expect(shrunk?.plan.faults).toEqual([point]);
 });

@@ -1,4 +1,5 @@
 import type { ClientPlan, Json, Plan } from '../define/plan.ts';
+import { AIMED } from '../define/tolerance.ts';
 import { lowest, fewerNames } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import { withClient, withFault, withIntent } from './edit-plan.ts';
@@ -24,6 +25,18 @@ export const earlierFaults: Pass = async (plan, { fails }) => {
     if (start < atMs) earliest = at(start);
   }
   return earliest;
+};
+
+/** Removes the end of a search's crash points, so that they still fire if the timing changes. */
+export const openCrashPoints: Pass = async (plan, { fails }) => {
+  let open = plan;
+  for (const [i, { untilMs, ...fault }] of plan.faults.entries()) {
+    if (fault.kind !== 'crash-point' || !fault.id.startsWith(AIMED) || untilMs === undefined)
+      continue;
+    const candidate = { ...open, faults: open.faults.with(i, fault) };
+    if (await fails(candidate)) open = candidate;
+  }
+  return open;
 };
 
 /** Number of env calls at the start of an incarnation that are tried as crash points. */

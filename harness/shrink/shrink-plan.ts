@@ -17,6 +17,7 @@ import {
 import {
   earlierCrashPoints,
   earlierFaults,
+  openCrashPoints,
   plainSettings,
   shorterFaults,
   smallerIntents,
@@ -124,6 +125,7 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     fewerFaults,
     fewerOverrides,
     fewerTargets,
+    openCrashPoints,
     fewerClients,
     fewerIntents(minimiseCoarsely),
     thinOut,
