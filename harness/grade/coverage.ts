@@ -9,6 +9,7 @@ interface CoveredRow {
   readonly part: string;
   readonly notRun?: string | undefined;
   readonly unearned?: string | undefined;
+  readonly hasNoCode?: boolean | undefined;
   readonly unsupported?: string | undefined;
   readonly missingExports?: readonly string[] | undefined;
   readonly unchecked?: readonly string[] | undefined;
@@ -20,14 +21,26 @@ interface CoveredRow {
 export interface Coverage {
   /** The parts of the lab whose exports the solution lacks. They are not scored. */
   readonly notImplemented?: readonly string[] | undefined;
-  /** The tests that were left out or could not run. They are not scored. */
+  /** The tests that were left out or could not run. They are scored only if they are `unearned`. */
   readonly notRun?: readonly string[] | undefined;
+  /** The required tests that did not run for lack of code. They are scored, and earn no points. */
+  readonly withoutCode?: readonly string[] | undefined;
   /** The number of tests that can earn no points, for each reason. */
   readonly unearned?: readonly { readonly reason: string; readonly tests: number }[] | undefined;
   /** Describes each check that no test could apply. */
   readonly unchecked?: readonly string[] | undefined;
   /** The outcome of the checks on reported events. Unset if the lab has no such checks. */
   readonly events?: 'held' | 'violated' | 'unchecked' | undefined;
+}
+
+/** Counts the tests that can earn no points, for each reason. */
+export function countUnearned(
+  tests: readonly Pick<CoveredRow, 'unearned'>[],
+): NonNullable<Coverage['unearned']> {
+  return [...new Set(tests.flatMap(({ unearned }) => unearned ?? []))].map((reason) => ({
+    reason,
+    tests: tests.filter(({ unearned }) => unearned === reason).length,
+  }));
 }
 
 /** Returns the gaps of a grade with these results. */
@@ -42,10 +55,8 @@ export function coverageOf(rows: readonly CoveredRow[]): Coverage {
   const lists = {
     notImplemented: [...new Set(rows.filter((row) => row.missingExports).map(({ part }) => part))],
     notRun: rows.filter((row) => row.notRun ?? row.unsupported).map(({ test }) => test),
-    unearned: [...new Set(rows.flatMap(({ unearned }) => unearned ?? []))].map((reason) => ({
-      reason,
-      tests: rows.filter(({ unearned }) => unearned === reason).length,
-    })),
+    withoutCode: rows.filter(({ hasNoCode }) => hasNoCode).map(({ test }) => test),
+    unearned: countUnearned(rows),
     unchecked: [...byName.values()],
   };
   const gaps = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));

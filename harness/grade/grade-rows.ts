@@ -52,8 +52,13 @@ export interface GradeRow {
   readonly missingExports?: readonly string[] | undefined;
   /** True if the test counts as not passed when its part is not implemented. */
   readonly isRequired?: boolean | undefined;
-  /** Why a pass earns no points, as a clause that can follow "because". */
+  /**
+   * Why the test can earn no points, as a clause that can follow "because". Such a test always
+   * lowers the score, even if it has not run.
+   */
   readonly unearned?: string | undefined;
+  /** True if the test did not run because there is no code for it to grade. See `unearned`. */
+  readonly hasNoCode?: boolean | undefined;
   /** Describes the checks that no seed could apply, for example for lack of reported events. */
   readonly unchecked?: readonly string[] | undefined;
   /** The checks on reported events that were applied. Unset if the test has no such checks. */
@@ -179,6 +184,16 @@ export function emptyRow(file: string, test: GradedTest, seeds: number): GradeRo
   };
 }
 
+/** Returns the row of a required test for which the solution has no code. */
+export function missingRow(file: string, test: GradedTest): GradeRow {
+  const hasEventChecks = (test.eventChecks ?? []).length > 0;
+  return {
+    ...emptyRow(file, test, 0),
+    hasNoCode: true,
+    ...(hasEventChecks && { checkedEvents: [] }),
+  };
+}
+
 /** Returns the result of a row in words. */
 export function statusOf(row: GradeRow): RowStatus {
   const { verdict, ran, isOfficial, stricter } = row;
@@ -270,8 +285,9 @@ export interface GradeParts extends Pick<
 /** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
 export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradeParts): Grade {
   const rows = allRows.filter(
-    (row) => (row.notRun ?? row.unsupported ?? row.missingExports) === undefined,
+    (row) => (row.notRun ?? row.unsupported ?? row.missingExports ?? row.hasNoCode) === undefined,
   );
+  const scored = allRows.filter((row) => rows.includes(row) || row.unearned !== undefined);
   // If Faultlab could not run an official test, it cannot say that the solution passes.
   const missing = allRows.filter((row) => row.isOfficial && row.unsupported !== undefined);
   const verdicts = [...rows, ...missing].map(({ verdict }) => verdict);
@@ -280,13 +296,12 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
     : rows.length === 0 || passedWithoutOwnCode(verdicts, given.authorship)
       ? 'vacuous'
       : worstVerdict([...verdicts, ...rows.flatMap(verdictOnEvents)]);
-  const parts = [...new Set(rows.map(({ part }) => part))];
   const coverage = coverageOf(allRows);
   // The checks on reported events count as one test of their own, and the other tests are scored
   // without them. Leaving out the events can therefore only lower a score.
   const events = coverage.events && { counted: Number(coverage.events === 'held'), tests: 1 };
   const lacking = allRows.filter((row) => row.isRequired && row.missingExports !== undefined);
-  const all = sum(share([...rows, ...lacking]), events);
+  const all = sum(share([...scored, ...lacking]), events);
   const lacks = given.kinds.find(({ hint }) => hint?.isEssential === true)?.hint!.guarantee;
   const percent = all.tests === 0 ? 0 : Math.floor((100 * all.counted) / all.tests);
   const stricter = rows.flatMap((row) => row.stricter?.verdict ?? []);
@@ -305,16 +320,23 @@ export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradePa
     isInterrupted: isIncomplete,
     score: isIncomplete ? 0 : Math.min(percent, limitOf(lacks, given.cap)),
     ...(lacks !== undefined && { lacks }),
-    official: share(rows.filter(({ isOfficial }) => isOfficial)),
-    beyond: sum(share(rows.filter(({ isOfficial }) => !isOfficial)), events),
+    official: share(scored.filter(({ isOfficial }) => isOfficial)),
+    beyond: sum(share(scored.filter(({ isOfficial }) => !isOfficial)), events),
     parts: [
-      ...parts.map((part) => ({ part, ...share(rows.filter((row) => row.part === part)) })),
+      ...sharesByPart(scored),
       ...(events === undefined ? [] : [{ part: EVENTS_PART, ...events }]),
     ],
     verdict,
     courseFailures: [...new Set(rows.flatMap(courseFailureOf))],
     exitCode: hasOnlyCompileErrors ? ExitCode.usage : exitCode,
   };
+}
+
+/** Returns the results of the parts of labs in course order, followed by those of systems. */
+function sharesByPart(rows: readonly GradeRow[]): Grade['parts'] {
+  const ofLabs = rows.filter(({ lab }) => lab !== undefined).map(({ part }) => part);
+  const parts = new Set([...ofLabs.toSorted(), ...rows.map(({ part }) => part)]);
+  return [...parts].map((part) => ({ part, ...share(rows.filter((row) => row.part === part)) }));
 }
 
 function passedWithoutOwnCode(

@@ -27,7 +27,7 @@ export interface GradedTest {
   readonly missingExports?: readonly string[] | undefined;
   /** True if the test counts toward the score even if the solution lacks its part. */
   readonly isRequired?: boolean | undefined;
-  /** Why a pass earns no points, as a clause that can follow "because". The test still runs. */
+  /** Why the test can earn no points, as a clause that can follow "because". */
   readonly unearned?: string | undefined;
   /** Why one of the files that the test needs cannot be loaded. The test then fails unrun. */
   readonly loadError?: string | undefined;

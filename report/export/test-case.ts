@@ -61,6 +61,8 @@ function gradeOutcome(row: GradeRow): Pick<TestCase, 'failure' | 'skipped'> {
   if (failures[0] !== undefined) return { failure: runFailure(failures[0]) };
   if (missingExports !== undefined)
     return { skipped: `the solution does not export ${missingExports.join(' and ')}` };
+  if (row.ran === 0 && unearned !== undefined)
+    return { skipped: `not run and no points, because ${unearned}` };
   if (row.ran === 0) return { skipped: row.notRun ?? row.unsupported ?? remark ?? 'not run' };
   if (verdict !== 'pass')
     return { failure: plainFailure(verdict, verdict, remark ?? statusOf(row)) };

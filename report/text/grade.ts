@@ -84,6 +84,8 @@ export class GradeTable {
 
   /** Returns the lines for the next test, preceded by a blank line if it starts a new section. */
   add(row: GradeRow): string[] {
+    // The end of the report counts these tests, and says which code is missing.
+    if (row.hasNoCode === true) return [];
     if (row.failures[0]?.unwrittenPart !== undefined) {
       this.unwrittenRows.push(row);
       return [];
@@ -258,8 +260,12 @@ function gradeLines(grade: Grade, parts: readonly string[], width: number): stri
 }
 
 /** Counts what the score does not cover, for the line with the score. */
-function gapCounts({ notImplemented = [], notRun = [], unchecked = [] }: Grade): string[] {
+function gapCounts(grade: Grade): string[] {
+  const { notImplemented = [], withoutCode = [], notRun = [], unchecked = [] } = grade;
   return [
+    ...(withoutCode.length > 0
+      ? [`${counted(withoutCode.length, 'test')} had no code to grade`]
+      : []),
     ...(notImplemented.length > 0
       ? [`${counted(notImplemented.length, 'part')} not implemented`]
       : []),

@@ -2,6 +2,7 @@ import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import {
   emptyRow,
   gradeOf,
+  missingRow,
   unjudged,
   unloadable,
   type Grade,
@@ -36,7 +37,7 @@ export async function grade(
     plan = withStoredFailures(await planGrade(job, interrupted), job);
     const tests = plan.stages.flatMap(testsOf);
     scenarios.plan(tests);
-    listener.begin?.(tests, plan.code, plan.notes);
+    listener.begin?.([...tests, ...(plan.missing ?? [])], plan.code, plan.notes);
     for (const stage of plan.stages) {
       const stageRows =
         'suite' in stage
@@ -62,6 +63,8 @@ export async function grade(
   const isComplete = job.isQuick !== true && plan !== undefined;
   const nothingRan = isComplete ? gradeWithoutRuns(job, rows) : undefined;
   if (nothingRan !== undefined) return nothingRan;
+  const missing = (plan?.missing ?? []).map((test) => missingRow(job.name, test));
+  for (const row of missing) listener.row?.(row);
   const isChecked = isComplete && !ended.aborted;
   if (isChecked) listener.progress?.('checking that a seed repeats');
   const findings = isChecked
@@ -76,7 +79,7 @@ export async function grade(
     about: plan?.code.about,
     notes: plan?.notes,
     authorship: plan?.authorship,
-    rows: [...rows, ...omittedRows(job, plan)],
+    rows: [...rows, ...missing, ...omittedRows(job, plan)],
     kinds: await withLayerAdvice(kinds, job, plan?.authorship ?? [], interrupted),
     cap: plan && capOf(packs, plan.code, rows, scenarios.undecided),
     remarks: findings.map(({ text }) => text),

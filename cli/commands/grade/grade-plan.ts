@@ -33,12 +33,17 @@ import { suiteOf } from '../../course-tests/select-tests.ts';
 import { currentPartName, editionPartName, scenariosForGo, unportedTests } from './go-scenarios.ts';
 import type { GradeJob } from './job.ts';
 import { withRaceStage } from './race-stage.ts';
-import type { CourseStage, GradePlan, ScenarioStage } from './stages.ts';
+import { testsOf, type CourseStage, type GradePlan, type ScenarioStage } from './stages.ts';
 import { componentsOf, layersOfComponents } from '../../../harness/define/lab-component.ts';
 import { authorshipOf, withAuthorship } from '../../../harness/grade/authorship.ts';
 import { checkReference } from '../../options/target-spec.ts';
+import { missingTests } from '../../../harness/grade/missing-tests.ts';
+import { markUnstarted, unstartedTests } from './unstarted-packages.ts';
 
 const PORTS = "Faultlab's ports of the course's tests";
+
+/** The labs in their current numbering. Lab 2 was added in 2024. */
+const GO_LABS = [1, 2, 3, 4, 5];
 
 /** @throws UsageError if there is nothing to grade */
 export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promise<GradePlan> {
@@ -54,8 +59,12 @@ export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promis
   const authorship = authorshipOf(packs, chosen, code, job.reference);
   const sources = code.sources!.filter(({ layer }) => exported.includes(layer));
   const tests = withAuthorship(packs, chosen, authorship, sources);
-  if (tests.length > 0)
-    return { code: { ...code, exported }, authorship, stages: [{ file, tests }], notes: [] };
+  if (tests.length > 0) {
+    const required = job.requiresLabs === true ? labs : [];
+    const missing = missingTests(packs, required, tests, code, job.reference);
+    const stages = [{ file, tests }];
+    return { code: { ...code, exported }, authorship, stages, missing, notes: [] };
+  }
   if (exported.length < code.exported.length)
     throw new UsageError('--reference replaces all of your code in the selected tests');
   const tested = labs.length === 0 ? 'the labs' : labs.map(labTitle).join(', ');
@@ -93,6 +102,7 @@ async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<Gra
   });
   return {
     omitted: plans.flatMap(({ omitted = [] }) => omitted),
+    missing: job.requiresLabs === true ? missingGoTests(job, copies, stages.flatMap(testsOf)) : [],
     authorship: plans.flatMap(({ authorship = [] }) => authorship),
     code: combinedCode(plans.map(({ code }) => code)),
     stages: stages.toSorted((a, b) => Number(isAdditional(a)) - Number(isAdditional(b))),
@@ -115,12 +125,14 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   const { edition } = module;
   const parts = selectedParts(job, copy);
   const suite = suiteOf(module, job.tests);
-  const runnable = whyUnsupported(module) === undefined ? suite.tests : [];
+  const runnable = runnableTests(suite);
   const selected = runnable.filter((test) => isInParts(test, parts, edition));
   const courseTests = selected.filter(isRequired);
 
   const ports = gradedTests(packs, parts, code.exported);
-  const scenarios = scenariosForGo(ports, edition);
+  const scenarios = scenariosForGo(ports, edition).map((test) =>
+    job.requiresLabs === true ? markUnstarted(test, module) : test,
+  );
   const omitted = unportedTests(ports, edition).filter(({ lab }) => !coversLab(suite, lab!));
   const omittedNames = omitted.map(({ name }) => name).join(', ');
   const official = scenarios.filter(({ isOfficial }) => isOfficial);
@@ -157,6 +169,35 @@ function planCopy(job: GradeJob, copy: LabCopy, code: CodeInfo): GradePlan {
   };
 }
 
+/** Returns the selected tests that are not `planned`, because their packages are not started. */
+function missingGoTests(
+  job: GradeJob,
+  copies: readonly LabCopy[],
+  planned: readonly GradedTest[],
+): GradedTest[] {
+  return GO_LABS.flatMap((lab) => {
+    const { module } = copies.find(({ labs }) => labs.includes(lab)) ?? copies.at(-1)!;
+    const { edition } = module;
+    const parts = selectedParts(job, { module, labs: [lab] });
+    if (parts.length === 0) return [];
+    const runnable = runnableTests(suiteOf(module, job.tests));
+    const courseTests = runnable.filter(
+      (test) => isInParts(test, parts, edition) && isGraded(test),
+    );
+    const scenarios = scenariosForGo(gradedTests(packs, parts, layersOf(packs, parts)), edition)
+      .filter(
+        ({ scenario, name }) =>
+          !planned.some((test) => test.scenario === scenario && test.name === name),
+      )
+      .map((test) => (runnable.length > 0 ? withEditionNames(test, edition) : test));
+    return unstartedTests(module, courseTests, scenarios);
+  });
+}
+
+function runnableTests({ module, tests }: TestSuite): readonly CourseTest[] {
+  return whyUnsupported(module) === undefined ? tests : [];
+}
+
 /**
  * Returns the labs and parts that `--lab` selects in one copy of the course's code. They are named
  * as in the current edition.
@@ -175,8 +216,12 @@ function isInParts(test: CourseTest, parts: readonly string[], edition: Edition)
 }
 
 /** Returns true if the course grades a test, and the student has started its package. */
-function isRequired({ name, isStarted, isStudentTest }: CourseTest): boolean {
-  return isStarted && !isStudentTest && !isChallenge(name);
+function isRequired(test: CourseTest): boolean {
+  return test.isStarted && isGraded(test);
+}
+
+function isGraded({ name, isStudentTest }: CourseTest): boolean {
+  return !isStudentTest && !isChallenge(name);
 }
 
 /**
@@ -261,7 +306,7 @@ function renamedPackageNotes({ file }: GradeJob, modules: readonly LabModule[]):
 
 function unstartedNote({ labs }: GradeJob, copies: readonly LabCopy[]): string[] {
   const { edition } = copies[0]!.module;
-  const all = edition < 2024 ? [1, 3, 4, 5] : [1, 2, 3, 4, 5];
+  const all = GO_LABS.filter((lab) => lab !== 2 || edition >= 2024);
   const unstarted = all
     .filter((lab) => labs.length === 0 || labs.some((name) => name.startsWith(String(lab))))
     .filter((lab) => !copies.some((copy) => copy.labs.includes(lab)))

@@ -104,7 +104,8 @@ export async function gradeCommand(
     const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
     const solution = { name: watched[0]!, file: watched[0]!, pack: undefined, labs, reference };
     const limits = { range: seedRange({ seeds, count }), timeoutMs: parseTimeout(options.timeout) };
-    return await watchCourse({ ...solution, ...limits, jobs, maxExplained: 0 }, interrupted);
+    const job = { ...solution, ...limits, requiresLabs: labs.length > 0, jobs, maxExplained: 0 };
+    return await watchCourse(job, interrupted);
   }
   // As in `sweep`, `--only-failed` continues to repeat a failure after an edit has fixed it.
   const seen = new Map<string, StoredFailure>();
@@ -156,7 +157,9 @@ async function gradeOnce(
     return result.exitCode;
   }
   const maxExplained = json || verbose ? MAX_EXPLAINED[names.length > 1 ? 'class' : 'one'] : 1;
-  const job = { ...common, range: seedRange({ seeds, count }), extraMs, maxExplained };
+  const requiresLabs = options.lab !== undefined && options.onlyFailed !== true;
+  const range = seedRange({ seeds, count });
+  const job = { ...common, range, requiresLabs, extraMs, maxExplained };
   return await gradeScored({ names, layers: marks, job }, round);
 }
 

@@ -18,6 +18,8 @@ export interface GradeJob {
   readonly pack: readonly string[] | undefined;
   /** Labs, parts of labs or systems. If empty, every lab that the solution implements is graded. */
   readonly labs: readonly string[];
+  /** True if the tests of `labs` count toward the score even if the solution lacks their code. */
+  readonly requiresLabs?: boolean;
   /** The lab components in which the reference implementation replaces the solution's code. */
   readonly reference?: readonly string[] | undefined;
   /** A clean copy of the course whose test files replace those of a Go solution. */

@@ -50,6 +50,8 @@ const COSTLY_EVENTS = 5_000_000;
 /** A grade starts no more runs once this many runs have hung or exceeded {@link COSTLY_EVENTS}. */
 const MAX_COSTLY_RUNS = 2;
 
+const NOT_COMPILED = 'the lab does not compile';
+
 /** The results of a test. If the test did not run, the reason why it did not. */
 type Attempt =
   | {
@@ -150,7 +152,7 @@ export class ScenarioRunner {
     const rows = earlier.filter(({ lab }) => lab === test.lab);
     const isBroken = rows.some(({ compileErrors }) => compileErrors !== undefined);
     // In TypeScript, the plan already says which tests need a file that does not compile.
-    if (isBroken && !test.isOfficial && isGoCode(this.job.file)) return 'the lab does not compile';
+    if (isBroken && !test.isOfficial && isGoCode(this.job.file)) return NOT_COMPILED;
     const isUndecided = (row: GradeRow): boolean => row.isOfficial && row.verdict === 'unknown';
     return this.policy.whyPointless(test, [
       ...rows.filter((row) => row.failed.length > 0 && !isUndecided(row)),
@@ -192,7 +194,10 @@ export class ScenarioRunner {
 
   private async toRow(file: string, test: GradedTest, attempt: Attempt): Promise<GradeRow> {
     if (!('outcome' in attempt)) {
-      return { ...emptyRow(this.job.name, test, seedCount(this.job.range)), ...attempt };
+      const row = { ...emptyRow(this.job.name, test, seedCount(this.job.range)), ...attempt };
+      // A lab that does not compile must not score higher than a lab that is missing.
+      const isScored = this.job.requiresLabs === true && row.notRun === NOT_COMPILED;
+      return isScored ? { ...row, unearned: `lab ${test.lab} does not compile` } : row;
     }
     const { outcome, essential, isTimed } = attempt;
     for (const result of essential?.failures ?? []) {

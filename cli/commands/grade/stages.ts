@@ -31,10 +31,15 @@ export interface GradePlan {
   readonly notes: readonly string[];
   /** The official tests that no stage has, because their ports do not apply to Go. */
   readonly omitted?: readonly GradedTest[];
+  /** The tests of required labs that no stage has, for lack of code. They earn no points. */
+  readonly missing?: readonly GradedTest[];
 }
 
 /** Converts a test from the course's Go files to the type that the report uses for all tests. */
-export function gradedTestOf(test: CourseTest, { isRaced = false }: CourseStage): GradedTest {
+export function gradedTestOf(
+  test: CourseTest,
+  { isRaced = false }: Pick<CourseStage, 'isRaced'>,
+): GradedTest {
   const { folder, lab, part } = test;
   const flag = isRaced ? ' -race' : '';
   const [name, scenario] = [`${test.name}${flag}`, `go test${flag} ./${folder}`];

@@ -48,8 +48,9 @@ export async function* gradeClass(
   interrupted: AbortSignal,
   reporter: GradeReporter,
 ): AsyncGenerator<Grade, void, void> {
-  const { labs, range, pack, reference, tests, extraMs, timeoutMs } = job;
-  const kept = new KeptGrades({ labs, range, pack, reference, tests, extraMs, timeoutMs });
+  const { labs, requiresLabs, range, pack, reference, tests, extraMs, timeoutMs } = job;
+  const settings = { labs, requiresLabs, range, pack, reference, tests, extraMs, timeoutMs };
+  const kept = new KeptGrades(settings);
   for (const name of names) {
     if (interrupted.aborted) return;
     const before = isResumed ? kept.find(name) : undefined;

@@ -35,11 +35,17 @@ export function obstacleText(job: GradeJob, { test, obstacle }: BlockedStep, wid
   }
 }
 
-/** Returns the text for a solution that has passed all of its selected tests. */
-export function finishedText(job: GradeJob, tests: number): Text {
-  const body = [pc.green(pc.bold(`All ${tests} tests pass.`))];
+/**
+ * Returns the text for a solution that has passed all tests that ran.
+ * @param missing the number of selected tests for which the solution has no code
+ */
+export function finishedText(job: GradeJob, tests: number, missing: number): Text {
+  const summary =
+    missing === 0
+      ? pc.green(`All ${tests} tests pass.`)
+      : pc.yellow(`${tests} of ${tests + missing} tests pass. The rest have no code to grade.`);
   return {
-    body,
+    body: [pc.bold(summary)],
     advice: [`Next: ${gradeLine(job)}  ${pc.dim('# the full report and the score')}`],
   };
 }

@@ -12,11 +12,13 @@ import {
   type StepResult,
   type Task,
 } from '../../../../harness/grade/course-progress.ts';
+import { countUnearned } from '../../../../harness/grade/coverage.ts';
+import type { GradedTest } from '../../../../harness/grade/grading.ts';
 import { gradeRow } from '../../../../harness/grade/grade-rows.ts';
 import { ExitCode } from '../../../../harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../../harness/judge/result.ts';
 import { limitPrinting } from '../../../../harness/workers/node-thread.ts';
-import { authorshipText } from '../../../../report/grade/authorship.ts';
+import { authorshipText, unearnedTexts } from '../../../../report/grade/authorship.ts';
 import { courseTable } from '../../../../report/grade/course-table.ts';
 import { wrap } from '../../../../report/text/run.ts';
 import { packs } from '../../../packs.ts';
@@ -54,6 +56,7 @@ class Round {
   private readonly outdated: AbortSignal;
   private readonly runner: TestRunner;
   private authorship: readonly Authorship[] = [];
+  private missing: readonly GradedTest[] = [];
   private shown: Obstacle | undefined;
 
   constructor(
@@ -73,6 +76,7 @@ class Round {
     const { job, progress, screen, outdated } = this;
     const plan = await planGrade(job, outdated);
     this.authorship = plan.authorship ?? [];
+    this.missing = plan.missing ?? [];
     progress.update(stepsOf(job, plan));
     const checked = typeErrors(job.file, outdated).then((errors) => {
       if (!outdated.aborted) screen.show({ typeErrors: errors });
@@ -92,7 +96,7 @@ class Round {
       await Promise.all([this.runner.close(), checked]);
     }
     if (progress.current() !== undefined) return ExitCode.violation;
-    screen.show(finishedText(job, progress.steps.length));
+    screen.show(finishedText(job, progress.steps.length, this.missing.length));
     return ExitCode.asExpected;
   }
 
@@ -133,6 +137,7 @@ class Round {
     const isAllOwn = authorship.every(({ author }) => author === 'user');
     const notes = [
       ...(isAllOwn ? [] : [authorshipText(authorship)]),
+      ...unearnedTexts(countUnearned(this.missing)),
       ...progress.unchecked().map((text) => `not checked: ${text}`),
     ].flatMap((note) => wrap(note, ' ', textWidth()).map(pc.yellow));
     screen.show({ table: [...courseTable(packs, progress), ...notes] });

@@ -1,0 +1,87 @@
+/** Tests the score of a solution that lacks code for some of the labs that `--lab` names. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { courseTests, hasGo, unlockedServer, withFiles } from '../../go/testing/node-solutions.ts';
+import { temporaryFolder } from '../../go/testing/node-temporary.ts';
+import type { Grade } from '../../harness/grade/grade-rows.ts';
+import { EXAMPLES, run, start } from '../testing/built-command.ts';
+
+const RAFT = join(EXAMPLES, 'raft-async.ts');
+const NO_LOCK = 'because the solution does not export makeLock';
+
+function command(file: string, options: string): string[] {
+  return ['grade', file, ...`${options} --count 1 --jobs 1`.split(' ')];
+}
+
+async function grade(file: string, options: string): Promise<Grade> {
+  const { out } = await run(command(file, `${options} --json`), { cwd: temporaryFolder() });
+  return (JSON.parse(out.trim().split('\n').at(-1)!) as { grade: Grade }).grade;
+}
+
+test('a missing lab lowers the score, and every report says why', async () => {
+  const cwd = temporaryFolder();
+  const options = '--lab 2,3A --csv g.csv --reporter default --reporter junit=g.xml';
+  const { code, out } = await run(command(RAFT, options), { cwd });
+  const [csv, xml] = ['g.csv', 'g.xml'].map((name) => readFileSync(join(cwd, name), 'utf8'));
+
+  expect(out).toContain('score 32: 8 of 25 tests count (3 of 14 official, 5 of 11 extra); 17 ');
+  expect(out).toContain(`No points for 8 tests, ${NO_LOCK}.`);
+  expect(csv).toContain(',32,8,25,0 of 17,8 of 8,');
+  expect(csv).toContain(NO_LOCK);
+  expect(xml).toContain(`not run and no points, ${NO_LOCK}`);
+  expect(code).toBe(0);
+});
+
+test('a missing system, and a lab that --reference replaces, earn no points', async () => {
+  const result = await grade(RAFT, '--lab 1,3A,paxos --reference mapreduce');
+
+  expect(result.unearned).toMatchObject([
+    { reason: '--reference replaces mapreduce', tests: 15 },
+    { reason: 'the solution has no code for paxos' },
+  ]);
+  expect(result.official).toEqual({ counted: 3, tests: 10 });
+});
+
+test('the watch screen does not say that all tests pass', async () => {
+  const env = { NODE_OPTIONS: '--import=data:text/javascript,process.stdout.isTTY=true' };
+  const cwd = temporaryFolder();
+  const { child, done } = start(command(RAFT, '--watch --lab 2,3A'), { cwd, env });
+  let output = '';
+  child.stdout!.on('data', (text: string) => (output += text));
+  try {
+    await expect.poll(() => output, { timeout: 120_000 }).toContain('tests pass.');
+    expect(output).toContain('8 of 25 tests pass.');
+    expect(output).toContain(NO_LOCK);
+  } finally {
+    child.kill('SIGINT');
+    await done;
+  }
+});
+
+describe.skipIf(!hasGo)('in Go', () => {
+  const kvraft = (source: string): string =>
+    withFiles(courseTests, {
+      'kvraft/server.go': `package kvraft\n${source}\n`,
+      'kvraft/test_test.go':
+        'package kvraft\nimport "testing"\nfunc TestBasic3A(t *testing.T) {}\n',
+    });
+
+  test('a skeleton and a lab that does not compile lose the same points', async () => {
+    const skeleton = await grade(kvraft('func Get() {}'), '--lab 3A,4B');
+    const broken = await grade(kvraft('var _ = lost'), '--lab 3A,4B');
+
+    expect(skeleton).toMatchObject({ official: { counted: 2, tests: 3 }, exitCode: 0 });
+    expect(broken.parts).toEqual(skeleton.parts);
+  });
+
+  test('without test files, the ports of a missing lab or package earn no points', async () => {
+    const { unearned, withoutCode } = await grade(unlockedServer, '--lab 2,3A');
+
+    expect(unearned).toMatchObject([
+      { reason: 'the package kvsrv1/lock is missing or not started' },
+      { reason: 'the package raft1 is missing or not started', tests: 8 },
+    ]);
+    expect(withoutCode).toContain('TestInitialElection3A');
+  });
+});
