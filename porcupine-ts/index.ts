@@ -104,7 +104,7 @@ export {
 } from './models/cas-register.ts';
 export { counterModel, type CounterInput, type CounterOutput } from './models/counter.ts';
 export { models } from './models/index.ts';
-export { startingFrom } from './models/initial-state.ts';
+export { startingFrom, stateOfKey } from './models/initial-state.ts';
 export { lockModel, type LockInput, type LockOutput, type LockState } from './models/lock.ts';
 export {
   createLogModel,

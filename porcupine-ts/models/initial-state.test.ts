@@ -58,3 +58,19 @@ describe('a history with an initial state', () => {
     );
   });
 });
+
+test.each([
+  [':x', [{ op: 'write', key: ':x', value: 1 }]],
+  ['constructor', []],
+])('a state for x sets up the key %s with %j', (key, setup) => {
+  const read = {
+    clientId: 0,
+    call: 0,
+    return: 1,
+    input: { op: 'read', key },
+    output: { value: 1 },
+  };
+  const history = startingFrom(models['register']!, [read], { x: 1 })!;
+
+  expect(history.slice(0, -1).map(({ input }) => input)).toEqual(setup);
+});

@@ -43,6 +43,13 @@ const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
   'versioned-kv-lab': versions,
 };
 
+/** Looks a key up in an object of states. The name `x` also matches Jepsen's keyword `:x`. */
+export function stateOfKey(states: object, key: unknown): unknown {
+  const names = [String(key), String(key).replace(/^:/, '')];
+  const name = names.find((candidate) => Object.hasOwn(states, candidate));
+  return name === undefined ? undefined : (states as Fields)[name];
+}
+
 /**
  * Prepends operations that bring the history's objects into a given initial state, so that the
  * exact algorithms can check a history that starts mid-run.
@@ -62,7 +69,7 @@ export function startingFrom(
   const keys = new Set(history.map(({ input }) => (input as Fields)[field]));
   const isByKey = isRecord(state) && typeof state['version'] !== 'number';
   const steps = [...keys].flatMap((key) => {
-    const own = isByKey ? state[String(key)] : state;
+    const own = isByKey ? stateOfKey(state, key) : state;
     if (own === undefined || own === null) return [];
     return STEPS[model.name]!(own).map(([input, output]): Step => {
       return [key === undefined ? input : { ...input, [field]: key }, output];

@@ -7,6 +7,7 @@ import {
   parseJsonExactly,
   rwRegisterModel,
   startingFrom,
+  stateOfKey,
   transactionModels,
   type AnyModel,
   type HistoryFormat,
@@ -109,18 +110,13 @@ function registerValues(model: AnyModel, state: unknown): HistoryRequest['initia
     throw new UsageError(`--initial: the lists of the model ${model.name} always start empty`);
   }
   const byKey = typeof state === 'object' && state !== null && !Array.isArray(state);
-  const values = new Map<string, unknown>(byKey ? Object.entries(state) : []);
-  for (const value of byKey ? values.values() : [state]) {
+  for (const value of byKey ? Object.values(state) : [state]) {
     if (value === null || typeof value === 'string' || typeof value === 'number') continue;
     throw new UsageError(
       `--initial: expected a string, a number or null, not ${JSON.stringify(value)}`,
     );
   }
-  return (key) => {
-    // Jepsen histories write a key as a keyword such as :x. Let the JSON key "x" match that too.
-    const own = values.get(String(key)) ?? values.get(String(key).replace(/^:/, ''));
-    return (byKey ? (own ?? null) : state) as string | number | null;
-  };
+  return (key) => (byKey ? (stateOfKey(state, key) ?? null) : state) as string | number | null;
 }
 
 /** Parses a value as JSON, or returns it as a string if it is not JSON. */
