@@ -44,7 +44,7 @@ describePages("a user's code", (pages) => {
     await clickButton(page, 'Show it in your code');
     await page.locator('.source-line.has-run').first().waitFor();
     await clickButton(page, 'Cluster');
-    await clickButton(page, 'Try all stories');
+    await clickButton(page, 'Try all attacks');
     await waitForText(page, '.stories button', /lacks a committed entry\s*✗ Failed/);
 
     writeFileSync(file, `${correct}const broken = ;`);

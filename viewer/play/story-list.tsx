@@ -64,7 +64,7 @@ export function StoryList({ session }: { readonly session: Session }): VNode | n
       <h3 class="eyebrow">Attack your code</h3>
       {!isAttacking && (
         <button type="button" class="link" onClick={() => setAttacking(true)}>
-          Try all stories
+          Try all attacks
         </button>
       )}
       {stories.map((story, i) => {
