@@ -53,6 +53,8 @@ test('a failure in a test can be replayed, and its regression passes after the f
   expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 nearby plans') });
   expect(fixed.text).not.toContain('the balance is');
   expect(swept.text + fixed.text).not.toContain(' 0 operations');
+  const passed = faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');
+  expect(passed).toEqual({ code: 0, text: expect.not.stringContaining('no fault was injected') });
   copyExample('deposits.scenario.ts', "name: 'deposits'", "name: 'payments'");
   const orphaned = expect.stringContaining('the scenario "deposits" no longer exists');
   expect(faultlab('run regressions')).toEqual({ code: 64, text: orphaned });

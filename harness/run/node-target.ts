@@ -16,7 +16,7 @@ import { ParamsError, parseParams } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Registry } from '../define/registry.ts';
 import type { ProbeBound } from '../judge/check.ts';
-import type { RunResult } from '../judge/result.ts';
+import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
 import { builtins } from '../user-code/builtins.ts';
@@ -196,7 +196,10 @@ export class Target {
     }
   }
 
-  /** Returns a seed's plan. With aimed faults, that is the first that fails, or else the last. */
+  /**
+   * Returns a seed's plan. With aimed faults, that is the first that fails, or else the last that
+   * had a fault. Some strategies add none, for example if there is only one server.
+   */
   private async planOf(
     seed: string,
     watch: JobWatch | undefined,
@@ -212,7 +215,9 @@ export class Target {
       return runPlan(scenario, plan, { ...options, ...how, host: nodeHost() });
     };
     const runs = aimedRuns(last, { run, planned, warn });
-    for await (const { plan } of runs) last = plan;
+    for await (const { plan, run: tried } of runs) {
+      if (tried.result.isFaultless !== true || !isAsExpected(tried.result)) last = plan;
+    }
     return last;
   }
 
