@@ -317,10 +317,12 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
     const place = where === undefined ? '' : ` (${where})`;
     return `${test.name}, seed ${smallest.seed}: ${failureLine(smallest)}${place}`;
   });
-  if (kinds.length > 2) failures.push(`and ${kinds.length - 2} other kinds of failures`);
+  if (kinds.length > 2) failures.push(`and ${counted(kinds.length - 2, 'other kind')} of failure`);
   const { courseFailures = [] } = grade;
   const others =
-    courseFailures.length > 2 ? [`and ${courseFailures.length - 2} other official tests`] : [];
+    courseFailures.length > 2
+      ? [`and ${counted(courseFailures.length - 2, 'other official test')}`]
+      : [];
   failures.unshift(...courseFailures.slice(0, 2), ...others);
   return [
     `${name}  ${(grade.isInterrupted ? '-' : String(score)).padStart(5)} ${shares}`,

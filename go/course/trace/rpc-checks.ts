@@ -58,7 +58,7 @@ export class RpcChecks {
     const broken = this.describe(server, departure, request.term);
     const isOfLog = [RPC_RULES.storage, RPC_RULES.truncation].some((one) => one === broken.rule);
     if (!isOfLog || logChange === handling.logChange) return broken;
-    return { ...broken, site: logChange!.site!, pointer: undefined };
+    return { ...broken, site: logChange!.site!, action: 'changed its log', pointer: undefined };
   }
 
   /**
