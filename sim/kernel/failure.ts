@@ -7,12 +7,23 @@ import { formatUs } from './time.ts';
  */
 export type Problem =
   | string
-  | { readonly kind: string; readonly message: string; readonly subject?: Subject | undefined };
+  | {
+      readonly kind?: string | undefined;
+      readonly message: string;
+      readonly subject?: Subject | undefined;
+    };
 
 /**
- * The data and the nodes that a violation is about, such as `{ key: 'x' }` or
- * `{ index: 137, node: ['s0', 's2'] }`. The explanation of the failure follows them through the
- * run. A number is found only in fields and variables whose names contain its own.
+ * The data that a violation is about, such as `{ key: 'x', value: 'c1-7' }` or
+ * `{ index: 137, node: ['s0', 's2'] }`. The report's timeline prefers the changes and requests that
+ * contain these values, and its excerpt is the statement that destroyed or stored one of them. A
+ * number counts only under its own name, or as a position in a list if its name is `index`.
+ *
+ * Three names have a fixed meaning:
+ * - `node`: the nodes that are involved.
+ * - `field`: the field of a node's state whose change broke the rule, such as `commitIndex`.
+ * - `event`: the number of the event that broke the rule, or those of two conflicting events.
+ *   Default: the event in which the check failed.
  */
 export type Subject = Readonly<Record<string, string | number | readonly (string | number)[]>>;
 
