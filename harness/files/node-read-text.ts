@@ -1,6 +1,7 @@
 import { isAscii, isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
+import { utf16Of } from '../../nodejs/load/build-sources.ts';
 import { FileError } from './file-error.ts';
 
 /** The maximum length of a string in Node, in bytes of ASCII. */
@@ -203,15 +204,6 @@ function decoded(bytes: Buffer): string | { readonly problem: string } {
  */
 export function isUtf16(bytes: Buffer): boolean {
   return utf16Of(bytes) !== undefined;
-}
-
-/** Detects UTF-16 by its byte order mark, or by the zero bytes in leading ASCII characters. */
-function utf16Of([first, second, third, fourth]: Buffer): string | undefined {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return 'utf-16le';
-  if (first === 0 && second !== 0 && third === 0 && fourth !== 0) return 'utf-16be';
-  return undefined;
 }
 
 /** Returns the 1-based number of the first line that is not valid UTF-8. */

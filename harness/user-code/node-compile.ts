@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import type { Message, Plugin } from 'esbuild';
+import { buildSources } from '../../nodejs/load/build-sources.ts';
 import { bundleBody, type BundleText } from '../../nodejs/load/bundle-script.ts';
 import { NODE_DEFINES, usesNode } from '../../nodejs/load/global-names.ts';
 import { addBundleSources } from '../../nodejs/runtime/call-sites.ts';
 import { sourceLocator } from '../../nodejs/load/source-locator.ts';
 import type { Edit } from '../define/known-bug.ts';
-import { isUtf16 } from '../files/node-read-text.ts';
 import { UserCodeError } from './user-code-error.ts';
 import { entryOptions } from '../../nodejs/load/entry-options.ts';
 import { faultlabImportsIn } from './faultlab-imports.ts';
@@ -26,6 +26,8 @@ export interface CompiledCode {
   readonly hash: string;
   /** The names that the code uses from Faultlab's modules. */
   readonly faultlabImports: readonly string[];
+  /** Describes each input that was not taken literally, such as a file in a legacy encoding. */
+  readonly notes: readonly string[];
   /** The bundle's name in stack traces. */
   readonly filename: string;
   /** Evaluates the code for the running node, and returns its exports. */
@@ -38,6 +40,9 @@ interface CompileOptions {
   readonly edit: Edit | undefined;
   readonly isStrict: boolean;
 }
+
+/** The maximum number of the bundler's errors that are shown. */
+const MAX_ERRORS = 10;
 
 /** Identifies the error for an import of one of Node's modules. */
 const NODE_IMPORT = 'node-import';
@@ -76,12 +81,10 @@ export async function compile(
   } catch (error) {
     const errors = errorsOf(error);
     if (errors.length === 0) throw error;
-    if (entry.source === undefined && isUtf16(readFileSync(file))) {
-      const why = `cannot load ${name}: it is encoded as UTF-16; save it as UTF-8`;
-      throw new UserCodeError(why, { cause: error });
-    }
     const { formatMessages } = await import('esbuild');
-    const messages = await formatMessages(errors.map(withoutAdvice), { kind: 'error' });
+    const shown = errors.slice(0, MAX_ERRORS).map(withoutAdvice);
+    const messages = await formatMessages(shown, { kind: 'error', terminalWidth: 100 });
+    if (errors.length > MAX_ERRORS) messages.push(`and ${errors.length - MAX_ERRORS} more errors`);
     const text = messages.join('').trim();
     throw new UserCodeError(`cannot load ${name}:\n${text}`, { cause: error });
   }
@@ -111,8 +114,11 @@ function unknownModule(module: string, modules: UserModules): string {
   return `unknown module "${module}"; choose one of ${Object.keys(modules).join(', ')}`;
 }
 
-function compilePlain(text: BundleText, provided: ReadonlyMap<string, unknown>): CompiledCode {
-  const { code, map } = text;
+function compilePlain(
+  text: BundleText & Pick<CompiledCode, 'notes'>,
+  provided: ReadonlyMap<string, unknown>,
+): CompiledCode {
+  const { code, map, notes } = text;
   const hash = createHash('sha256').update(code).digest('hex').slice(0, 12);
   const filename = `bundle-${hash}.js`;
   const body = bundleBody(text, filename, (inner, run) => {
@@ -129,7 +135,7 @@ function compilePlain(text: BundleText, provided: ReadonlyMap<string, unknown>):
     return module.exports;
   };
   const faultlabImports = faultlabImportsIn(code, provided);
-  return { code, map, hash, faultlabImports, filename, evaluate, evaluateShared: evaluate };
+  return { code, map, hash, notes, faultlabImports, filename, evaluate, evaluateShared: evaluate };
 }
 
 async function compileForNode(
@@ -141,12 +147,13 @@ async function compileForNode(
   const { CompiledBundle } = await import('../../nodejs/load/compiled-bundle.ts');
   const { bundleFile } = await import('../../nodejs/load/bundle.ts');
   const compiled = new CompiledBundle(bundleFile(file, { source }));
-  const { code, map, external } = compiled.bundle;
+  const { code, map, notes, external } = compiled.bundle;
   const imported = external.filter((module) => OWN_MODULE.test(module));
   const provided = await importAll(imported, name, modules);
   return {
     code,
     map,
+    notes,
     hash: compiled.hash,
     faultlabImports: faultlabImportsIn(code, provided),
     filename: compiled.filename,
@@ -163,11 +170,10 @@ async function bundle(
   modules: UserModules,
   edit: Edit | undefined,
   marksGlobals: boolean,
-): Promise<{ code: string; map: string; imported: ReadonlySet<string> }> {
+): Promise<Pick<CompiledCode, 'code' | 'map' | 'notes'> & { imported: ReadonlySet<string> }> {
   const imported = new Set<string>();
   // Import esbuild lazily. Loading it takes as long as a short run, and most runs do not need it.
-  const { build } = await import('esbuild');
-  const { outputFiles, metafile } = await build({
+  const { outputFiles, metafile, notes } = await buildSources(await import('esbuild'), {
     ...entryOptions(file, source),
     // Keep paths in the output relative to the file, so that the hash is the same in every
     // checkout.
@@ -198,7 +204,7 @@ async function bundle(
   // ES modules run in strict mode, but esbuild's CommonJS output does not say so.
   const hasScripts = Object.values(metafile.inputs).some(({ format }) => format === 'cjs');
   const code = (hasScripts ? '' : '"use strict";') + textOf('.js').replace(/^#!/, '//');
-  return { code, map: textOf('.map'), imported };
+  return { code, map: textOf('.map'), notes, imported };
 }
 
 /** Removes esbuild's advice, which is about esbuild options that the user cannot set. */

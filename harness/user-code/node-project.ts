@@ -1,16 +1,26 @@
 /** Recognizes a project that `faultlab init` created, in which commands need no arguments. */
-import { readFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { readSource } from './node-source-text.ts';
+
+/** Matches the setting in a package.json that is not valid JSON. */
+const IMPL = /["']?faultlab["']?\s*:\s*\{[^{}]*?impl["']?\s*:\s*["']([^"'\\]*)["']/;
 
 /** Returns the path that `faultlab.impl` in a folder's package.json names, if there is one. */
 export function declaredSolution(folder: string): string | undefined {
+  const impl = declaredImpl(join(folder, 'package.json'));
+  // A submission must not point to code outside of its folder.
+  return typeof impl === 'string' && !impl.includes('..') ? join(folder, impl) : undefined;
+}
+
+function declaredImpl(file: string): unknown {
+  let text = '';
   try {
-    const text = readFileSync(join(folder, 'package.json'), 'utf8');
-    const impl = (JSON.parse(text.trim()) as { faultlab?: { impl?: unknown } }).faultlab?.impl;
-    // A submission must not point to code outside of its folder.
-    return typeof impl === 'string' && !impl.includes('..') ? join(folder, impl) : undefined;
+    if (statSync(file).isFile()) text = readSource(file);
+    return (JSON.parse(text) as { faultlab?: { impl?: unknown } }).faultlab?.impl;
   } catch {
-    return undefined;
+    // The loader reports the syntax error.
+    return IMPL.exec(text)?.[1];
   }
 }
 

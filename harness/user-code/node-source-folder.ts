@@ -1,9 +1,9 @@
 /** Finds the files that export layers in a folder, which stands for the union of their exports. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isUtf16 } from '../files/node-read-text.ts';
 import { declaredExports, type DeclaredExport } from './declared-exports.ts';
 import { isTypoOf } from './layer-names.ts';
+import { readSource } from './node-source-text.ts';
 import { UserCodeError } from './user-code-error.ts';
 
 /** The maximum depth of nested folders that is searched. */
@@ -127,10 +127,4 @@ function filesWithTypos(folder: string, missing: readonly string[]): string[] {
   return exportsBelow(folder)
     .filter(({ name }) => missing.some((layer) => isTypoOf(layer, name)))
     .map(({ file }) => file);
-}
-
-/** Decodes UTF-16 too, so that such a file is reported by the compiler instead of overlooked. */
-function readSource(file: string): string {
-  const bytes = readFileSync(file);
-  return isUtf16(bytes) ? bytes.toString('utf16le') : bytes.toString();
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readSource } from './node-source-text.ts';
 
 /** A function of a lab's skeleton that the student has not written yet. */
 export interface Stub {
@@ -12,7 +12,7 @@ export interface Stub {
 /** Returns the stubs that remain in these source files. */
 export function findStubs(files: readonly string[]): Stub[] {
   return [...new Set(files)].flatMap((file) =>
-    readFileSync(file, 'utf8')
+    readSource(file)
       .split('\n')
       .flatMap((text, i) => {
         const part = /^\s*throw new NotImplemented\(['"](\w+)/.exec(text)?.[1];

@@ -197,6 +197,7 @@ function userCodeOf(compiled: CompiledCode, file: string, path: string): UserCod
   return {
     name: path,
     hash,
+    ...(compiled.notes.length > 0 && { remarks: compiled.notes }),
     faultlabImports: compiled.faultlabImports,
     evaluate,
     load,

@@ -25,13 +25,6 @@ const load = (name: string, text: string): Promise<UserCode> =>
 const open = (impl: string, scenario = 'kv/reliable-put'): Promise<Target> =>
   Target.open(registry, { scenario, impl, overrides: {} }, userModules);
 
-test('a source file in UTF-16 is rejected with that reason', async () => {
-  const file = join(folder, 'notepad.ts');
-  writeFileSync(file, '\uFEFFexport const makeKvServer = 1;', 'utf16le');
-
-  await expect(loadUserCode(file, userModules)).rejects.toThrow('it is encoded as UTF-16');
-});
-
 test.each([
   [`import fs from 'node:fs';\nexport const a = fs;`, /cannot import "node:fs"[^]*user\.ts:1:15/],
   [`import fs from 'fs/promises';\nexport const a = fs;`, /cannot import "fs\/promises"/],

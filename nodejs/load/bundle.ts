@@ -4,6 +4,7 @@ import { builtinModules, createRequire } from 'node:module';
 import { dirname, extname, resolve } from 'node:path';
 import type { BuildOptions, Message, Metafile } from 'esbuild';
 import { packageOf } from '../runtime/call-sites.ts';
+import { BUILD_SOURCES_SCRIPT } from './build-sources.ts';
 import { DECORATOR_PLUGIN } from './decorator-metadata.ts';
 import { FILE_SCOPE, GLOBALS, NODE_DEFINES, redirections } from './global-names.ts';
 import { entryOptions } from './entry-options.ts';
@@ -24,6 +25,8 @@ export interface Bundle {
   readonly isModule: boolean;
   /** True if the code uses top-level await. Such a bundle has no exports. */
   readonly isAsync: boolean;
+  /** Describes each input that was not taken literally, such as a file in a legacy encoding. */
+  readonly notes: readonly string[];
 }
 
 export interface BundleOptions {
@@ -52,6 +55,7 @@ interface Output {
   readonly errors?: Message[];
   readonly texts: Record<'js' | 'map', string>;
   readonly metafile: Metafile;
+  readonly notes: readonly string[];
 }
 
 /** The packages whose only purpose is to find and load a native add-on. */
@@ -77,10 +81,11 @@ const LATE_REQUIRE_PLUGIN = `{
 const BUILD_SCRIPT = `
   const { lateRequires, ...options } = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
   options.plugins = [${DECORATOR_PLUGIN}, ${LATE_REQUIRE_PLUGIN}];
-  require(process.argv[1]).build(options).then(
-    ({ outputFiles, metafile }) => ({
+  ${BUILD_SOURCES_SCRIPT}(require(process.argv[1]), options).then(
+    ({ outputFiles, metafile, notes }) => ({
       texts: Object.fromEntries(outputFiles.map(({ path, text }) => [path.split('.').pop(), text])),
       metafile,
+      notes,
     }),
     ({ errors, message }) => ({ errors: errors ?? [{ text: message, location: null }] }),
   ).then((result) => process.stdout.write(JSON.stringify(result)));`;
@@ -226,7 +231,7 @@ function isCapitalized(name: string): boolean {
   return /^[A-Z]/.test(name);
 }
 
-function bundleOf(entry: string, { texts, metafile }: Output, isAsync: boolean): Bundle {
+function bundleOf(entry: string, { texts, metafile, notes }: Output, isAsync: boolean): Bundle {
   const { inputs, outputs } = metafile;
   const { imports, entryPoint = '' } = Object.values(outputs).find((out) => out.entryPoint)!;
   const external = [...new Set(imports.map(({ path }) => path))];
@@ -238,7 +243,7 @@ function bundleOf(entry: string, { texts, metafile }: Output, isAsync: boolean):
   if (hasModules && !code.startsWith('"use strict"')) code = `"use strict";${code}`;
   const files = Object.keys(inputs).map((file) => resolve(dirname(entry), file));
   const scripts = hasModules ? files.filter((_file, i) => formats[i] !== 'esm') : [];
-  return { entry, code, map: texts.map, files, scripts, external, isModule, isAsync };
+  return { entry, code, map: texts.map, files, scripts, external, isModule, isAsync, notes };
 }
 
 const IMPORT = /^import (?:([\w$*,\s{}"]+?) from )?("[^"\n]+");$/gm;

@@ -1,0 +1,197 @@
+/**
+ * Runs esbuild on a user's files as they arrive from other machines: in any encoding, with imports
+ * that rely on a case-insensitive file system, or next to a damaged package.json. The functions
+ * also run as text in a child process, so they use no imports or module constants.
+ */
+import type * as esbuild from 'esbuild';
+
+type Bundler = Pick<typeof esbuild, 'build' | 'stop'>;
+type Options = esbuild.BuildOptions & { absWorkingDir: string; metafile: true; write: false };
+
+/** The result of a build. Each note describes an input that was not taken literally. */
+export type Built = esbuild.BuildResult<Options> & { readonly notes: readonly string[] };
+
+/**
+ * Builds a bundle. If a package.json or tsconfig.json cannot be parsed, builds it without them.
+ * @throws an error with esbuild's `errors`, also if the bundler dies or needs too much memory
+ */
+export async function buildSources(bundler: Bundler, options: Options): Promise<Built> {
+  const notes = new Set<string>();
+  const attempt = async (ignoresSettings: boolean): Promise<Built> => {
+    const own = [importPlugin(options, notes, ignoresSettings), textPlugin(options, notes)];
+    const plugins = [...(options.plugins ?? []), ...own];
+    const result = await buildWithinLimit(bundler, { ...options, plugins });
+    return { ...result, notes: [...notes].toSorted() };
+  };
+  try {
+    return await attempt(false);
+  } catch (error) {
+    const { errors = [] } = error as Partial<esbuild.BuildFailure>;
+    const broken = errors.find(({ location, text }) =>
+      /\b(package|[jt]sconfig[\w.-]*)\.json\b/.test(location?.file ?? text),
+    );
+    if (broken === undefined) throw error;
+    const place = broken.location ? `${broken.location.file}:${broken.location.line}: ` : '';
+    notes.add(`${place}${broken.text}. The code is loaded without package.json and tsconfig.json`);
+    return await attempt(true);
+  }
+}
+
+/** Runs one build. On Linux, kills the bundler if it needs too much memory. */
+async function buildWithinLimit(
+  bundler: Bundler,
+  options: Options,
+): Promise<esbuild.BuildResult<Options>> {
+  const maxMb = 1024;
+  let cause: string | undefined;
+  const timer = setInterval(() => {
+    for (const pid of bundlersLargerThan(maxMb)) {
+      cause = `it needed more than ${maxMb} MB of memory`;
+      process.kill(pid, 'SIGKILL');
+    }
+  }, 50);
+  try {
+    return await bundler.build(options);
+  } catch (error) {
+    const { errors, message } = error as Partial<esbuild.BuildFailure>;
+    if (errors !== undefined) throw error;
+    // Make the next build start a new process.
+    await bundler.stop();
+    const text = `the bundler was stopped by this code: ${cause ?? message}`;
+    throw Object.assign(new Error(text), { errors: [{ text, location: null }] });
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** Returns the IDs of this thread's esbuild processes that use more than `maxMb` of memory. */
+function bundlersLargerThan(maxMb: number): number[] {
+  const { readFileSync } = process.getBuiltinModule('node:fs');
+  try {
+    const children = readFileSync('/proc/thread-self/children', 'utf8').match(/\d+/g) ?? [];
+    return children.map(Number).filter((pid) => {
+      const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+      return Number(/^Name:\s+esbuild$[^]*^VmRSS:\s+(\d+)/m.exec(status)?.[1]) > maxMb * 1024;
+    });
+  } catch {
+    // The system has no /proc, or a child has just exited.
+    return [];
+  }
+}
+
+/** Gives esbuild only valid UTF-8. On other bytes, it can allocate memory without limit. */
+function textPlugin({ absWorkingDir }: Options, notes: Set<string>): esbuild.Plugin {
+  const { isUtf8 } = process.getBuiltinModule('node:buffer');
+  const { readFileSync, statSync } = process.getBuiltinModule('node:fs');
+  const paths = process.getBuiltinModule('node:path');
+  const maxMb = 32;
+  const load = ({ path }: esbuild.OnLoadArgs): esbuild.OnLoadResult | undefined => {
+    const name = paths.relative(absWorkingDir, path);
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat === undefined) return undefined;
+    if (!stat.isFile()) return { errors: [{ text: `${name} is not a regular file` }] };
+    if (!/\.([cm]?[jt]sx?|json)$/i.test(path)) return undefined;
+    if (stat.size > maxMb * 2 ** 20)
+      return { errors: [{ text: `${name} is larger than ${maxMb} MB` }] };
+    const bytes = readFileSync(path);
+    const isUtf16 = utf16Of(bytes) !== undefined;
+    if (!isUtf16 && isUtf8(bytes) && !bytes.subarray(0, 4).includes(0)) return undefined;
+    const contents = decodeSource(bytes);
+    if (contents.includes('\0'))
+      return { errors: [{ text: `${name} is not text in UTF-8 or UTF-16; save it as UTF-8` }] };
+    if (!isUtf16) notes.add(`${name} is not valid UTF-8, so it is read as Windows-1252`);
+    return { contents, loader: 'default' };
+  };
+  return { name: 'text', setup: ({ onLoad }) => onLoad({ filter: /./, namespace: 'file' }, load) };
+}
+
+/**
+ * Resolves a relative import as macOS and Windows do, if no file has its exact name.
+ * @param ignoresSettings true to resolve the exact names too, because esbuild's own resolver reads
+ * the package.json and tsconfig.json of every folder above a file
+ */
+function importPlugin(
+  { absWorkingDir }: Options,
+  notes: Set<string>,
+  ignoresSettings: boolean,
+): esbuild.Plugin {
+  const paths = process.getBuiltinModule('node:path');
+  const setup: esbuild.Plugin['setup'] = ({ onResolve, resolve }) =>
+    onResolve({ filter: /^(\.\.?([\\/]|$)|\/|\w:\\)/ }, async (args) => {
+      const { path, resolveDir, importer, kind } = args;
+      if (kind === 'entry-point') return ignoresSettings ? { path } : undefined;
+      if (args.pluginData === true || resolveDir.includes('node_modules')) return undefined;
+      const { files, isExact } = importedFiles(resolveDir, path);
+      const [file] = files;
+      if (file === undefined || (isExact && !ignoresSettings)) return undefined;
+      const names = files.map((one) => paths.relative(absWorkingDir, one)).join(' or ');
+      if (files.length > 1)
+        return { errors: [{ text: `"${path}" could mean ${names}; use the exact letter case` }] };
+      if (!isExact) notes.add(`no file has the exact name "${path}", so ${names} is imported`);
+      if (ignoresSettings) return { path: file };
+      return await resolve(file, { resolveDir, importer, kind, pluginData: true });
+    });
+  return { name: 'imports', setup };
+}
+
+/** Returns the file that an import names exactly, or else all files with a similar spelling. */
+function importedFiles(folder: string, path: string): { files: string[]; isExact: boolean } {
+  const { readdirSync, statSync, existsSync } = process.getBuiltinModule('node:fs');
+  const paths = process.getBuiltinModule('node:path');
+  const endings = ['.tsx', '.ts', '.jsx', '.js', '.json', '/index.ts', '/index.js'];
+  const spellings = [path, path.replace(/js(x?)$/, 'ts$1'), ...endings.map((end) => path + end)];
+  const isFile = (file: string): boolean => existsSync(file) && !statSync(file).isDirectory();
+  const exact = spellings.map((one) => paths.resolve(folder, one)).find(isFile);
+  if (exact !== undefined) return { files: [exact], isExact: true };
+  const similar = (parent: string, name: string): string[] => {
+    if (/^\.{0,2}$/.test(name)) return [paths.join(parent, name)];
+    const folded = name.normalize().toLowerCase();
+    return (statSync(parent).isDirectory() ? readdirSync(parent) : [])
+      .filter((entry) => entry.normalize().toLowerCase() === folded)
+      .map((entry) => paths.join(parent, entry))
+      .filter((entry) => existsSync(entry));
+  };
+  for (const spelling of spellings) {
+    let found = [folder];
+    for (const name of spelling.split(/[\\/]/)) found = found.flatMap((at) => similar(at, name));
+    if (found.some(isFile)) return { files: found.filter(isFile).toSorted(), isExact: false };
+  }
+  return { files: [], isExact: false };
+}
+
+/** Detects UTF-16 by its byte order mark, or by the zero bytes in leading ASCII characters. */
+export function utf16Of([first, second, third, fourth]: Buffer): string | undefined {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  if (first === 0xfe && second === 0xff) return 'utf-16be';
+  if (first !== 0 && second === 0 && third !== 0 && fourth === 0) return 'utf-16le';
+  if (first === 0 && second !== 0 && third === 0 && fourth !== 0) return 'utf-16be';
+  return undefined;
+}
+
+/**
+ * Returns the text of a source file, without a byte order mark. A line that is not valid UTF-8 is
+ * read as Windows-1252. That also preserves the meaning of code in other legacy encodings, whose
+ * non-ASCII characters are normally in comments and strings.
+ */
+export function decodeSource(bytes: Buffer): string {
+  const { isUtf8 } = process.getBuiltinModule('node:buffer');
+  const utf16 = utf16Of(bytes);
+  if (utf16 !== undefined || isUtf8(bytes)) return new TextDecoder(utf16).decode(bytes);
+  const legacy = new TextDecoder('windows-1252');
+  const lines = bytes.toString('latin1').split('\n');
+  return lines
+    .map((line) => Buffer.from(line, 'latin1'))
+    .map((line) =>
+      // Without `stream`, some versions of Node decode Latin-1 instead.
+      isUtf8(line) ? line.toString() : legacy.decode(line, { stream: true }),
+    )
+    .join('\n')
+    .replace(/^\uFEFF/, '');
+}
+
+/** An expression that evaluates to {@link buildSources} in another process. */
+export const BUILD_SOURCES_SCRIPT = `(() => {
+  ${[utf16Of, decodeSource, buildWithinLimit, bundlersLargerThan].join('\n')}
+  ${[textPlugin, importPlugin, importedFiles].join('\n')}
+  return ${String(buildSources)};
+})()`;
