@@ -190,7 +190,7 @@ export function decodeSource(bytes: Buffer): string {
 }
 
 /** An expression that evaluates to {@link buildSources} in another process. */
-export const BUILD_SOURCES_SCRIPT = `(() => {
+export const BUILD_SOURCES_SCRIPT: string = `(() => {
   ${[utf16Of, decodeSource, buildWithinLimit, bundlersLargerThan].join('\n')}
   ${[textPlugin, importPlugin, importedFiles].join('\n')}
   return ${String(buildSources)};
