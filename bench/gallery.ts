@@ -7,7 +7,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
-import { aimedRuns, type Runner } from '../harness/search/aimed-plans.ts';
+import { searchRuns, type Runner } from '../harness/search/search.ts';
 import type { testProperty } from '../testing/node-property.ts';
 import { runInTest } from '../testing/node-run-plan.ts';
 import { SearchBudget } from '../testing/node-search-budget.ts';
@@ -48,7 +48,7 @@ export async function attempt(url: string, seed: number, fixed: boolean): Promis
   const { value: check, cpuMs } = await time(async () => {
     for (let n = 1; ; n++) {
       const first = makePlan(scenario, `${seed}-${n}`, { params: { fixed } });
-      for await (const one of aimedRuns(first, runner)) {
+      for await (const one of searchRuns(first, runner)) {
         const { result } = one.run;
         runs++;
         if (!isAsExpected(result) || !budget.spend(result, false)) return result.check;

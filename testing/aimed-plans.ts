@@ -6,7 +6,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import { withAimedFault } from '../harness/search/aim-fault.ts';
-import { aimedRuns, drawKinds, type AimedRun } from '../harness/search/aimed-plans.ts';
+import { searchRuns, drawKinds, type SearchRun } from '../harness/search/search.ts';
 import { keepingFailure } from './failure-keeping.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { simplifying } from './plans.ts';
@@ -31,10 +31,10 @@ export async function aimedPlans(
   options: AimedPlansOptions = {},
 ): Promise<fc.Arbitrary<Plan>> {
   checkCall('aimedPlans', [scenario], options);
-  const learned: AimedRun[] = [];
+  const learned: SearchRun[] = [];
   for (let seed = 1; seed <= SEEDS && learned.at(-1)?.run.result.check !== 'hang'; seed++) {
     const first = makePlan(scenario, `aimed-${seed}`, options);
-    const runs = aimedRuns(first, { run: (plan, how) => runInTest(scenario, plan, options, how) });
+    const runs = searchRuns(first, { run: (plan, how) => runInTest(scenario, plan, options, how) });
     for await (const one of runs) {
       // A run that has passed is only useful if another fault can be aimed at it.
       const hasTargets = one.plan === first || one.seen.stepKinds.size > 0;

@@ -11,7 +11,7 @@ import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { hasAimedFaults } from '../harness/define/tolerance.ts';
-import { aimedRuns, type Runner } from '../harness/search/aimed-plans.ts';
+import { searchRuns, type Runner } from '../harness/search/search.ts';
 import type { Observer } from '../harness/search/observer.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { planHash } from '../report/store/node-output-folder.ts';
@@ -150,7 +150,7 @@ async function* search(
     warnOnce(`${scenario.name} seed ${seed}: ${text}`, scenario.name + text.replaceAll(/\d+/g, ''));
   for (let n = 1; ; n++) {
     if (autoFaults === false) yield { run: await run(await planOf(n), {}) };
-    else yield* aimedRuns(await planOf(n), { run, warn });
+    else yield* searchRuns(await planOf(n), { run, warn });
   }
 }
 

@@ -29,7 +29,7 @@ export interface TargetSpec {
   /** The name of a scenario or an official test, or the path of a scenario file. */
   readonly scenario: string;
   readonly overrides: PlanOverrides;
-  /** Whether to aim faults at the plan of each seed; see `aimedRuns`. Default: false. */
+  /** Whether to aim faults at the plan of each seed; see `searchRuns`. Default: false. */
   readonly hasAutoFaults?: boolean | undefined;
   /** Chooses among the scenarios that a scenario file exports. Default: the default export. */
   readonly scenarioName?: string | undefined;

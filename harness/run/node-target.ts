@@ -20,7 +20,7 @@ import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
 import { builtins } from '../user-code/builtins.ts';
-import { aimedRuns, type Runner } from '../search/aimed-plans.ts';
+import { searchRuns, type Runner } from '../search/search.ts';
 import { runPlan } from './run-plan.ts';
 import { makePlan, type PlanOverrides } from './make-plan.ts';
 import { withConsoleIn } from './node-console.ts';
@@ -214,7 +214,7 @@ export class Target {
       planned(plan);
       return runPlan(scenario, plan, { ...options, ...how, host: nodeHost() });
     };
-    const runs = aimedRuns(last, { run, planned, warn });
+    const runs = searchRuns(last, { run, planned, warn });
     for await (const { plan, run: tried } of runs) {
       if (tried.result.isFaultless !== true || !isAsExpected(tried.result)) last = plan;
     }

@@ -9,7 +9,7 @@ import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../shrink/shrink.ts';
-import { aimedRuns } from './aimed-plans.ts';
+import { searchRuns } from './search.ts';
 import { searchNearby } from './nearby-plans.ts';
 
 const NODES = ['a', 'b', 'c'];
@@ -147,7 +147,7 @@ test('the search, shrinking and nearby plans stay within autoFaults', async () =
       return done;
     };
     let last = makePlan(scenario, String(seed));
-    for await (const one of aimedRuns(last, { run })) {
+    for await (const one of searchRuns(last, { run })) {
       expectWithin(autoFaults, one.plan, one.run);
       last = one.plan;
     }

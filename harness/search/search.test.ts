@@ -7,7 +7,7 @@ import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../shrink/shrink.ts';
-import { aimedRuns, type Runner } from './aimed-plans.ts';
+import { searchRuns, type Runner } from './search.ts';
 import { searchNearby } from './nearby-plans.ts';
 
 const scenario = defineScenario({
@@ -33,7 +33,7 @@ async function aimed(settings: AutoFaults): Promise<(readonly FaultAction[])[]> 
   const all: (readonly FaultAction[])[] = [];
   for (let seed = 0; seed < 10; seed++) {
     const first = makePlan(scenario, String(seed));
-    for await (const { plan } of aimedRuns(first, limitedTo(settings))) all.push(plan.faults);
+    for await (const { plan } of searchRuns(first, limitedTo(settings))) all.push(plan.faults);
   }
   return all;
 }
@@ -110,7 +110,7 @@ test('no aimed delay outlasts healing', async () => {
   const settings = { ...crashesOnly, crash: false, delay: true };
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 10; seed++) {
-    const runs = aimedRuns(makePlan(healing, String(seed)), limitedTo(settings, runHealing));
+    const runs = searchRuns(makePlan(healing, String(seed)), limitedTo(settings, runHealing));
     for await (const one of runs) verdicts.add(one.run.result.verdict);
   }
 
@@ -143,7 +143,7 @@ test('the plan of each run repeats that run without the search', async () => {
   const outcome = ({ result }: Run): unknown => [result.simMs, result.messages, result.activity];
   let disturbed = 0;
   for (const seed of '123') {
-    for await (const one of aimedRuns(makePlan(scenario, seed), { run })) {
+    for await (const one of searchRuns(makePlan(scenario, seed), { run })) {
       expect(outcome(await run(one.plan))).toEqual(outcome(one.run));
       if (one.seen.messages.length === 0 && one.plan.faults.length > 1) disturbed++;
     }
@@ -159,7 +159,7 @@ test('the search crashes no client, and obeys maxDown and the limits of a system
     };
     const all: string[][] = [];
     for (const seed of '12345678') {
-      for await (const { plan } of aimedRuns(makePlan(limited, seed), runner)) {
+      for await (const { plan } of searchRuns(makePlan(limited, seed), runner)) {
         const crashes = plan.faults.filter((fault) => fault.kind === 'crash');
         all.push(crashes.map(({ node }) => ([node].flat() as string[]).join('')));
       }
@@ -273,7 +273,7 @@ test('eventually rejects a boolean, whose meaning would be a guess', async () =>
 
 test('a maxMs beyond the longest possible delay gives valid plans', async () => {
   const settings = { ...crashesOnly, crash: false, delay: true, maxMs: 2 ** 32 };
-  const runs = aimedRuns(makePlan(healing, '1'), limitedTo(settings, runHealing));
+  const runs = searchRuns(makePlan(healing, '1'), limitedTo(settings, runHealing));
   const verdicts = new Set<string>();
   for await (const one of runs) verdicts.add(one.run.result.verdict);
 
@@ -283,7 +283,7 @@ test('a maxMs beyond the longest possible delay gives valid plans', async () => 
 test('a search can start from a shrunk plan, whose IDs have gaps', async () => {
   const faults: FaultAction[] = [{ id: 'auto-2', kind: 'pause', node: 'a', atMs: 1, untilMs: 2 }];
   const ids = new Set<string>();
-  for await (const { plan } of aimedRuns(makePlan(scenario, '1', { faults }), { run })) {
+  for await (const { plan } of searchRuns(makePlan(scenario, '1', { faults }), { run })) {
     for (const { id } of plan.faults) ids.add(id);
   }
 
@@ -302,7 +302,7 @@ test('with random ties, a crash point also fires in the replay', async () => {
   const runSaving: Runner['run'] = (plan, how) =>
     runPlan(saving, plan, { ...how, host: nodeHost() });
   const crashes = new Set<number | undefined>();
-  for await (const { plan } of aimedRuns(makePlan(saving, '1'), { run: runSaving })) {
+  for await (const { plan } of searchRuns(makePlan(saving, '1'), { run: runSaving })) {
     const isInjected = plan.streamSeed !== plan.seed && plan.faults[0]?.kind === 'crash-point';
     if (isInjected) crashes.add((await runSaving(plan, {})).result.activity['crashes']);
   }
@@ -315,7 +315,7 @@ async function searched(one: Scenario): Promise<Run[]> {
   const runner: Runner = { run: (plan, how) => runPlan(one, plan, { ...how, host: nodeHost() }) };
   const runs: Run[] = [];
   for (const seed of '1234') {
-    for await (const found of aimedRuns(makePlan(one, seed), runner)) runs.push(found.run);
+    for await (const found of searchRuns(makePlan(one, seed), runner)) runs.push(found.run);
   }
   return runs;
 }

@@ -1,6 +1,6 @@
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
-import type { RpcFaults } from '../search/rpc-faults.ts';
+import type { RpcFaults } from './rpc-faults.ts';
 import { ScriptedNode } from './scripted-node.ts';
 import type { VersionedClerk } from './versioned-kv.ts';
 

@@ -1,5 +1,5 @@
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../harness/search/rpc-faults.ts';
+import { RPC_FAULTS, RpcFaults } from '../../harness/workload/rpc-faults.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';

@@ -1,5 +1,5 @@
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../harness/search/rpc-faults.ts';
+import { RPC_FAULTS, RpcFaults } from '../../harness/workload/rpc-faults.ts';
 import { writeInRounds } from '../../harness/workload/rival-writers.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';

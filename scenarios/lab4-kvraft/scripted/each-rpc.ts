@@ -1,5 +1,5 @@
 import type { Scenario } from '../../../harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../../harness/search/rpc-faults.ts';
+import { RPC_FAULTS, RpcFaults } from '../../../harness/workload/rpc-faults.ts';
 import { writeInRounds } from '../../../harness/workload/rival-writers.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';

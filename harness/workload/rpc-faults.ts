@@ -5,7 +5,7 @@
  */
 import type { Random, SentMessage } from '../../sim/index.ts';
 import type { InjectedFault, Tester } from '../define/tester.ts';
-import { lasting } from './durations.ts';
+import { lasting } from '../search/durations.ts';
 
 /** The activity counter of the faults that were tried. */
 export const RPC_FAULTS = 'RPC faults';

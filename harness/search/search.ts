@@ -22,11 +22,11 @@ export interface Runner {
 }
 
 /** One run of a search. `seen` is empty if the run's faults were chosen while it ran. */
-export interface AimedRun extends ObservedPlan {
+export interface SearchRun extends ObservedPlan {
   readonly run: Run;
 }
 
-type Runs = AsyncGenerator<AimedRun, void, void>;
+type Runs = AsyncGenerator<SearchRun, void, void>;
 
 /** The number of faults that are aimed one after the other. */
 const AIMED_FAULTS = 4;
@@ -51,7 +51,7 @@ const MIX: readonly (readonly Strategy[])[] = [
  * that fails. The runs depend only on the plan, the scenario's limits and the code.
  * @throws PlanError if `autoFaults` is invalid
  */
-export async function* aimedRuns(first: Plan, runner: Runner): Runs {
+export async function* searchRuns(first: Plan, runner: Runner): Runs {
   const base = await observe(first, runner);
   const { autoFaults, nodes } = base.tolerance.limits;
   if (!isAsExpected(base.run.result)) return yield base;
@@ -63,7 +63,7 @@ export async function* aimedRuns(first: Plan, runner: Runner): Runs {
   }
 }
 
-async function* variantsOf(base: AimedRun, runner: Runner): Runs {
+async function* variantsOf(base: SearchRun, runner: Runner): Runs {
   const random = new Streams(base.plan.seed).stream('auto faults');
   let last = base;
   for (let left = random.chance(1, 2) ? RANDOM_NETWORKS : 0; left > 0; left--) {
@@ -85,7 +85,7 @@ async function* variantsOf(base: AimedRun, runner: Runner): Runs {
 }
 
 /** Runs a plan, and records its messages and steps. */
-async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<AimedRun> {
+async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<SearchRun> {
   let seen = new Observer();
   const run = await runner.run(plan, {
     attach: (world) => void (seen = new Observer().attach(world)),
@@ -111,11 +111,11 @@ function hasOtherNodes({ nodes }: Run, first: Run): boolean {
 /** Runs a plan, by default with other random streams, and lets the strategies add faults to it. */
 async function runWith(
   strategies: readonly Strategy[],
-  base: AimedRun,
+  base: SearchRun,
   variant: number,
   runner: Runner,
   keepsStreams: boolean = false,
-): Promise<AimedRun> {
+): Promise<SearchRun> {
   const streamSeed = keepsStreams ? base.plan.streamSeed : `${base.plan.streamSeed}/${variant}`;
   const stream = keepsStreams ? `search/${variant}` : 'search';
   const start: Plan = { ...base.plan, streamSeed, flushOnHeal: true };
