@@ -72,6 +72,13 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   readonly contract?: ScenarioContract | undefined;
   /** False if `grade` leaves out this scenario of a system. Default: true. */
   readonly isGraded?: boolean | undefined;
+  /**
+   * True for a system's scenario without faults. A solution that fails it with every seed earns no
+   * points for the system. Default in `defineSystem`: true for the scenario `PREFIX/quiet`.
+   */
+  readonly isBaseline?: boolean | undefined;
+  /** True if `grade` spends half of the scenario's runs on a search for faults. Default: false. */
+  readonly isSearched?: boolean | undefined;
   /** Multiplies the number of seeds that `grade` runs of this scenario of a system. Default: 1. */
   readonly seedFactor?: number | undefined;
   /** The part of a system's lab that `grade` scores this scenario in. Default: the main part. */

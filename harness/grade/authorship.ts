@@ -70,11 +70,6 @@ export function componentsIn(packs: readonly Pack[], test: GradedTest): LabCompo
   return componentsOf(packs).filter(({ layers }) => layers.some((name) => used.includes(name)));
 }
 
-/** Returns the name of the component that a test of a lab grades. */
-export function gradedComponent({ scenario }: Pick<GradedTest, 'scenario'>): string {
-  return scenario.split('/')[0]!;
-}
-
 /** Marks the tests that can earn no points, and those that need a file that cannot be loaded. */
 export function withAuthorship(
   packs: readonly Pack[],
@@ -85,7 +80,7 @@ export function withAuthorship(
   return tests.map((test) => {
     const used = scenarioLayers(packs, test.scenario);
     const loadError = sources.find(({ layer, error }) => error && used.includes(layer))?.error;
-    const unearned = authorship.find((one) => one.component === gradedComponent(test))?.reason;
+    const unearned = authorship.find((one) => one.component === test.component)?.reason;
     return { ...test, ...(unearned && { unearned }), ...(loadError && { loadError }) };
   });
 }

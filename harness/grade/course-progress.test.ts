@@ -11,7 +11,16 @@ function course(raft: string): CourseStep[] {
     const [part = '', name = ''] = text.split(' ');
     const lab = Number.parseInt(part);
     return {
-      test: { name, scenario: name, lab, part, isOfficial: true, set: [], weight: 1 },
+      test: {
+        name,
+        scenario: name,
+        lab,
+        part,
+        component: name,
+        isOfficial: true,
+        set: [],
+        weight: 1,
+      },
       version: lab === 1 ? 'fixed' : raft,
       buildsOn: lab === 4 ? [3] : [],
     };

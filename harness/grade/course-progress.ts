@@ -39,11 +39,6 @@ export interface Task {
 /** The version with which each test has passed all seeds, by the test's name. */
 export type PassedVersions = Readonly<Record<string, string>>;
 
-/** Returns the lab part whose skeleton ended a run by throwing `NotImplemented`, if any. */
-export function unwrittenPart({ subject }: Pick<RunResult, 'subject'>): string | undefined {
-  return subject?.['unwrittenPart']?.toString();
-}
-
 /** Sorts tests by part. Within a part, the official tests come first. */
 export function inCourseOrder(tests: readonly GradedTest[]): GradedTest[] {
   return tests.toSorted((a, b) => Number(a.part > b.part) - Number(a.part < b.part));

@@ -1,6 +1,7 @@
 import type { GradedTest } from './grading.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
-import { placeIn, type FailureKind } from './grade-rows.ts';
+import type { FailureKind } from './grade-rows.ts';
+import { placeIn } from './outcome.ts';
 
 /** Groups the failures of all tests of one solution by their signature. */
 export class FailureKinds {
@@ -21,12 +22,14 @@ export class FailureKinds {
     const signature = result.signature ?? result.verdict;
     const before = this.kinds.get(signature);
     const isSmaller = before === undefined || this.replaces(test, result, before);
+    const baseline = before?.baseline ?? (test.isBaseline === true ? test.name : undefined);
     const tests = new Set([...(before?.tests ?? []), test.name]);
     this.kinds.set(signature, {
       signature,
       check,
       count: (before?.count ?? 0) + 1,
       tests: [...tests],
+      ...(baseline !== undefined && { baseline }),
       ...(isSmaller
         ? { smallest: result, test, file, where: placeIn(stack) }
         : { smallest: before.smallest, test: before.test, file: before.file, where: before.where }),

@@ -1,26 +1,15 @@
+/** The results of a grade in the form that `grade --json` prints and the reports read. */
 import type { Hint } from '../define/pack.ts';
-import type { GradedTest } from './grading.ts';
-import { isAsExpected, type RunResult } from '../judge/result.ts';
+import { ExitCode, worstExitCode } from '../judge/exit-code.ts';
+import type { RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
-import { ExitCode, exitCodeOfVerdict, worstExitCode } from '../judge/exit-code.ts';
-import { worstVerdict, type SweepSummary } from '../sweep/summary.ts';
-import { coverageOf, EVENTS_PART, type Coverage } from './coverage.ts';
-import { failureOf, type SuiteFailure } from './suite-rows.ts';
 import type { Authorship } from './authorship.ts';
-import { unwrittenPart } from './course-progress.ts';
-
-/** A run of a graded solution that did not end as expected. */
-export interface GradeFailure extends SuiteFailure {
-  /** The file and line at which the solution or the tester failed, if known. */
-  readonly where?: string | undefined;
-  /** The part of a lab whose stub in the skeleton has ended the run. */
-  readonly unwrittenPart?: string | undefined;
-  /** Lines that help to find the cause. Set only for the first failure of a Go solution's test. */
-  readonly details?: readonly string[] | undefined;
-}
+import type { Coverage } from './coverage.ts';
+import type { GradedTest, ScoreCap } from './grading.ts';
+import { noRuns, type Outcome, type SeedTally } from './outcome.ts';
 
 /** The result of one test of a grade. It is one line of `grade --json`. */
-export interface GradeRow {
+export interface GradeRow extends SeedTally {
   readonly format: 1;
   readonly file: string;
   readonly test: string;
@@ -30,18 +19,10 @@ export interface GradeRow {
   readonly lab?: number | undefined;
   readonly part: string;
   readonly isOfficial: boolean;
-  readonly verdict: Verdict;
-  /** The number of seeds that were planned. */
-  readonly seeds: number;
-  readonly ran: number;
-  readonly passed: number;
-  /** The seeds that failed. */
-  readonly failed: readonly string[];
-  readonly failures: readonly GradeFailure[];
+  /** True if the test ran under Go's race detector. */
+  readonly isRaced?: boolean | undefined;
   /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<GradeRow, 'stricter'> | undefined;
-  /** A warning, for example that the test never reached the situation that it is meant to test. */
-  readonly remark?: string | undefined;
   /** The compiler's messages, if the test could not be built. */
   readonly compileErrors?: string | undefined;
   /** Why Faultlab cannot run the test with this solution. The test is then not scored. */
@@ -59,10 +40,6 @@ export interface GradeRow {
   readonly unearned?: string | undefined;
   /** True if the test did not run because there is no code for it to grade. See `unearned`. */
   readonly hasNoCode?: boolean | undefined;
-  /** Describes the checks that no seed could apply, for example for lack of reported events. */
-  readonly unchecked?: readonly string[] | undefined;
-  /** The checks on reported events that were applied. Unset if the test has no such checks. */
-  readonly checkedEvents?: readonly string[] | undefined;
 }
 
 /** The result of a row in words. Only an official test can fail; another scenario finds a bug. */
@@ -85,6 +62,8 @@ export interface FailureKind {
   readonly count: number;
   /** The names of the tests that failed in this way. */
   readonly tests: readonly string[];
+  /** The one of `tests` that has no faults, if any. */
+  readonly baseline?: string | undefined;
   /**
    * The failed run with the fewest events in the first test that failed in this way. A run that
    * fails an essential check takes precedence. `test` and `file` belong to that run.
@@ -118,10 +97,15 @@ export interface Share {
   readonly tests: number;
 }
 
-/** A limit on a score, and its reason as a clause that can follow "because". */
-export interface ScoreCap {
-  readonly score: number;
-  readonly reason: string;
+/** A limit on the points of one unit. */
+export interface UnitCap extends ScoreCap {
+  /** The system, or the lab part with its component if the part has several. */
+  readonly unit: string;
+  readonly component: string;
+  /** The lab part. Unset for a system, whose parts share the limit. */
+  readonly part?: string | undefined;
+  /** The defining guarantee that the unit lacks, if that is the reason. */
+  readonly lacks?: string | undefined;
 }
 
 /** The grade of one solution. In `grade --json` it follows the solution's rows. */
@@ -137,11 +121,13 @@ export interface Grade extends Share, Coverage {
   readonly authorship?: readonly Authorship[] | undefined;
   /** Why the solution has no score, if that is not the solution's fault. */
   readonly notJudged?: string | undefined;
-  /** The percentage of tests that passed with every seed, rounded down. 0 if interrupted. */
+  /** The percentage of points earned, within `caps` and rounded down. 0 if interrupted. */
   readonly score: number;
-  /** The defining guarantee that the solution lacks, which limits its score. */
+  /** The limits on the points of single units. Unset if there are none. */
+  readonly caps?: readonly UnitCap[] | undefined;
+  /** The first defining guarantee that a unit lacks; see `caps`. */
   readonly lacks?: string | undefined;
-  /** A limit on the score for another reason than `lacks`. */
+  /** The first of `caps` that has another reason than `lacks`. */
   readonly cap?: ScoreCap | undefined;
   readonly official: Share;
   readonly beyond: Share;
@@ -163,35 +149,43 @@ export interface Grade extends Share, Coverage {
   readonly exitCode: number;
 }
 
-/** The highest score of a solution that fails a check on the idea that defines its protocol. */
-export const MAX_SCORE_WITHOUT_PROTOCOL = 50;
-
-/** Returns the row of a test for which no seed has run. */
-export function emptyRow(file: string, test: GradedTest, seeds: number): GradeRow {
-  const { name, scenario, set, lab, part, isOfficial, isRequired, unearned } = test;
-  const identity = { file, test: name, scenario, set, lab, part, isOfficial };
-  return {
+/** Converts the outcome of a test to its line of `grade --json`. */
+export function rowOf(file: string, outcome: Outcome): GradeRow {
+  const { name, scenario, set, lab, part, isOfficial, isRequired, unearned, goTest } = outcome.test;
+  const row: GradeRow = {
     format: 1,
-    ...identity,
+    file,
+    test: name,
+    scenario,
+    set,
+    lab,
+    part,
+    isOfficial,
+    ...(goTest === 'race' && { isRaced: true }),
     ...(isRequired && { isRequired }),
     ...(unearned !== undefined && { unearned }),
-    verdict: 'unknown',
-    seeds,
-    ran: 0,
-    passed: 0,
-    failed: [],
-    failures: [],
+    ...noRuns('seeds' in outcome ? outcome.seeds : 0),
   };
-}
-
-/** Returns the row of a required test for which the solution has no code. */
-export function missingRow(file: string, test: GradedTest): GradeRow {
-  const hasEventChecks = (test.eventChecks ?? []).length > 0;
-  return {
-    ...emptyRow(file, test, 0),
-    hasNoCode: true,
-    ...(hasEventChecks && { checkedEvents: [] }),
-  };
+  switch (outcome.kind) {
+    case 'ran': {
+      const { tally, stricter } = outcome;
+      return { ...row, ...tally, ...(stricter && { stricter: { ...row, ...stricter } }) };
+    }
+    case 'skipped':
+      return { ...row, notRun: outcome.reason };
+    case 'forfeited':
+      return { ...row, notRun: outcome.reason, unearned: unearned ?? outcome.cause };
+    case 'unsupported':
+      return { ...row, unsupported: outcome.reason };
+    case 'notCompiled':
+      return { ...row, verdict: 'crash', compileErrors: outcome.errors };
+    case 'notImplemented':
+      return { ...row, missingExports: outcome.test.missingExports };
+    case 'noCode': {
+      const hasEventChecks = (outcome.test.eventChecks ?? []).length > 0;
+      return { ...row, hasNoCode: true, ...(hasEventChecks && { checkedEvents: [] }) };
+    }
+  }
 }
 
 /** Returns the result of a row in words. */
@@ -206,38 +200,6 @@ export function statusOf(row: GradeRow): RowStatus {
   return stricter === undefined ? 'passed' : 'passed with a bug found';
 }
 
-/** @param results the runs that the summary was made from, in the order of their seeds */
-export function gradeRow(
-  file: string,
-  test: GradedTest,
-  seeds: number,
-  { results, summary }: { results: readonly RunResult[]; summary: SweepSummary },
-): GradeRow {
-  const failed = results.filter((result) => !isAsExpected(result));
-  return {
-    ...emptyRow(file, test, seeds),
-    verdict: summary.verdict,
-    ran: results.length,
-    passed: results.length - failed.length,
-    failed: failed.map(({ seed }) => seed),
-    failures: failed.map((run) => ({
-      ...failureOf(run),
-      where: placeIn(run.stack),
-      unwrittenPart: unwrittenPart(run),
-    })),
-    remark: warningFor(results.length, seeds, summary),
-    ...(summary.unchecked !== undefined && { unchecked: summary.unchecked }),
-    ...((test.eventChecks ?? []).length > 0 && { checkedEvents: checkedEvents(test, summary) }),
-  };
-}
-
-function checkedEvents({ eventChecks = [] }: GradedTest, summary: SweepSummary): string[] {
-  const { unchecked = [], failures, seeds } = summary;
-  // Only a run that passes says which checks it could not apply.
-  if (failures === seeds) return [];
-  return eventChecks.filter((name) => !unchecked.some((text) => text.startsWith(name)));
-}
-
 /** Returns true if a test has not failed, but some of its seeds did not run. */
 export function isOpen({ ran, seeds, failed }: GradeRow): boolean {
   return ran < seeds && failed.length === 0;
@@ -248,133 +210,10 @@ export function counts({ verdict, ran, seeds, unearned }: GradeRow): boolean {
   return verdict === 'pass' && ran === seeds && unearned === undefined;
 }
 
-/** Matches stack frames of Node, of Faultlab and of evaluated strings. */
-const FOREIGN = /^(?:file:|node:|evalmachine|eval at|native|<)/;
-
-/** Returns the file, line and column of the first frame that belongs to the graded code. */
-export function placeIn(stack: string | undefined): string | undefined {
-  const frames = (stack ?? '').split('\n').flatMap((line) => {
-    const frame = /^\s*at (?:.*? \()?(?:async )?(.*:\d+(?::\d+)?)\)?$/.exec(line)?.[1];
-    return frame === undefined || FOREIGN.test(frame) ? [] : [frame];
-  });
-  return frames.find((frame) => !frame.includes('node_modules/')) ?? frames[0];
-}
-
-function warningFor(ran: number, seeds: number, summary: SweepSummary): string | undefined {
-  if (summary.failures > 0) return undefined;
-  if (ran === 0) return 'not run';
-  if (ran < seeds) return `only ${ran} of ${seeds} seeds were run`;
-  const never = summary.probes.filter(({ status }) => status === 'never');
-  const remarks = never.map(({ name, within }) => `"${name}" did not happen in ${within} seeds`);
-  return [...remarks, ...summary.tooLow].join('; ') || undefined;
-}
-
-/** The inputs of {@link gradeOf}. */
-export interface GradeParts extends Pick<
-  Grade,
-  'file' | 'code' | 'about' | 'notes' | 'authorship' | 'kinds' | 'remarks' | 'cap' | 'limitedBy'
-> {
-  readonly rows: readonly GradeRow[];
-  readonly runs: number;
-  readonly elapsedMs: number;
-  readonly isInterrupted: boolean;
-  /** True if two runs of the same seed differed. */
-  readonly isNondeterministic: boolean;
-}
-
-/** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
-export function gradeOf({ rows: allRows, isNondeterministic, ...given }: GradeParts): Grade {
-  const rows = allRows.filter(
-    (row) => (row.notRun ?? row.unsupported ?? row.missingExports ?? row.hasNoCode) === undefined,
-  );
-  const scored = allRows.filter((row) => rows.includes(row) || row.unearned !== undefined);
-  // If Faultlab could not run an official test, it cannot say that the solution passes.
-  const missing = allRows.filter((row) => row.isOfficial && row.unsupported !== undefined);
-  const verdicts = [...rows, ...missing].map(({ verdict }) => verdict);
-  const verdict: Verdict = isNondeterministic
-    ? 'nondeterministic'
-    : rows.length === 0 || passedWithoutOwnCode(verdicts, given.authorship)
-      ? 'vacuous'
-      : worstVerdict([...verdicts, ...rows.flatMap(verdictOnEvents)]);
-  const coverage = coverageOf(allRows);
-  // The checks on reported events count as one test of their own, and the other tests are scored
-  // without them. Leaving out the events can therefore only lower a score.
-  const events = coverage.events && { counted: Number(coverage.events === 'held'), tests: 1 };
-  const lacking = allRows.filter((row) => row.isRequired && row.missingExports !== undefined);
-  const all = sum(share([...scored, ...lacking]), events);
-  const lacks = given.kinds.find(({ hint }) => hint?.isEssential === true)?.hint!.guarantee;
-  const percent = all.tests === 0 ? 0 : Math.floor((100 * all.counted) / all.tests);
-  const stricter = rows.flatMap((row) => row.stricter?.verdict ?? []);
-  const compiled = [...rows, ...missing].filter((row) => row.compileErrors === undefined);
-  const overall = compiled.length < verdicts.length && !isNondeterministic ? [] : [verdict];
-  const codes = [...overall, ...compiled.map((row) => row.verdict), ...stricter].map(codeOf);
-  const exitCode = worstExitCode(given.isInterrupted ? [...codes, ExitCode.interrupted] : codes);
-  const isIncomplete = given.isInterrupted || given.limitedBy !== undefined;
-  const hasOnlyCompileErrors =
-    exitCode === ExitCode.asExpected && compiled.length < verdicts.length;
-  return {
-    format: 1,
-    ...all,
-    ...given,
-    ...coverage,
-    isInterrupted: isIncomplete,
-    score: isIncomplete ? 0 : Math.min(percent, limitOf(lacks, given.cap)),
-    ...(lacks !== undefined && { lacks }),
-    official: share(scored.filter(({ isOfficial }) => isOfficial)),
-    beyond: sum(share(scored.filter(({ isOfficial }) => !isOfficial)), events),
-    parts: [
-      ...sharesByPart(scored),
-      ...(events === undefined ? [] : [{ part: EVENTS_PART, ...events }]),
-    ],
-    verdict,
-    courseFailures: [...new Set(rows.flatMap(courseFailureOf))],
-    exitCode: hasOnlyCompileErrors ? ExitCode.usage : exitCode,
-  };
-}
-
-/** Returns the results of the parts of labs in course order, followed by those of systems. */
-function sharesByPart(rows: readonly GradeRow[]): Grade['parts'] {
-  const ofLabs = rows.filter(({ lab }) => lab !== undefined).map(({ part }) => part);
-  const parts = new Set([...ofLabs.toSorted(), ...rows.map(({ part }) => part)]);
-  return [...parts].map((part) => ({ part, ...share(rows.filter((row) => row.part === part)) }));
-}
-
-function passedWithoutOwnCode(
-  verdicts: readonly Verdict[],
-  authorship: readonly Authorship[] = [],
-): boolean {
-  const authors = new Set(authorship.map(({ author }) => author));
-  const isOnlyImported = authors.has('imported') && !authors.has('user') && !authors.has('mixed');
-  return isOnlyImported && verdicts.every((verdict) => verdict === 'pass');
-}
-
 /** Returns the percentage of official tests that count. Undefined if there is no such score. */
 export function officialScore({ official, isInterrupted }: Grade): number | undefined {
   if (isInterrupted || official.tests === 0) return undefined;
   return Math.floor((100 * official.counted) / official.tests);
-}
-
-function limitOf(lacks: string | undefined, cap: ScoreCap | undefined): number {
-  return Math.min(lacks === undefined ? 100 : MAX_SCORE_WITHOUT_PROTOCOL, cap?.score ?? 100);
-}
-
-function verdictOnEvents({ isOfficial, stricter }: GradeRow): Verdict[] {
-  return isOfficial || stricter === undefined ? [] : [stricter.verdict];
-}
-
-function courseFailureOf({ test, scenario, failures, compileErrors }: GradeRow): string[] {
-  if (compileErrors !== undefined) return [compileErrors.split(':\n')[0]!];
-  const [first] = failures;
-  return first !== undefined && scenario.startsWith('go test ') ? [`${test}: ${first.reason}`] : [];
-}
-
-/**
- * Returns the exit code for a verdict. Nondeterminism gets the code of a violation, because in a
- * graded solution it is the solution's fault.
- */
-function codeOf(verdict: Verdict): number {
-  if (verdict === 'pass') return ExitCode.asExpected;
-  return verdict === 'nondeterministic' ? ExitCode.violation : exitCodeOfVerdict(verdict);
 }
 
 /** Returns the grade of a solution that could not be loaded. */
@@ -412,12 +251,4 @@ export function exitCodeOfGrades(grades: readonly Grade[]): number {
   const codes = grades.map(({ exitCode }) => exitCode);
   const ran = worstExitCode(codes.filter((code) => code !== ExitCode.usage));
   return ran === ExitCode.asExpected && codes.includes(ExitCode.usage) ? ExitCode.usage : ran;
-}
-
-function sum(a: Share, b: Share = { counted: 0, tests: 0 }): Share {
-  return { counted: a.counted + b.counted, tests: a.tests + b.tests };
-}
-
-function share(rows: readonly GradeRow[]): Share {
-  return { counted: rows.filter(counts).length, tests: rows.length };
 }

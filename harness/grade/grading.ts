@@ -1,8 +1,15 @@
 import { appliesTo, type Hint, type HintedRun, type Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
+import type { RunResult } from '../judge/result.ts';
 import { storedCheckName, PREMISE } from '../judge/stored-check-names.ts';
 import { ofLab, suiteOf } from './suite.ts';
 import { worldHints } from './world-hints.ts';
+
+/** A limit on a unit's points in percent, and its reason as a clause that can follow "because". */
+export interface ScoreCap {
+  readonly score: number;
+  readonly reason: string;
+}
 
 /** A test that is part of a grade. */
 export interface GradedTest {
@@ -13,7 +20,15 @@ export interface GradedTest {
   readonly lab?: number | undefined;
   /** The lab part, such as `3C`, or the name of the system. */
   readonly part: string;
+  /** The lab component, such as `lock`, or the system whose code the test grades. */
+  readonly component: string;
   readonly isOfficial: boolean;
+  /** Set for a test from the course's Go files. It is `race` if it runs with the race detector. */
+  readonly goTest?: 'plain' | 'race' | undefined;
+  /** See {@link Scenario.isBaseline}. */
+  readonly isBaseline?: boolean | undefined;
+  /** A limit on the points of the test's unit that is known before any test runs. */
+  readonly cap?: ScoreCap | undefined;
   readonly set: readonly string[];
   readonly schedule?: string | undefined;
   /** `auto` if each seed is a search that adds faults to the scenario's own. */
@@ -69,7 +84,12 @@ export function gradedTests(
       ...[...official]
         .filter(({ scenario }) => taken.includes(scenario))
         .map(({ test, scenario, part }) => {
-          const fixed = { isOfficial: true, set: [], weight: 1 };
+          const fixed = {
+            component: componentOf(scenario.name),
+            isOfficial: true,
+            set: [],
+            weight: 1,
+          };
           return { name: test, scenario: scenario.name, lab, part, ...fixed };
         }),
       ...beyond
@@ -77,10 +97,16 @@ export function gradedTests(
         .map(({ scenario, part, set = [], schedule, weight = 1 }) => {
           const name = [scenario, ...set, ...(schedule === undefined ? [] : [schedule])].join(' ');
           const { isChaos } = taken.find((one) => one.name === scenario)!;
-          return { name, scenario, lab, part, isOfficial: false, set, schedule, weight, isChaos };
+          const place = { lab, part, component: componentOf(scenario) };
+          return { name, scenario, ...place, isOfficial: false, set, schedule, weight, isChaos };
         }),
     ];
   });
+}
+
+/** Returns the lab component that a scenario grades; see `LabComponent.name`. */
+function componentOf(scenario: string): string {
+  return scenario.split('/')[0]!;
 }
 
 /**
@@ -95,34 +121,32 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
   const tests = scenarios
     .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
     .filter((scenario) => has(scenario, exported))
-    .map(({ name, contract, part, isChaos, eventChecks, seedFactor = 1 }): GradedTest => {
+    .flatMap((scenario) => {
+      const { name, contract, part, isChaos, isBaseline, eventChecks, seedFactor = 1 } = scenario;
       const weight = seedFactor * (contract === undefined ? 1 : SYSTEM_WEIGHT);
       const missing = contract?.optional?.filter((layer) => !exported.includes(layer)) ?? [];
-      return {
+      const test: GradedTest = {
         name,
         scenario: name,
         part: part === undefined ? system : `${system} ${part}`,
+        component: system,
         isOfficial: false,
         set: [],
         weight,
         isChaos,
         eventChecks,
+        ...(isBaseline && { isBaseline }),
         ...(missing.length > 0 && { missingExports: missing }),
         ...(requiredParts.includes(part ?? '') && { isRequired: true }),
       };
-    })
-    .flatMap(withSearch);
+      return scenario.isSearched === true ? withSearch(test) : [test];
+    });
   const parts = [...new Set([system, ...tests.map(({ part }) => part)])];
   return tests.toSorted((a, b) => parts.indexOf(a.part) - parts.indexOf(b.part));
 }
 
-/**
- * Spends half of the runs of `near-timeouts` on a search, of which one seed takes about 35 runs.
- * That scenario is the starting point because its own faults are mild, and because it demands
- * progress only after healing.
- */
+/** Spends half of a test's runs on a search, of which one seed takes about 35 runs. */
 function withSearch(test: GradedTest): GradedTest[] {
-  if (!test.scenario.endsWith('/near-timeouts')) return [test];
   const search = {
     name: `${test.name} search`,
     faults: 'auto',
@@ -200,10 +224,19 @@ export function packWithScenario(packs: readonly Pack[], scenario: string): Pack
   return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));
 }
 
+export function scenarioNamed(packs: readonly Pack[], name: string): Scenario | undefined {
+  return packWithScenario(packs, name)?.scenarios.find((one) => one.name === name);
+}
+
+/** Returns the hint for a failed run, from the lab or system that its scenario belongs to. */
+export function hintForRun(packs: readonly Pack[], result: RunResult): Hint | undefined {
+  const { lab } = packWithScenario(packs, result.scenario) ?? {};
+  return hintOn(packs, lab, result.check ?? result.verdict, result);
+}
+
 /** Returns the names of a scenario's layers. Empty if no pack has the scenario. */
 export function scenarioLayers(packs: readonly Pack[], scenario: string): string[] {
-  const found = packWithScenario(packs, scenario)?.scenarios.find(({ name }) => name === scenario);
-  return Object.keys(found?.layers ?? {});
+  return Object.keys(scenarioNamed(packs, scenario)?.layers ?? {});
 }
 
 /** Returns true if the scenario uses one of the named layers. */

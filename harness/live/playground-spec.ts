@@ -22,6 +22,6 @@ export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): R
   const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));
   const playable = scenarios.filter(({ once }) => once !== true);
   const first =
-    playable.find(({ name }) => name.endsWith('/quiet')) ?? playable[0] ?? scenarios[0]!;
+    playable.find(({ isBaseline }) => isBaseline === true) ?? playable[0] ?? scenarios[0]!;
   return withCurrentNames(own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' });
 }

@@ -148,7 +148,11 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[
     const base = specs.get(basedOn ?? name);
     const unknownBase = `scenario ${name}: "basedOn": no earlier scenario is called "${basedOn}"`;
     rejectIf(system, basedOn !== undefined && base === undefined && unknownBase);
-    specs.set(name, { ...base, ...own, defaults: { ...base?.defaults, ...own.defaults } });
+    // A scenario's role in a grade does not pass on to the scenarios that are based on it.
+    const isSearched = basedOn === undefined && base?.isSearched === true;
+    const role = { isBaseline: name === `${prefix}/quiet`, isSearched };
+    const merged = { ...base?.defaults, ...own.defaults };
+    specs.set(name, { ...base, ...role, ...own, defaults: merged });
   }
   for (const [kind, { coveredBy }] of Object.entries(standardScenarios)) {
     const spec = specs.get(`${prefix}/${kind}`);

@@ -94,7 +94,15 @@ export interface SystemScenario<
 > extends Partial<
   Pick<
     Scenario<P, L, Cluster<O>>,
-    'expect' | 'atLeast' | 'isChaos' | 'once' | 'maxSimMs' | 'part' | 'seedFactor'
+    | 'expect'
+    | 'atLeast'
+    | 'isChaos'
+    | 'once'
+    | 'maxSimMs'
+    | 'part'
+    | 'seedFactor'
+    | 'isBaseline'
+    | 'isSearched'
   >
 > {
   /** The full name, such as `paxos/rivals`. */

@@ -86,6 +86,8 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
   },
   'near-timeouts': {
     description: 'links hold their messages for just under or just over a timeout',
+    // A search starts here because these faults are mild, and progress is due only after healing.
+    isSearched: true,
     atLeast: { 'under faults': 10 },
     ...scheduled(schedules.linksHeldNearTimeouts),
   },

@@ -1,10 +1,6 @@
 /** The results of `test`, `grade`, `suite` and `sweep`, in the form that all reporters share. */
-import {
-  statusOf,
-  type GradeFailure,
-  type GradeRow,
-  type Grade,
-} from '../../harness/grade/grade-rows.ts';
+import { statusOf, type GradeRow, type Grade } from '../../harness/grade/grade-rows.ts';
+import type { GradeFailure } from '../../harness/grade/outcome.ts';
 import type { SuiteRow } from '../../harness/grade/suite-rows.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { checkLabel } from '../failed-check.ts';

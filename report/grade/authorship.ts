@@ -1,5 +1,6 @@
 import type { Authorship } from '../../harness/grade/authorship.ts';
 import type { Coverage } from '../../harness/grade/coverage.ts';
+import type { Grade } from '../../harness/grade/grade-rows.ts';
 import { counted } from '../text/run.ts';
 
 const LABELS: readonly (readonly [Authorship['author'], string])[] = [
@@ -22,4 +23,13 @@ export function unearnedTexts(unearned: Coverage['unearned'] = []): string[] {
   return unearned.map(
     ({ reason, tests }) => `No points for ${counted(tests, 'test')}, because ${reason}.`,
   );
+}
+
+/** Returns one sentence for each limit on the points of a system or a part of a lab. */
+export function capTexts({ caps = [] }: Pick<Grade, 'caps'>): string[] {
+  return caps
+    .filter((cap) => !caps.some(({ unit, score }) => unit === cap.unit && score < cap.score))
+    .map(
+      ({ unit, score, reason }) => `The score of ${unit} is at most ${score}, because ${reason}.`,
+    );
 }

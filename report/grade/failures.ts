@@ -38,7 +38,7 @@ export function failureLines(
     const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
     return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
   });
-  const quiet = kinds[0]?.tests.find((name) => name.endsWith('/quiet'));
+  const quiet = kinds[0]?.baseline;
   if (quiet !== undefined) {
     const advice = `${quiet} fails without any fault, as it does for unfinished code. Start there.`;
     detailed.unshift(...wrap(advice, ' ', width).map(pc.bold), '');

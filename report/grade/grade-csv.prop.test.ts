@@ -1,12 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { gradesCsv } from './grade-csv.ts';
-import { gradeOf, unjudged, unloadable, type Grade } from '../../harness/grade/grade-rows.ts';
+import { gradeOf } from '../../harness/grade/score.ts';
+import { unjudged, unloadable, type Grade } from '../../harness/grade/grade-rows.ts';
 import { VERSION } from '../../harness/define/version.ts';
 
 /** Returns an empty grade with the given fields overridden. */
 function gradeWith(parts: Partial<Grade>): Grade {
-  const empty = { rows: [], kinds: [], remarks: [], runs: 0, elapsedMs: 0 };
+  const empty = { outcomes: [], kinds: [], remarks: [], elapsedMs: 0 };
   const flags = { isInterrupted: false, isNondeterministic: false };
   return { ...gradeOf({ file: 'a.ts', code: undefined, ...empty, ...flags }), ...parts };
 }

@@ -1,5 +1,5 @@
 import { type Grade, officialScore } from '../../harness/grade/grade-rows.ts';
-import { unearnedTexts } from './authorship.ts';
+import { capTexts, unearnedTexts } from './authorship.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { failureLine } from '../failed-check.ts';
 
@@ -33,6 +33,7 @@ export function gradesCsv(grades: readonly Grade[], seeds: string): string {
     const warnings = [
       ...remarks,
       ...unearnedTexts(grade.unearned),
+      ...capTexts(grade),
       ...(why === undefined ? [] : [why]),
     ].join('; ');
     const { about = '' } = grade;

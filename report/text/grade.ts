@@ -4,20 +4,13 @@ import type { GradedTest } from '../../harness/grade/grading.ts';
 import { ExitCode } from '../../harness/judge/exit-code.ts';
 import { failureLine } from '../failed-check.ts';
 import { cleanRunsText } from '../grade/clean-runs.ts';
-import {
-  isOpen,
-  MAX_SCORE_WITHOUT_PROTOCOL,
-  statusOf,
-  type Grade,
-  type GradeRow,
-  type GradeFailure,
-} from '../../harness/grade/grade-rows.ts';
+import { isOpen, statusOf, type Grade, type GradeRow } from '../../harness/grade/grade-rows.ts';
 import { quoted } from '../shell-word.ts';
 import { clean, padded } from './fold.ts';
 import { counted, inItsColour, seconds, spelled, wrap } from './run.ts';
-import { authorshipText, unearnedTexts } from '../grade/authorship.ts';
+import { authorshipText, capTexts, unearnedTexts } from '../grade/authorship.ts';
 import { failureLines, testNames } from '../grade/failures.ts';
-import { unwrittenPart } from '../../harness/grade/course-progress.ts';
+import { unwrittenPart, type GradeFailure } from '../../harness/grade/outcome.ts';
 
 /** The maximum number of failed seeds that are listed for one test. */
 const MAX_SEEDS = 6;
@@ -275,16 +268,13 @@ function gapCounts(grade: Grade): string[] {
 }
 
 /** Names the tests and checks that did not run, and explains a limit on the score. */
-function gapTexts({ notRun = [], unchecked = [], unearned, lacks, cap }: Grade): string[] {
-  const limit = `The score is at most ${MAX_SCORE_WITHOUT_PROTOCOL}`;
+function gapTexts(grade: Grade): string[] {
+  const { notRun = [], unchecked = [], unearned } = grade;
   return [
     ...(notRun.length > 0 ? [`not run: ${notRun.join(', ')}`] : []),
     ...unearnedTexts(unearned),
     ...unchecked.map((text) => `not checked: ${text}`),
-    ...(lacks === undefined || cap?.score === 0
-      ? []
-      : [`${limit}, because the protocol's main promise is not kept: ${lacks}.`]),
-    ...(cap === undefined ? [] : [`The score is at most ${cap.score}, because ${cap.reason}.`]),
+    ...capTexts(grade),
   ];
 }
 
@@ -331,7 +321,7 @@ export function classLines(grade: Grade, nameWidth: number, width: number): stri
       ...remarks,
       ...gapCounts(grade),
       ...unearnedTexts(grade.unearned),
-      ...(grade.cap ? [grade.cap.reason] : []),
+      ...capTexts(grade),
     ].flatMap((text) => wrap(text, '   ', width)),
     ...(grade.isInterrupted ? [pc.yellow('   interrupted; these results are incomplete')] : []),
   ].join('\n');

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Registry } from '../../harness/define/registry.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
-import { unwrittenPart } from '../../harness/grade/course-progress.ts';
+import { unwrittenPart } from '../../harness/grade/outcome.ts';
 import { gradedTests } from '../../harness/grade/grading.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { Target } from '../../harness/run/node-target.ts';

@@ -5,8 +5,15 @@ import { runCourseTests } from '../../../go/course/node-test-runner.ts';
 import type { SeedOutcome, TestResult, TestSession } from '../../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../go/course/node-test-suite.ts';
 import { seedCount, seedsIn, type SeedRange } from '../../../harness/define/seed-range.ts';
+import type { GradedTest } from '../../../harness/grade/grading.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
-import { emptyRow, type GradeFailure, type GradeRow } from '../../../harness/grade/grade-rows.ts';
+import type { GradeRow } from '../../../harness/grade/grade-rows.ts';
+import {
+  noRuns,
+  type GradeFailure,
+  type Outcome,
+  type SeedTally,
+} from '../../../harness/grade/outcome.ts';
 import {
   failedRun,
   FailureRecorder,
@@ -17,10 +24,10 @@ import { repeatCommand, type TestInvocation } from '../../course-tests/failure-r
 import { keptFolder } from './class/kept.ts';
 import { gradedTestOf, type CourseStage } from './stages.ts';
 import { isAboutSolution, type GradeJob, type GradeListener } from './job.ts';
-import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
+import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from '../../../harness/grade/limits.ts';
 
 /**
- * Runs the course's test files, and yields one row of the grade per test.
+ * Runs the course's test files, and yields one outcome per test.
  * @param earlier the rows of the earlier stages
  */
 export async function* runCourseStage(
@@ -29,7 +36,7 @@ export async function* runCourseStage(
   earlier: readonly GradeRow[],
   interrupted: AbortSignal,
   listener: GradeListener,
-): AsyncGenerator<GradeRow, void, void> {
+): AsyncGenerator<Outcome, void, void> {
   const failedTests = new Set<CourseTest>();
   const hasPartFailed = ({ part }: CourseTest): boolean =>
     [...failedTests].filter((test) => test.part === part).length >= MAX_FAILURES;
@@ -71,15 +78,17 @@ export async function* runCourseStage(
   try {
     for await (const result of runCourseTests(session, interrupted)) {
       done++;
-      const row = rowOf(result, failures.detailsOf(result.test), job, stage);
-      yield isBlocked(result.test) ? { ...row, notRun: 'it does not pass without -race' } : row;
+      const reason = 'it does not pass without -race';
+      yield isBlocked(result.test)
+        ? { ...plannedTest(result.test, job, stage), kind: 'skipped', reason }
+        : outcomeOf(result, failures.detailsOf(result.test), job, stage);
     }
   } catch (error) {
     // If this machine cannot build or run the tests, mark the remaining ones as unsupported and
     // continue, because the simulator may still work.
     if (!isAboutSolution(error)) throw error;
     for (const test of stage.tests.slice(done)) {
-      yield { ...emptyRowOf(test, job, stage), unsupported: error.message };
+      yield { ...plannedTest(test, job, stage), kind: 'unsupported', reason: error.message };
     }
   } finally {
     failures.close();
@@ -98,26 +107,33 @@ function invocationOf(
   return { path: file, tests, isRaced, timeoutMs };
 }
 
-function emptyRowOf(test: CourseTest, job: GradeJob, stage: CourseStage): GradeRow {
-  return emptyRow(job.name, gradedTestOf(test, stage), seedCount(rangeOf(job, stage)));
+function plannedTest(
+  test: CourseTest,
+  job: GradeJob,
+  stage: CourseStage,
+): { test: GradedTest; seeds: number } {
+  return { test: gradedTestOf(test, stage), seeds: seedCount(rangeOf(job, stage)) };
 }
 
-function rowOf(
+function outcomeOf(
   { test, runs, compileErrors }: TestResult,
   details: readonly string[],
   job: GradeJob,
   stage: CourseStage,
-): GradeRow {
-  const row = emptyRowOf(test, job, stage);
+): Outcome {
+  const planned = plannedTest(test, job, stage);
   if (compileErrors !== undefined) {
     const message = `${test.folder} does not compile:\n${compileErrors}`;
     // The same code has compiled without the race detector, so the cause is this machine.
-    if (stage.isRaced === true) return { ...row, unsupported: `with -race, ${message}` };
-    return { ...row, verdict: 'crash', compileErrors: message };
+    return stage.isRaced === true
+      ? { ...planned, kind: 'unsupported', reason: `with -race, ${message}` }
+      : { ...planned, kind: 'notCompiled', errors: message };
   }
   const [first] = runs;
-  if (first === undefined) return { ...row, notRun: TOO_MANY_FAILURES };
-  if (first.status === 'skipped') return { ...row, remark: first.reason };
+  if (first === undefined) return { ...planned, kind: 'skipped', reason: TOO_MANY_FAILURES };
+  const ran = { kind: 'ran', test: planned.test } as const;
+  if (first.status === 'skipped')
+    return { ...ran, tally: { ...noRuns(planned.seeds), remark: first.reason } };
   const explained = runs.find((run) => failedRun(run) !== undefined)?.seed;
   const failureOf = (outcome: SeedOutcome): GradeFailure => {
     const { seed, status, stack } = outcome;
@@ -130,11 +146,11 @@ function rowOf(
       repro: repeatCommand(invocationOf(job, stage), test, seed),
     };
   };
-  const withFailures = (failed: readonly SeedOutcome[]): GradeRow => {
+  const withFailures = (failed: readonly SeedOutcome[]): SeedTally => {
     const hasFailed = failed.some(({ status }) => status === 'failed');
     return {
-      ...row,
       verdict: hasFailed ? 'violation' : failed.length > 0 ? 'unknown' : 'pass',
+      seeds: planned.seeds,
       ran: runs.length,
       passed: runs.length - failed.length,
       failed: failed.map(({ seed }) => seed),
@@ -143,7 +159,7 @@ function rowOf(
   };
   const byCourse = withFailures(runs.filter(isUnsuccessful));
   const all = runs.flatMap((run) => failedRun(run) ?? []);
-  if (byCourse.failed.length > 0 || all.length === 0) return byCourse;
+  if (byCourse.failed.length > 0 || all.length === 0) return { ...ran, tally: byCourse };
   const paced = all.map((run) => ({ ...run, reason: `${run.reason}. ${ONLY_IF_PACED}` }));
-  return { ...byCourse, stricter: withFailures(paced) };
+  return { ...ran, tally: byCourse, stricter: withFailures(paced) };
 }

@@ -1,9 +1,7 @@
 /** Adds hints and explanations to the failures of a grade, as they were found. */
 import { stripVTControlCharacters } from 'node:util';
-import type { Hint } from '../../../harness/define/pack.ts';
 import type { FailureKind } from '../../../harness/grade/grade-rows.ts';
-import { hintOn } from '../../../harness/grade/grading.ts';
-import { isQuietScenario } from '../../../harness/grade/system-scenarios.ts';
+import { hintForRun } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import { ESSENTIAL_ONLY } from '../../../harness/run/scenario-tester.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
@@ -14,7 +12,7 @@ import { explanationOf } from '../../terminal/explanation.ts';
 import { keptFolder } from './class/kept.ts';
 import { handoutFor } from './handout.ts';
 import { runOptionsOf, type GradeJob, type GradeListener } from './job.ts';
-import { unwrittenPart } from '../../../harness/grade/course-progress.ts';
+import { unwrittenPart } from '../../../harness/grade/outcome.ts';
 import type { Authorship } from '../../../harness/grade/authorship.ts';
 import { TestRunner } from '../../running/test-runner.ts';
 import { lowerLayerAdvice } from './course/lower-layers.ts';
@@ -38,13 +36,12 @@ export async function explainFailures(
 ): Promise<readonly FailureKind[]> {
   const isEssential = ({ hint }: FailureKind): number => Number(hint?.isEssential === true);
   // Advice on tolerating faults would mislead while the code fails without any, as a skeleton does.
-  const needsNoFault = ({ tests }: FailureKind): number =>
-    Number(tests.some((test) => isQuietScenario(packs, test)));
+  const needsNoFault = ({ baseline }: FailureKind): number => Number(baseline !== undefined);
   const isStub = ({ smallest }: FailureKind): number =>
     Number(unwrittenPart(smallest) !== undefined);
   const ordered = kinds
     .map((kind): FailureKind => {
-      const hint = hintFor(kind.smallest);
+      const hint = hintForRun(packs, kind.smallest);
       return { ...kind, hint, handout: handoutFor(job.file, kind.test.part, hint) };
     })
     .toSorted(
@@ -88,14 +85,6 @@ export async function withLayerAdvice(
   } finally {
     await runner.close();
   }
-}
-
-/** Returns the hint for a failed run, from the lab that its scenario belongs to. */
-export function hintFor(result: RunResult): Hint | undefined {
-  const pack = packs.find(({ scenarios }) =>
-    scenarios.some(({ name }) => name === result.scenario),
-  );
-  return hintOn(packs, pack?.lab, result.check ?? result.verdict, result);
 }
 
 /**

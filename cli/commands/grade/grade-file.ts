@@ -1,15 +1,14 @@
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import {
-  emptyRow,
-  gradeOf,
-  missingRow,
+  rowOf,
   unjudged,
   unloadable,
   type Grade,
   type GradeRow,
 } from '../../../harness/grade/grade-rows.ts';
 import { isUsage } from '../../terminal/errors.ts';
-import { capOf } from '../../../harness/grade/score-cap.ts';
+import type { Outcome } from '../../../harness/grade/outcome.ts';
+import { gradeOf } from '../../../harness/grade/score.ts';
 import { runCourseStage } from './course-stage.ts';
 import { planGrade } from './grade-plan.ts';
 import { testsOf, type GradePlan } from './stages.ts';
@@ -19,7 +18,6 @@ import { withStoredFailures } from './rerun-plan.ts';
 import { findSharedState } from './shared-state.ts';
 import { explainFailures, withLayerAdvice } from './explain-failures.ts';
 import { unlessClosed } from '../../runs.ts';
-import { packs } from '../../packs.ts';
 
 /** Grades one solution. A solution that cannot be loaded gets a grade that holds the error. */
 export async function grade(
@@ -32,6 +30,12 @@ export async function grade(
   const ended = AbortSignal.any([interrupted, bailed.signal]);
   const scenarios = new ScenarioRunner(job, ended, listener);
   const rows: GradeRow[] = [];
+  const outcomes: Outcome[] = [];
+  const add = (outcome: Outcome): void => {
+    outcomes.push(outcome);
+    rows.push(rowOf(job.name, outcome));
+    listener.row?.(rows.at(-1)!);
+  };
   let plan: GradePlan | undefined;
   try {
     plan = withStoredFailures(await planGrade(job, interrupted), job);
@@ -39,13 +43,12 @@ export async function grade(
     scenarios.plan(tests);
     listener.begin?.([...tests, ...(plan.missing ?? [])], plan.code, plan.notes);
     for (const stage of plan.stages) {
-      const stageRows =
+      const pending =
         'suite' in stage
           ? runCourseStage(job, stage, rows, ended, listener)
           : scenarios.run(stage, rows);
-      for await (const row of stageRows) {
-        rows.push(row);
-        listener.row?.(row);
+      for await (const outcome of pending) {
+        add(outcome);
         if (rows.length === tests.length || rows.filter(hasFailed).length !== job.bail) continue;
         // Release the idle workers before the abort kills them, because they explain the failure.
         await scenarios.close();
@@ -63,8 +66,7 @@ export async function grade(
   const isComplete = job.isQuick !== true && plan !== undefined;
   const nothingRan = isComplete ? gradeWithoutRuns(job, rows) : undefined;
   if (nothingRan !== undefined) return nothingRan;
-  const missing = (plan?.missing ?? []).map((test) => missingRow(job.name, test));
-  for (const row of missing) listener.row?.(row);
+  for (const test of plan?.missing ?? []) add({ kind: 'noCode', test, seeds: 0 });
   const isChecked = isComplete && !ended.aborted;
   if (isChecked) listener.progress?.('checking that a seed repeats');
   const findings = isChecked
@@ -79,11 +81,9 @@ export async function grade(
     about: plan?.code.about,
     notes: plan?.notes,
     authorship: plan?.authorship,
-    rows: [...rows, ...missing, ...omittedRows(job, plan)],
+    outcomes: [...outcomes, ...omittedOutcomes(plan)],
     kinds: await withLayerAdvice(kinds, job, plan?.authorship ?? [], interrupted),
-    cap: plan && capOf(packs, plan.code, rows, scenarios.undecided),
     remarks: findings.map(({ text }) => text),
-    runs: rows.reduce((sum, { ran }) => sum + ran, 0),
     elapsedMs: Math.round(performance.now() - startedMs),
     isInterrupted,
     ...(!isInterrupted && limitOf(job, bailed.signal.aborted)),
@@ -105,9 +105,9 @@ function limitOf(
   return isQuick !== true && repeated.length > 0 ? { limitedBy: '--only-failed' } : {};
 }
 
-function omittedRows({ name }: GradeJob, plan: GradePlan | undefined): GradeRow[] {
-  const notRun = "it has no port, and the course's test file cannot run";
-  return (plan?.omitted ?? []).map((test) => ({ ...emptyRow(name, test, 0), notRun }));
+function omittedOutcomes(plan: GradePlan | undefined): Outcome[] {
+  const reason = "it has no port, and the course's test file cannot run";
+  return (plan?.omitted ?? []).map((test) => ({ kind: 'skipped', test, seeds: 0, reason }));
 }
 
 /** Returns a grade without a score if no test could run, or else undefined. */

@@ -20,7 +20,6 @@ import {
 } from '../../../go/build/node-module.ts';
 import {
   gradedTests,
-  labsOf,
   layersOf,
   solutionExports,
   type GradedTest,
@@ -34,10 +33,9 @@ import { currentPartName, editionPartName, scenariosForGo, unportedTests } from 
 import type { GradeJob } from './job.ts';
 import { withRaceStage } from './race-stage.ts';
 import { testsOf, type CourseStage, type GradePlan, type ScenarioStage } from './stages.ts';
-import { componentsOf, layersOfComponents } from '../../../harness/define/lab-component.ts';
-import { authorshipOf, withAuthorship } from '../../../harness/grade/authorship.ts';
+import { authorshipOf } from '../../../harness/grade/authorship.ts';
 import { checkReference } from '../../options/target-spec.ts';
-import { missingTests } from '../../../harness/grade/missing-tests.ts';
+import { planTests } from '../../../harness/grade/plan.ts';
 import { markUnstarted, unstartedTests } from './unstarted-packages.ts';
 
 const PORTS = "Faultlab's ports of the course's tests";
@@ -53,18 +51,9 @@ export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promis
   if (job.tests !== undefined)
     throw new UsageError(`--tests is for Go, but ${file} is not Go code`);
   const code = await inspectCode(file, interrupted, solutionExports(packs, labs));
-  const replaced = layersOfComponents(componentsOf(packs), job.reference);
-  const exported = code.exported.filter((name) => !replaced.includes(name));
-  const chosen = gradedTests(packs, labs.length > 0 ? labs : labsOf(packs, exported), exported);
-  const authorship = authorshipOf(packs, chosen, code, job.reference);
-  const sources = code.sources!.filter(({ layer }) => exported.includes(layer));
-  const tests = withAuthorship(packs, chosen, authorship, sources);
-  if (tests.length > 0) {
-    const required = job.requiresLabs === true ? labs : [];
-    const missing = missingTests(packs, required, tests, code, job.reference);
-    const stages = [{ file, tests }];
-    return { code: { ...code, exported }, authorship, stages, missing, notes: [] };
-  }
+  const { tests, ...plan } = planTests(packs, code, job);
+  if (tests.length > 0) return { ...plan, stages: [{ file, tests }], notes: [] };
+  const { exported } = plan.code;
   if (exported.length < code.exported.length)
     throw new UsageError('--reference replaces all of your code in the selected tests');
   const tested = labs.length === 0 ? 'the labs' : labs.map(labTitle).join(', ');

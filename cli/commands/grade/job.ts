@@ -1,7 +1,8 @@
 import type { ErrorDetails } from '../../../harness/workers/node-protocol.ts';
 import type { SeedRange } from '../../../harness/define/seed-range.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
+import type { TestSelection } from '../../../harness/grade/plan.ts';
+import type { TestRun } from '../../../harness/grade/run-graded.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
 import type { GradeRow } from '../../../harness/grade/grade-rows.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
@@ -9,19 +10,13 @@ import { isUsage } from '../../terminal/errors.ts';
 import type { StoredFailure } from '../../running/stored-failures.ts';
 
 /** The inputs for grading one solution. */
-export interface GradeJob {
+export interface GradeJob extends TestSelection {
   /** The solution: a TypeScript file, or a folder with TypeScript or Go. */
   readonly file: string;
   /** The path that the user gave. It differs from `file` for an archive or an enclosing folder. */
   readonly name: string;
   /** The modules that `--pack` names. */
   readonly pack: readonly string[] | undefined;
-  /** Labs, parts of labs or systems. If empty, every lab that the solution implements is graded. */
-  readonly labs: readonly string[];
-  /** True if the tests of `labs` count toward the score even if the solution lacks their code. */
-  readonly requiresLabs?: boolean;
-  /** The lab components in which the reference implementation replaces the solution's code. */
-  readonly reference?: readonly string[] | undefined;
   /** A clean copy of the course whose test files replace those of a Go solution. */
   readonly tests?: string | undefined;
   /** The seeds for each official test. Some of Faultlab's own scenarios run a multiple of them. */
@@ -76,10 +71,8 @@ export interface GradeListener {
 }
 
 /** The last completed run of a scenario, which is repeated to check that it is deterministic. */
-export interface LastRun {
+export interface LastRun extends TestRun {
   readonly file: string;
-  readonly test: GradedTest;
-  readonly result: RunResult;
 }
 
 /**

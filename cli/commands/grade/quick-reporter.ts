@@ -157,9 +157,9 @@ function whyNotRun({ test, ran, notRun, remark }: GradeRow): string[] {
 }
 
 function titleOf(
-  { lab, isOfficial, scenario }: Pick<GradeRow, 'lab' | 'isOfficial' | 'scenario'>,
+  { lab, isOfficial, isRaced }: Pick<GradeRow, 'lab' | 'isOfficial' | 'isRaced'>,
   name: string = String(lab),
 ): string {
-  if (scenario.startsWith('go test -race')) return `Lab ${name}, race detector`;
+  if (isRaced === true) return `Lab ${name}, race detector`;
   return `Lab ${name}, ${isOfficial ? 'official tests' : "Faultlab's scenarios"}`;
 }

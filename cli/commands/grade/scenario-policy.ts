@@ -5,9 +5,9 @@ import { availableCores } from '../../../harness/workers/node-cores.ts';
 import type { GradeRow } from '../../../harness/grade/grade-rows.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import type { GradeJob } from './job.ts';
-import { MAX_FAILURES, TOO_MANY_FAILURES } from './limits.ts';
+import { MAX_FAILURES, TOO_MANY_FAILURES } from '../../../harness/grade/limits.ts';
 import { QuickBudget } from './quick-budget.ts';
-import type { TestSpec } from '../../running/test-runner.ts';
+import type { TestSpec } from '../../../harness/grade/run-test.ts';
 
 /** The approximate number of runs per seed in a grade. It determines the number of workers. */
 const RUNS_PER_SEED = 40;
@@ -42,11 +42,8 @@ export interface ScenarioPolicy {
   skip(test: GradedTest): void;
   /** Returns why the failed tests of its lab make a test pointless, or undefined if they do not. */
   whyPointless(test: GradedTest, failed: readonly FailedTest[]): string | undefined;
-  /**
-   * Returns the allowance of a test that is about to start, or the reason why it does not run.
-   * @param hasHung true if the grade has reached its limit of runs that hang
-   */
-  allowanceFor(test: GradedTest, hasHung: boolean): Allowance | { readonly notRun: string };
+  /** Returns the allowance of a test that is about to start, or why it does not run. */
+  allowanceFor(test: GradedTest): Allowance | { readonly notRun: string };
 }
 
 /** Returns the policy for the mode of a grade. */
@@ -115,8 +112,7 @@ function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
         ? 'an official test of the lab has failed'
         : undefined;
     },
-    allowanceFor(test, hasHung) {
-      if (hasHung) return { notRun: 'an earlier run did not end' };
+    allowanceFor(test) {
       const stored = repeated.find(({ name }) => name === test.name);
       if (test.isOfficial) return stored ? onlySeed(stored.seed) : { range: weighted(range, test) };
       const hasTime = budget.start(test);

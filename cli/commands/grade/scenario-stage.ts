@@ -2,11 +2,21 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { isGoCode } from '../../../go/wasm/node-loader.ts';
 import { seedCount } from '../../../harness/define/seed-range.ts';
-import type { GradedTest } from '../../../harness/grade/grading.ts';
+import { hintForRun, scenarioNamed, type GradedTest } from '../../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
 import { inOrder } from '../../../harness/workers/in-order.ts';
+import { essentialFailure } from '../../../harness/grade/essential-checks.ts';
 import { FailureKinds } from '../../../harness/grade/failure-kinds.ts';
-import { emptyRow, gradeRow, type GradeRow } from '../../../harness/grade/grade-rows.ts';
+import { rowOf, type GradeRow } from '../../../harness/grade/grade-rows.ts';
+import type { Outcome, SeedTally, Unrun } from '../../../harness/grade/outcome.ts';
+import {
+  GradeRunner,
+  isCostly,
+  runOf,
+  type GradedRuns,
+} from '../../../harness/grade/run-graded.ts';
+import type { SeedResults, TestResults, TestSpec } from '../../../harness/grade/run-test.ts';
+import { isFolder } from '../../../harness/user-code/node-source-folder.ts';
 import { quoted } from '../../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
@@ -20,49 +30,17 @@ import {
   type GradeListener,
   type LastRun,
 } from './job.ts';
-import { isHopeless, MAX_FAILURES } from './limits.ts';
-import {
-  policyFor,
-  type Allowance,
-  type FailedTest,
-  type ScenarioPolicy,
-} from './scenario-policy.ts';
-import { hintFor } from './explain-failures.ts';
-import {
-  decideEssentialChecks,
-  type EssentialResults,
-  failsEssentialCheck,
-} from './essential-checks.ts';
-import {
-  TestRunner,
-  type SeedResults,
-  type TestResults,
-  type TestSpec,
-} from '../../running/test-runner.ts';
+import { policyFor, type FailedTest, type ScenarioPolicy } from './scenario-policy.ts';
+import { packs } from '../../packs.ts';
+import { TestRunner } from '../../running/test-runner.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
-import { unwrittenPart } from '../../../harness/grade/course-progress.ts';
 import { counted } from '../../../report/text/run.ts';
-
-/** A failed run with more events than this counts as costly, like a run that hangs. */
-const COSTLY_EVENTS = 5_000_000;
-
-/** A grade starts no more runs once this many runs have hung or exceeded {@link COSTLY_EVENTS}. */
-const MAX_COSTLY_RUNS = 2;
 
 const NOT_COMPILED = 'the lab does not compile';
 
-/** The results of a test. If the test did not run, the reason why it did not. */
-type Attempt =
-  | {
-      readonly outcome: TestResults;
-      readonly isTimed: boolean;
-      readonly essential?: EssentialResults | undefined;
-    }
-  | Pick<
-      Partial<GradeRow>,
-      'notRun' | 'unsupported' | 'compileErrors' | 'verdict' | 'missingExports'
-    >;
+/** The runs of a test, or the reason why it has none. */
+type Attempt = GradedRuns | Unrun;
 
 interface AttemptedTest {
   readonly test: GradedTest;
@@ -71,9 +49,9 @@ interface AttemptedTest {
 
 /** Runs the scenario stages of one grade, and collects their failures. */
 export class ScenarioRunner {
-  readonly kinds: FailureKinds = new FailureKinds(failsEssentialCheck);
-  /** The tests in which the code never got as far as an essential check. */
-  readonly undecided: string[] = [];
+  readonly kinds: FailureKinds = new FailureKinds(
+    (result) => essentialFailure(packs, result) !== undefined,
+  );
   last: LastRun | undefined;
   private readonly job: GradeJob;
   private readonly interrupted: AbortSignal;
@@ -82,8 +60,7 @@ export class ScenarioRunner {
   private readonly runners: readonly TestRunner[];
   /** Repeats failed runs with a trace, while `runners` continue with the next tests. */
   private readonly tracer: TestRunner;
-  /** The number of costly runs of each test. */
-  private readonly costlyRuns = new Map<GradedTest, number>();
+  private readonly grader = new GradeRunner(packs);
   private readonly policy: ScenarioPolicy;
 
   constructor(job: GradeJob, interrupted: AbortSignal, listener: GradeListener) {
@@ -102,13 +79,13 @@ export class ScenarioRunner {
   }
 
   /**
-   * Yields one row per test, in the order of the tests.
-   * @param earlier the rows of the grade so far. The caller adds each yielded row to it
+   * Yields one outcome per test, in the order of the tests.
+   * @param earlier the rows of the grade so far. The caller adds a row for each outcome
    */
   async *run(
     { file, tests }: ScenarioStage,
     earlier: readonly GradeRow[],
-  ): AsyncGenerator<GradeRow, void, void> {
+  ): AsyncGenerator<Outcome, void, void> {
     const before = [...earlier];
     for (const test of tests) {
       if (this.whyNotRun(test, before) !== undefined) this.policy.skip(test);
@@ -118,8 +95,8 @@ export class ScenarioRunner {
       const failedBefore = tests.slice(0, tests.indexOf(test)).filter((one) => failed.has(one));
       const notRun = this.whyNotRun(test, before, failedBefore);
       if (notRun !== undefined) this.policy.skip(test);
-      const attempt = notRun === undefined ? await this.attempt(runner, file, test) : { notRun };
-      if ('outcome' in attempt && !attempt.outcome.results.every(isAsExpected)) failed.add(test);
+      const attempt = notRun ?? (await this.attempt(runner, file, test));
+      if ('outcome' in attempt && attempt.outcome.tally.failed.length > 0) failed.add(test);
       return { test, attempt };
     };
     const mayBail = ({ test, attempt }: AttemptedTest): boolean =>
@@ -128,11 +105,11 @@ export class ScenarioRunner {
     for await (const { test, attempt } of inOrder(this.runners, tests, runTest, mayBail)) {
       // Check again whether to skip this test, now that all earlier tests have finished. The report
       // then does not depend on the order in which parallel tests finished.
-      const notRun = this.whyNotRun(test, earlier);
-      const row = await this.toRow(file, test, notRun === undefined ? attempt : { notRun });
+      const outcome = await this.outcomeOf(file, test, this.whyNotRun(test, earlier) ?? attempt);
+      const hasFailed = outcome.kind === 'ran' && outcome.tally.failed.length > 0;
       // A test that was interrupted has no result, unless it has already failed.
-      if (this.interrupted.aborted && row.failed.length === 0) return;
-      yield row;
+      if (this.interrupted.aborted && !hasFailed) return;
+      yield outcome;
     }
   }
 
@@ -148,135 +125,99 @@ export class ScenarioRunner {
     test: GradedTest,
     earlier: readonly GradeRow[],
     alsoFailed: readonly FailedTest[] = [],
-  ): string | undefined {
+  ): Unrun | undefined {
     const rows = earlier.filter(({ lab }) => lab === test.lab);
     const isBroken = rows.some(({ compileErrors }) => compileErrors !== undefined);
     // In TypeScript, the plan already says which tests need a file that does not compile.
-    if (isBroken && !test.isOfficial && isGoCode(this.job.file)) return NOT_COMPILED;
+    if (isBroken && !test.isOfficial && isGoCode(this.job.file)) {
+      // A lab that does not compile must not score higher than a lab that is missing.
+      return this.job.requiresLabs === true
+        ? { kind: 'forfeited', reason: NOT_COMPILED, cause: `lab ${test.lab} does not compile` }
+        : { kind: 'skipped', reason: NOT_COMPILED };
+    }
     const isUndecided = (row: GradeRow): boolean => row.isOfficial && row.verdict === 'unknown';
-    return this.policy.whyPointless(test, [
+    const reason = this.policy.whyPointless(test, [
       ...rows.filter((row) => row.failed.length > 0 && !isUndecided(row)),
       ...alsoFailed.filter(({ lab }) => lab === test.lab),
     ]);
+    return reason === undefined ? undefined : { kind: 'skipped', reason };
   }
 
   private async attempt(runner: TestRunner, file: string, test: GradedTest): Promise<Attempt> {
-    if (this.interrupted.aborted) return { notRun: 'interrupted' };
-    if (test.missingExports !== undefined) return { missingExports: test.missingExports };
-    if (test.loadError !== undefined) return { verdict: 'crash', compileErrors: test.loadError };
-    const allowance = this.policy.allowanceFor(test, this.hasTooManyCostlyRuns());
-    if ('notRun' in allowance) return allowance;
-    const spec = this.specOf(file, test, allowance);
+    if (this.interrupted.aborted) return { kind: 'skipped', reason: 'interrupted' };
+    const obstacle = this.grader.obstacleTo(test);
+    if (obstacle !== undefined) {
+      this.policy.skip(test);
+      // A quick grade has no points to forfeit.
+      const isQuick = obstacle.kind === 'forfeited' && this.job.isQuick === true;
+      return isQuick ? { kind: 'skipped', reason: obstacle.reason } : obstacle;
+    }
+    const allowance = this.policy.allowanceFor(test);
+    if ('notRun' in allowance) return { kind: 'skipped', reason: allowance.notRun };
+    const spec = {
+      ...allowance,
+      options: runOptionsOf(this.job, file, test),
+      workers: this.policy.workersPerTest,
+      onResult: this.observerOf(file, test),
+    };
     this.listener.progress?.(test.name);
     try {
-      let outcome = await runner.run(spec);
-      if (wasKilled(outcome) && isMachineBusy()) {
-        // A busy machine can cause a run to be killed. Count the code as failed only if it is
-        // killed twice.
-        this.costlyRuns.delete(test);
-        outcome = await runner.run(spec);
-      }
-      const essential = await decideEssentialChecks(runner, outcome);
-      return { outcome, essential, isTimed: allowance.hasTime !== undefined };
+      const runs = await this.grader.run(runner, test, spec);
+      // A busy machine can cause a run to be killed. Count the code as failed only if it is killed
+      // twice.
+      const isDoubtful = wasKilled(runs.results) && isMachineBusy();
+      return isDoubtful ? await this.grader.run(runner, test, spec) : runs;
     } catch (error) {
-      if (!isGoCode(file) || !isAboutSolution(error)) throw error;
+      if (!isAboutSolution(error)) throw error;
+      if (!isGoCode(file)) {
+        // The other files of a folder may still work.
+        if (!isFolder(file)) throw error;
+        return this.grader.reject(test, error.message);
+      }
       // Only an official test can blame a compile error on the solution. Faultlab's own scenarios
       // run after the official tests have compiled, so their errors mean "unsupported".
       return test.isOfficial && error.compilerOutput !== undefined
-        ? { verdict: 'crash', compileErrors: error.message }
-        : { unsupported: error.message };
+        ? { kind: 'notCompiled', errors: error.message }
+        : { kind: 'unsupported', reason: error.message };
     }
   }
 
-  private hasTooManyCostlyRuns(): boolean {
-    return [...this.costlyRuns.values()].reduce((sum, count) => sum + count, 0) >= MAX_COSTLY_RUNS;
-  }
-
-  private async toRow(file: string, test: GradedTest, attempt: Attempt): Promise<GradeRow> {
-    if (!('outcome' in attempt)) {
-      const row = { ...emptyRow(this.job.name, test, seedCount(this.job.range)), ...attempt };
-      // A lab that does not compile must not score higher than a lab that is missing.
-      const isScored = this.job.requiresLabs === true && row.notRun === NOT_COMPILED;
-      return isScored ? { ...row, unearned: `lab ${test.lab} does not compile` } : row;
-    }
-    const { outcome, essential, isTimed } = attempt;
-    for (const result of essential?.failures ?? []) {
-      this.kinds.add(withOptions(test, essential!.options), result, file);
-    }
-    if (essential?.isUndecided === true) this.undecided.push(test.name);
-    const { stricter } = outcome;
-    const strictResults = stricter?.results ?? [];
-    for (const result of strictResults) this.kinds.add(test, result, file);
-    for (const result of outcome.results) {
-      if (!strictResults.includes(result))
-        this.kinds.add(withOptions(test, outcome.options), result, file);
-    }
-    const row = this.rowOf(test, outcome, isTimed);
-    if (stricter === undefined) {
-      this.listener.verdict?.(row);
-      return await this.withDetails(row, test, outcome);
-    }
-    const strictRow = this.rowOf(test, stricter, isTimed);
-    this.listener.verdict?.({ ...row, stricter: strictRow });
-    const explained = await this.withDetails(strictRow, test, stricter);
-    return { ...(await this.withDetails(row, test, outcome)), stricter: explained };
-  }
-
-  private specOf(file: string, test: GradedTest, allowance: Allowance): TestSpec {
-    const { scenario, isOfficial, eventChecks } = test;
-    // If the grade reaches its limit of runs that hang while this test is in progress, the test
-    // still runs one seed. That includes its repetition with only the course's checks.
-    const minRuns = this.hasTooManyCostlyRuns() ? 0 : 1;
-    return {
-      scenario,
-      options: runOptionsOf(this.job, file, test),
-      ...allowance,
-      workers: this.policy.workersPerTest,
-      isOfficial,
-      eventChecks,
-      isDecided: (results) =>
-        (results.length >= minRuns && this.hasTooManyCostlyRuns()) ||
-        results.some((result) => isCostly(result) || unwrittenPart(result) !== undefined) ||
-        // A later seed of a system may still fail an essential check, which limits the score.
-        (test.lab !== undefined &&
-          results.filter((result) => !isAsExpected(result)).length >= MAX_FAILURES) ||
-        isHopeless(results.map((result) => !isAsExpected(result))),
-      onResult: (result, options, done) => {
-        this.listener.progress?.(`${test.name}  ${counted(done, 'seed')}`);
-        if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);
-        else if (result.digest !== '')
-          this.last = { file, test: withOptions(test, options), result };
-      },
+  private observerOf(file: string, test: GradedTest): TestSpec['onResult'] {
+    // The result of a measurement, such as the size of the heap, differs from worker to worker.
+    const isRepeatable = scenarioNamed(packs, test.scenario)?.once !== true;
+    return (result, options, done) => {
+      this.listener.progress?.(`${test.name}  ${counted(done, 'seed')}`);
+      if (isRepeatable && !isCostly(result) && result.digest !== '')
+        this.last = { file, ...runOf(test, options, result) };
     };
   }
 
-  /**
-   * Builds the report row of a test from its results.
-   * @param isTimed true if the test had a time limit. Such a test counts as complete however few
-   *   seeds it ran
-   */
-  private rowOf(test: GradedTest, outcome: SeedResults, isTimed: boolean): GradeRow {
-    const { range, results } = outcome;
-    const seeds = isTimed && results.length > 0 ? results.length : seedCount(range);
-    return gradeRow(this.job.name, test, seeds, outcome);
+  private async outcomeOf(file: string, test: GradedTest, attempt: Attempt): Promise<Outcome> {
+    if (!('outcome' in attempt)) return { ...attempt, test, seeds: seedCount(this.job.range) };
+    const { outcome, results, runs } = attempt;
+    for (const run of runs) this.kinds.add(run.test, run.result, file);
+    this.listener.verdict?.(rowOf(this.job.name, outcome));
+    const stricter =
+      outcome.stricter && (await this.withDetails(outcome.stricter, test, results.stricter!));
+    return { ...outcome, tally: await this.withDetails(outcome.tally, test, results), stricter };
   }
 
-  /** Adds the explanation of the first failure to the row of a Go solution. */
+  /** Adds the explanation of the first failure to the results of a Go solution. */
   private async withDetails(
-    row: GradeRow,
+    tally: SeedTally,
     test: GradedTest,
     { options, results }: SeedResults,
-  ): Promise<GradeRow> {
+  ): Promise<SeedTally> {
     const failure = results.find((result) => !isAsExpected(result));
-    if (failure === undefined || !isGoCode(options.impl!)) return row;
+    if (failure === undefined || !isGoCode(options.impl!)) return tally;
     // A report with one explanation prints it after the table.
-    if (this.job.maxExplained === 1) return row;
+    if (this.job.maxExplained === 1) return tally;
     const details = await this.explain(test, options, failure).catch((error: unknown) =>
       error instanceof WorkersClosed
         ? undefined
         : [`The failure could not be explained: ${describeThrown(error).message}`],
     );
-    return { ...row, failures: row.failures.with(0, { ...row.failures[0]!, details }) };
+    return { ...tally, failures: tally.failures.with(0, { ...tally.failures[0]!, details }) };
   }
 
   /** Repeats the first failure of each kind with a trace, to find the lines that caused it. */
@@ -295,7 +236,7 @@ export class ScenarioRunner {
     if (report?.plan === undefined) return undefined;
     const story = plainLines(await explanationOf(runs, report, STORY_LINES, [], STORY_WIDTH));
     if (!this.policy.explainsAtOnce) return story;
-    const hint = hintFor(failure);
+    const hint = hintForRun(packs, failure);
     const folder = writeRun(runFolder(runs.info.name, seed), report);
     return [
       ...(hint === undefined ? [] : wrapDetail(`Expected: ${hint.guarantee} (${hint.source})`)),
@@ -309,11 +250,6 @@ export class ScenarioRunner {
 const STORY_LINES = 21;
 const STORY_WIDTH = 97;
 
-/** Returns a test with the settings that a run used, so that the run can be repeated. */
-function withOptions(test: GradedTest, { set = [] }: TargetOptions): GradedTest {
-  return { ...test, set };
-}
-
 function isMachineBusy(): boolean {
   return loadavg()[0]! > availableParallelism();
 }
@@ -321,9 +257,4 @@ function isMachineBusy(): boolean {
 /** Returns true if a run's worker was killed, which leaves the run without a digest. */
 function wasKilled({ results, stricter }: TestResults): boolean {
   return [...results, ...(stricter?.results ?? [])].some(({ digest }) => digest === '');
-}
-
-/** Returns true if a failed run hung, crashed its worker or produced events endlessly. */
-function isCostly(result: RunResult): boolean {
-  return !isAsExpected(result) && (result.digest === '' || result.events > COSTLY_EVENTS);
 }

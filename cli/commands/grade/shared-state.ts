@@ -46,12 +46,12 @@ export async function findSharedState(
       });
     }
     if (identityOf(again.result) !== identityOf(result)) {
-      const which = names.length === 0 ? '' : ` Look at ${names.join(', ')}${more}.`;
+      const which = names.length === 0 ? '' : ` The code modifies ${names.join(', ')}${more}.`;
       found.push({
         isNondeterministic: true,
         text:
-          `${test.name}, seed ${result.seed}, gives a different result in a fresh worker: ` +
-          `some state outlives a run, for example on globalThis or in a prototype.${which}`,
+          `${test.name}, seed ${result.seed}, gives a different result in a fresh worker, ` +
+          `so it depends on more than its seed.${which}`,
       });
     }
     if (names.length === 0) return found;

@@ -1,4 +1,5 @@
 /** The stages in which a grade runs its tests. */
+import { TEST_PACKAGES } from '../../../go/course/course-packages.ts';
 import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 import type { CodeInfo } from '../../../harness/run/job.ts';
@@ -35,6 +36,20 @@ export interface GradePlan {
   readonly missing?: readonly GradedTest[];
 }
 
+/**
+ * The package that earns the points of each component. Before 2025, the labs had no lock and no
+ * separate replicated state machine, so those scenarios count toward the lab's only package.
+ */
+export const PACKAGES: Readonly<Record<string, readonly [since2025: string, before: string]>> = {
+  mapreduce: ['mr', 'mr'],
+  kv: ['kvsrv1', 'kvsrv'],
+  lock: ['kvsrv1/lock', 'kvsrv'],
+  raft: ['raft1', 'raft'],
+  rsm: ['kvraft1/rsm', 'kvraft'],
+  kvraft: ['kvraft1', 'kvraft'],
+  shardkv: ['shardkv1/shardgrp', 'shardkv'],
+};
+
 /** Converts a test from the course's Go files to the type that the report uses for all tests. */
 export function gradedTestOf(
   test: CourseTest,
@@ -43,7 +58,11 @@ export function gradedTestOf(
   const { folder, lab, part } = test;
   const flag = isRaced ? ' -race' : '';
   const [name, scenario] = [`${test.name}${flag}`, `go test${flag} ./${folder}`];
-  return { name, scenario, lab, part, isOfficial: !isRaced, set: [], weight: 1 };
+  const solution = TEST_PACKAGES.find((one) => one.folder === folder)?.solution ?? folder;
+  const owners = Object.keys(PACKAGES).filter((owner) => PACKAGES[owner]!.includes(solution));
+  const component = owners.find((owner) => owner === solution) ?? owners[0] ?? folder;
+  const goTest = isRaced ? 'race' : 'plain';
+  return { name, scenario, lab, part, component, goTest, isOfficial: !isRaced, set: [], weight: 1 };
 }
 
 /** Returns the tests of a stage in the form that the report uses. */

@@ -2,27 +2,12 @@
 import type { LabModule } from '../../../go/build/node-module.ts';
 import { TEST_PACKAGES } from '../../../go/course/course-packages.ts';
 import type { CourseTest } from '../../../go/course/node-test-suite.ts';
-import { gradedComponent } from '../../../harness/grade/authorship.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
-import { gradedTestOf } from './stages.ts';
-
-/**
- * The package that earns the points of each component. Before 2025, the labs had no lock and no
- * separate replicated state machine, so those scenarios count toward the lab's only package.
- */
-const PACKAGES: Readonly<Record<string, readonly [since2025: string, before: string]>> = {
-  mapreduce: ['mr', 'mr'],
-  kv: ['kvsrv1', 'kvsrv'],
-  lock: ['kvsrv1/lock', 'kvsrv'],
-  raft: ['raft1', 'raft'],
-  rsm: ['kvraft1/rsm', 'kvraft'],
-  kvraft: ['kvraft1', 'kvraft'],
-  shardkv: ['shardkv1/shardgrp', 'shardkv'],
-};
+import { gradedTestOf, PACKAGES } from './stages.ts';
 
 /** Sets `unearned` on a scenario if the student has not started the package that it grades. */
 export function markUnstarted(test: GradedTest, { edition, started }: LabModule): GradedTest {
-  const folders = PACKAGES[gradedComponent(test)];
+  const folders = PACKAGES[test.component];
   if (folders === undefined || folders.some((folder) => started.includes(folder))) return test;
   return { ...test, unearned: reasonFor(folders[edition >= 2025 ? 0 : 1]) };
 }

@@ -1,9 +1,5 @@
 /** Helps to tell whether a failure comes from the graded lab, or from one on which it runs. */
-import {
-  componentsIn,
-  gradedComponent,
-  type Authorship,
-} from '../../../../harness/grade/authorship.ts';
+import { componentsIn, type Authorship } from '../../../../harness/grade/authorship.ts';
 import { gradedTests, type GradedTest } from '../../../../harness/grade/grading.ts';
 import { isAsExpected, type RunResult } from '../../../../harness/judge/result.ts';
 import { projectSolution } from '../../../../harness/user-code/node-project.ts';
@@ -41,7 +37,7 @@ export async function lowerLayerAdvice(
     (one) => isUsers(one.name) && earlierLabs.some(({ components }) => components?.includes(one)),
   );
   // A run that has hung would take just as long again.
-  if (lower.length === 0 || !isUsers(gradedComponent(test)) || result.digest === '') return [];
+  if (lower.length === 0 || !isUsers(test.component) || result.digest === '') return [];
   const names = lower.map(({ name }) => name);
   const run = async (using: GradeJob, which: GradedTest): Promise<RunResult | undefined> => {
     const runs = await runner.open(which.scenario, runOptionsOf(using, job.file, which));
@@ -63,7 +59,7 @@ export async function lowerLayerAdvice(
     labs,
     lower.flatMap(({ layers }) => layers),
   )
-    .filter((one) => names.includes(gradedComponent(one)))
+    .filter((one) => names.includes(one.component))
     .filter((one, i, all) => all.findIndex(({ part }) => part === one.part) === i);
   const unfinished: GradedTest[] = [];
   for (const earlier of firstTests) {

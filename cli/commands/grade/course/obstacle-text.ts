@@ -2,7 +2,7 @@
 import pc from 'picocolors';
 import type { Hint } from '../../../../harness/define/pack.ts';
 import type { BlockedStep } from '../../../../harness/grade/course-progress.ts';
-import { placeIn } from '../../../../harness/grade/grade-rows.ts';
+import { placeIn } from '../../../../harness/grade/outcome.ts';
 import { hintOn, type GradedTest } from '../../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../../harness/judge/result.ts';
 import { exportsBelow } from '../../../../harness/user-code/node-source-folder.ts';

@@ -5,7 +5,6 @@ import { componentsIn, type Authorship } from '../../../../harness/grade/authors
 import {
   CourseProgress,
   inCourseOrder,
-  unwrittenPart,
   type BlockedStep,
   type CourseStep,
   type Obstacle,
@@ -14,7 +13,7 @@ import {
 } from '../../../../harness/grade/course-progress.ts';
 import { countUnearned } from '../../../../harness/grade/coverage.ts';
 import type { GradedTest } from '../../../../harness/grade/grading.ts';
-import { gradeRow } from '../../../../harness/grade/grade-rows.ts';
+import { tallyOf, unwrittenPart } from '../../../../harness/grade/outcome.ts';
 import { ExitCode } from '../../../../harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../../harness/judge/result.ts';
 import { limitPrinting } from '../../../../harness/workers/node-thread.ts';
@@ -122,7 +121,7 @@ class Round {
           ? { kind: 'failed', result }
           : { kind: 'unwritten', part, result };
       }
-      const { verdict, remark = verdict, unchecked } = gradeRow(job.name, test, 0, outcome);
+      const { verdict, remark = verdict, unchecked } = tallyOf(test, 0, outcome);
       if (verdict === 'pass' || !isComplete)
         return { kind: isComplete ? 'passed' : 'sampled', unchecked };
       return { kind: 'error', message: `${test.name} is inconclusive: ${remark}` };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeIn } from './grade-rows.ts';
+import { placeIn } from './outcome.ts';
 
 const OURS = 'file:///x/node_modules/faultlab/dist/sim/network/record-shape.js';
 

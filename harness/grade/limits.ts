@@ -7,7 +7,7 @@
 export const MAX_FAILURES = 3;
 
 /** The message for a test that a quick grade skips after too many failures in its part. */
-export const TOO_MANY_FAILURES = `${MAX_FAILURES} tests of the same part have failed`;
+export const TOO_MANY_FAILURES: string = `${MAX_FAILURES} tests of the same part have failed`;
 
 /**
  * Returns true if the first seeds of a test have all failed, so that more seeds would add nothing.
