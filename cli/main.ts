@@ -10,6 +10,7 @@ import { addFigure, addReport } from './definitions/reporting.ts';
 import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/running.ts';
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
 import { examplesOf } from './examples.ts';
+import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { exitCodeOfError, isUsage, UsageError } from './terminal/errors.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
@@ -54,6 +55,8 @@ function program(): Command {
   root.commandsGroup('Setup:').helpCommand('help [command]', 'show the help of a command');
   root.hook('preAction', async (_root, command) => {
     drawRandomSeed(command);
+    const note = ['init', 'complete'].includes(command.name()) ? undefined : projectVersionNote();
+    if (note !== undefined) process.stderr.write(`Note: ${note}\n`);
     const { pack } = command.opts<PackOptions>();
     if (pack !== undefined) await (await import('./load-packs.ts')).loadPacks(pack);
   });

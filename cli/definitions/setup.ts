@@ -12,8 +12,9 @@ export function addInit(root: Command): void {
       'create starter code for the labs, a system of the reading list or your own system',
     )
     // The command checks the name itself, because it also accepts the prefix of a system.
-    .addArgument(new Argument('<lab>', what).choices(templateNames()).argParser(String))
-    .argument('<folder>', 'a new or empty folder for the TypeScript files')
+    .addArgument(new Argument('[lab]', what).choices(templateNames()).argParser(String))
+    .argument('[folder]', 'a new or empty folder, or a clone of an empty repository')
+    .option('--upgrade', 'move the project in the current folder to the installed Faultlab')
     .option('--json', 'print the list of created files as one line of JSON')
     .action(async (kind, folder, options) => {
       const { initCommand } = await import('../commands/init/init.ts');

@@ -6,17 +6,33 @@ import { UsageError } from '../../terminal/errors.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
 import { labsIn, OWN_SYSTEM, templateNames } from './template-names.ts';
+import { upgradeCommand } from './upgrade.ts';
 import { systemNamed } from '../../../harness/grade/grading.ts';
 
 export interface InitOptions {
   readonly json?: boolean;
+  readonly upgrade?: boolean;
 }
 
 /**
  * `init <lab> <folder>`: writes a skeleton with its first test, and prints the next steps.
  * @param given `labs`, one lab, `system`, or a system of the reading list or its scenarios' prefix
  */
-export function initCommand(given: string, folder: string, { json }: InitOptions): number {
+export function initCommand(
+  given: string | undefined,
+  folder: string | undefined,
+  { json, upgrade }: InitOptions,
+): number {
+  if (upgrade === true) {
+    if (given === undefined && json !== true) return upgradeCommand();
+    throw new UsageError("init --upgrade takes no other arguments; run it in the project's folder");
+  }
+  if (given === undefined || folder === undefined) {
+    const missing = given === undefined ? 'lab' : 'folder';
+    throw new UsageError(
+      `missing required argument '${missing}', as in: faultlab init labs my-labs`,
+    );
+  }
   const kind = systemNamed(packs, given);
   if (!templateNames().includes(kind)) {
     throw new UsageError(

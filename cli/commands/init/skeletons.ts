@@ -1,12 +1,12 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { makeFolder } from '../../../report/store/node-make-folder.ts';
 import type { Pack } from '../../../harness/define/pack.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { packs } from '../../packs.ts';
-import { isInstalledFolder, ownSpec } from './own-spec.ts';
+import { appendUnless, setUpProject } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
 
 /** The folder of the skeletons, where they are type-checked with the other sources. */
@@ -25,12 +25,11 @@ export default {
 };
 `;
 
-const NPM_CONFIG = `# Copy Faultlab instead of linking it, so that it finds this project's packages.
-install-links=true
-`;
+/** The entries of a repository that a hosting service has just created. */
+const NEW_REPOSITORY = /^(\.git(hub|ignore|attributes)?|\.devcontainer|README\.md|LICENSE.*)$/;
 
 /**
- * Writes a skeleton into a new or empty folder.
+ * Writes a skeleton into a new or empty folder, or into a new repository.
  * @returns the names of the files
  * @throws UsageError, FileError if the folder cannot be used
  */
@@ -41,16 +40,15 @@ export function writeSkeleton(kind: string, folder: string): readonly string[] {
   if ([...templates.keys()].some((name) => name.endsWith('.test.ts'))) {
     templates.set('vitest.config.js', VITEST_CONFIG);
   }
-  if (templates.has('package.json') && isInstalledFolder(values.get('FAULTLAB')!)) {
-    templates.set('.npmrc', NPM_CONFIG);
-  }
   const files = [...templates].map(([name, text]) => ({ name, text: filledIn(text, values) }));
   for (const { name, text } of files) {
     orFileError(folder, () => makeFolder(dirname(join(folder, name))));
+    if (name === 'README.md' && existsSync(join(folder, name)))
+      appendUnless(join(folder, name), text, `\n${text}`);
     // `wx` never overwrites a file that appeared after the folder was checked.
-    orFileError(join(folder, name), (file) => writeFileSync(file, text, { flag: 'wx' }));
+    else orFileError(join(folder, name), (file) => writeFileSync(file, text, { flag: 'wx' }));
   }
-  return files.map(({ name }) => name);
+  return [...files.map(({ name }) => name), ...setUpProject(folder)];
 }
 
 /** Returns the files of a project for one lab or all labs, by their path in the project. */
@@ -62,7 +60,6 @@ function labTemplates(kind: string): Map<string, string> {
       (name) => [name, read(name)] as const,
     ),
     [`${kind}.test.ts`, read('labs.test.ts')],
-    ['.gitignore', 'node_modules/\n.faultlab/\n'],
     // A project for one lab also gets all handouts, because they refer to each other.
     ...readdirSync(packageFile(HANDOUTS_SOURCE)).map(
       (name) => [`${HANDOUTS}/${name}`, readTemplate(HANDOUTS_SOURCE, name)] as const,
@@ -92,7 +89,10 @@ function requireEmptyFolder(folder: string): void {
   if (stat === undefined) return;
   if (!stat.isDirectory())
     throw new UsageError(`${folder} is a file; choose a new or empty folder`);
-  const [first] = orFileError(folder, () => readdirSync(folder), 'read');
+  const names = orFileError(folder, () => readdirSync(folder), 'read');
+  const first = names.find(
+    (name) => name !== '.DS_Store' && !(names.includes('.git') && NEW_REPOSITORY.test(name)),
+  );
   if (first === undefined) return;
   throw new UsageError(
     `${folder} is not empty (it contains ${first}); choose a new or empty folder`,
@@ -110,8 +110,7 @@ function valuesFor(kind: string, folder: string): ReadonlyMap<string, string> {
     ['NAME', basename(resolve(folder))],
     ['SCENARIO', packs.find(({ name }) => name === kind)?.scenarios[0]?.name ?? ''],
     ...labValues(labsIn(kind)),
-    ['ROOT', slashed(relative(resolve(folder), root))],
-    ['FAULTLAB', ownSpec({ root, name: 'faultlab' }, folder)],
+    ['ROOT', 'node_modules/faultlab'],
     ['FAST_CHECK', devDependencies['fast-check']!],
     ['TYPESCRIPT', devDependencies['typescript']!],
     ['VITEST', devDependencies['vitest']!],
@@ -139,8 +138,4 @@ function labValues(labs: readonly LabTemplate[]): [string, string][] {
 
 function filledIn(text: string, values: ReadonlyMap<string, string>): string {
   return text.replace(/\{\{([A-Z_]+)\}\}/g, (whole, name: string) => values.get(name) ?? whole);
-}
-
-function slashed(path: string): string {
-  return path.split(sep).join('/');
 }

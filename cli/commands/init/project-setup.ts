@@ -1,0 +1,81 @@
+/** The files that let a project from `init` find Faultlab on any machine. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { FileError } from '../../../harness/files/file-error.ts';
+import { packageFile } from '../../../harness/files/node-package-file.ts';
+import { readSource } from '../../../harness/user-code/node-source-text.ts';
+import { orFileError } from '../../../report/store/node-file-errors.ts';
+import { makeFolder } from '../../../report/store/node-make-folder.ts';
+import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
+
+const SHARED = 'examples/skeletons/shared';
+
+/** The folders that stay out of a repository. `node_modules` contains Faultlab's solutions. */
+const IGNORED = ['node_modules/', '.faultlab/'];
+
+/** npm removes an unlisted package whenever it changes node_modules, and then runs one of these. */
+const HOOKS = ['postinstall', 'dependencies'];
+
+export interface Manifest {
+  scripts?: Record<string, string>;
+  dependencies?: Record<string, string>;
+  devDependencies?: Record<string, string>;
+}
+
+/** @throws FileError if the project's package.json is missing or invalid */
+export function readManifest(folder: string): Manifest {
+  const file = join(folder, 'package.json');
+  const text = orFileError(file, readSource, 'read');
+  try {
+    return { ...(JSON.parse(text) as Manifest) };
+  } catch (error) {
+    throw new FileError(file, `is not valid JSON: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Makes `npm install` in a project use the machine's installation of Faultlab. It keeps the user's
+ * additions to the files that it changes, and may be called again.
+ * @returns the files that belong in the project's repository
+ */
+export function setUpProject(folder: string): string[] {
+  const manifest = readManifest(folder);
+  delete manifest.dependencies?.['faultlab'];
+  delete manifest.devDependencies?.['faultlab'];
+  const scripts = (manifest.scripts ??= {});
+  for (const hook of HOOKS) {
+    const own = scripts[hook];
+    if (own?.includes(INSTALL_SCRIPT) !== true)
+      scripts[hook] = [`node ${INSTALL_SCRIPT}`, own ?? []].flat().join(' && ');
+  }
+  const shared = (name: string): string => readFileSync(packageFile(`${SHARED}/${name}`), 'utf8');
+  const files = {
+    'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
+    [INSTALL_SCRIPT]: shared(INSTALL_SCRIPT),
+    [INSTALLATIONS]: `${JSON.stringify(installations(folder))}\n`,
+  };
+  for (const [name, text] of Object.entries(files)) {
+    orFileError(folder, () => makeFolder(dirname(join(folder, name))));
+    orFileError(join(folder, name), (file) => writeFileSync(file, text));
+  }
+  appendUnless(join(folder, 'README.md'), INSTALL_SCRIPT, shared('README.md'));
+  for (const name of IGNORED) appendUnless(join(folder, '.gitignore'), `\n${name}`, `${name}\n`);
+  return ['.gitignore', INSTALL_SCRIPT];
+}
+
+/** Returns the running installation, or the recorded ones if the project's own copy is running. */
+function installations(folder: string): unknown {
+  const root = packageFile('.');
+  const record = join(folder, INSTALLATIONS);
+  const isOwnCopy = existsSync(join(root, '..', '..', INSTALL_SCRIPT));
+  if (!isOwnCopy || !existsSync(record)) return [root];
+  return JSON.parse(readFileSync(record, 'utf8'));
+}
+
+/** Appends text on a new line, unless the file contains `mark`. */
+export function appendUnless(file: string, mark: string, text: string): void {
+  const before = existsSync(file) ? orFileError(file, readSource, 'read') : '';
+  if (`\n${before}`.includes(mark)) return;
+  const gap = before === '' || before.endsWith('\n') ? '' : '\n';
+  orFileError(file, () => writeFileSync(file, before + gap + text));
+}

@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ExitCode } from '../../../harness/judge/exit-code.ts';
+import { orFileError } from '../../../report/store/node-file-errors.ts';
+import { INSTALL_SCRIPT } from '../../options/project-version.ts';
+import { UsageError } from '../../terminal/errors.ts';
+import { print } from '../../terminal/output.ts';
+import { readManifest, setUpProject } from './project-setup.ts';
+
+/** `init --upgrade`: moves the project in the current folder to the installed Faultlab. */
+export function upgradeCommand(): number {
+  const { dependencies, devDependencies } = existsSync('package.json') ? readManifest('.') : {};
+  if (!existsSync(INSTALL_SCRIPT) && !('faultlab' in { ...dependencies, ...devDependencies }))
+    throw new UsageError('init --upgrade: run it in the folder of a project that init has created');
+  setUpProject('.');
+  // The second command is needed only if npm's scripts are disabled.
+  const command = `npm install --no-audit --no-fund && node ${INSTALL_SCRIPT}`;
+  if (spawnSync(command, { shell: true, stdio: 'inherit' }).status !== 0)
+    throw new UsageError('init --upgrade: npm install failed; fix its error above, and try again');
+  if (existsSync('handouts')) orFileError('handouts', updateHandouts);
+  print('The project is up to date. Commit the changed files.');
+  return ExitCode.asExpected;
+}
+
+/** Replaces the outdated handouts, and saves the old ones because they may contain notes. */
+function updateHandouts(folder: string): void {
+  const source = 'node_modules/faultlab/docs/handouts';
+  const saved = join('.faultlab', `handouts-${Date.now()}`);
+  for (const name of readdirSync(source)) {
+    const [own, current] = [join(folder, name), join(source, name)];
+    if (existsSync(own) && readFileSync(own).equals(readFileSync(current))) continue;
+    if (existsSync(own)) cpSync(own, join(saved, name));
+    cpSync(current, own);
+  }
+  if (existsSync(saved)) print(`Updated the handouts. The previous ones are in ${saved}`);
+}
