@@ -75,6 +75,19 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: .ci/peers npm fast-check@5 vitest@5
 
+  install:
+    name: installation with npm 11 and 12
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: .ci/install 11 12
+
   go:
     name: go ${{ matrix.go }}
     runs-on: ubuntu-latest
