@@ -20,6 +20,7 @@ const parts = {
   program: 'cli/main.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'play-worker': 'cli/serve/play-worker.ts',
+  'grade-process': 'cli/commands/grade/class/grade-process.ts',
   'node-worker': 'harness/workers/node-worker.ts',
   'node-alone': 'harness/workers/node-alone.ts',
 };

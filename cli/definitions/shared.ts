@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { randomInt } from 'node:crypto';
 import { isSeedRange } from '../../harness/define/seed-range.ts';
-import { parseReporters } from '../options/reporters.ts';
+import { GRADE_ONLY, gradescopeFile, parseReporters } from '../options/reporters.ts';
 import { collect } from '../options/target-options.ts';
 import { UsageError } from '../terminal/errors.ts';
 
@@ -68,6 +68,8 @@ export function withResultOptions(command: Command, jsonHelp: string): Command {
     .option('--reporter <name>', REPORTERS, collect)
     .option('--json', jsonHelp)
     .hook('preAction', () => {
+      if (command.name() !== 'grade' && gradescopeFile(command.opts()) !== undefined)
+        throw new UsageError(GRADE_ONLY);
       if (parseReporters(command.opts()).printer === 'json') command.setOptionValue('json', true);
     });
 }

@@ -6,7 +6,9 @@ import { UsageError } from '../terminal/errors.ts';
 const PRINTERS = ['default', 'dot', 'json', 'github'] as const;
 
 /** The reporters that write a file. */
-const FILE_FORMATS = ['junit', 'html'] as const;
+const FILE_FORMATS = ['junit', 'html', 'gradescope'] as const;
+
+export const GRADE_ONLY = '--reporter gradescope needs a score, so it works only with grade';
 
 export type Printer = (typeof PRINTERS)[number];
 export type FileFormat = (typeof FILE_FORMATS)[number];
@@ -19,6 +21,11 @@ export interface ReporterOptions {
 export interface ReporterChoice {
   readonly printer: Printer;
   readonly files: readonly { readonly format: FileFormat; readonly file: string }[];
+}
+
+/** Returns the file of `--reporter gradescope=FILE`, which only `grade` can write. */
+export function gradescopeFile(options: ReporterOptions): string | undefined {
+  return parseReporters(options).files.find(({ format }) => format === 'gradescope')?.file;
 }
 
 /** @throws UsageError if a reporter is unknown, or two reporters need the same destination */

@@ -5,7 +5,9 @@ import { htmlReporter } from './html.ts';
 import { junitReporter } from './junit.ts';
 import { together, type Reporter } from './reporter.ts';
 import { printJson } from '../terminal/output.ts';
+import { UsageError } from '../terminal/errors.ts';
 import {
+  GRADE_ONLY,
   parseReporters,
   type FileFormat,
   type Printer,
@@ -22,6 +24,9 @@ const PRINTING: Readonly<Record<Printer, () => Reporter>> = {
 const WRITING: Readonly<Record<FileFormat, (file: string) => Reporter>> = {
   junit: junitReporter,
   html: htmlReporter,
+  gradescope: () => {
+    throw new UsageError(GRADE_ONLY);
+  },
 };
 
 /**

@@ -2,10 +2,14 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { annotations, markdown, ShownAnnotations } from '../../report/export/github.ts';
 import { orFileError } from '../../report/store/node-file-errors.ts';
+import { shortenMiddle } from '../../harness/shorten.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { sweepBlock } from '../../report/text/run.ts';
 import { print, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
+
+/** GitHub drops a summary of more than 1 MiB, and a character has up to three bytes. */
+const MAX_SUMMARY_LENGTH = 340_000;
 
 /**
  * Prints GitHub Actions annotations, and writes the job summary if the workflow provides a file.
@@ -42,5 +46,5 @@ export function suspendWorkflowCommands(): () => void {
 export function appendJobSummary(text: string): void {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   if (file === undefined || file === '') return;
-  orFileError(file, () => appendFileSync(file, text));
+  orFileError(file, () => appendFileSync(file, shortenMiddle(text, MAX_SUMMARY_LENGTH)));
 }

@@ -94,8 +94,10 @@ function publish(
   cases: readonly TestCase[],
   notes: readonly string[],
 ): void {
-  for (const { format, file } of files)
-    writeReport(file, format === 'junit' ? junitOfCases(cases) : testsPage(cases, notes));
+  for (const { format, file } of files) {
+    if (format === 'junit') writeReport(file, junitOfCases(cases));
+    if (format === 'html') writeReport(file, testsPage(cases, notes));
+  }
   if (printer !== 'github') return;
   const shown = new ShownAnnotations();
   for (const line of [...shown.take(caseAnnotations(cases)), ...shown.rest()]) print(line);

@@ -4,9 +4,11 @@ import { packTar } from 'modern-tar';
 /** An entry of a test archive. It is a file unless `kind` says otherwise. */
 export interface Packed {
   readonly name: string;
+  /** How a zip archive stores the name. Default: UTF-8. */
+  readonly encoding?: BufferEncoding;
   readonly kind?: 'file' | 'folder' | 'link';
   /** The content of a file, or the target of a link. */
-  readonly text?: string;
+  readonly text?: string | Buffer;
 }
 
 /** Builds a zip archive with Unix file modes, as `zip` does on macOS and Linux. */
@@ -14,8 +16,8 @@ export function zipOf(files: readonly Packed[]): Buffer {
   const parts: Buffer[] = [];
   const directory: Buffer[] = [];
   let at = 0;
-  for (const { name, kind = 'file', text = '' } of files) {
-    const [bytes, path] = [Buffer.from(text), Buffer.from(name)];
+  for (const { name, encoding, kind = 'file', text = '' } of files) {
+    const [bytes, path] = [Buffer.from(text), Buffer.from(name, encoding)];
     const packed = deflateRawSync(bytes);
     const local = Buffer.alloc(30);
     local.write('PK\u0003\u0004', 'latin1');
@@ -45,7 +47,7 @@ export async function tarOf(files: readonly Packed[]): Promise<Uint8Array> {
   const types = { file: 'file', folder: 'directory', link: 'symlink' } as const;
   const entries = files.map(({ name, kind = 'file', text = '' }) => {
     const header = { name, type: types[kind], size: kind === 'file' ? Buffer.byteLength(text) : 0 };
-    if (kind === 'link') return { header: { ...header, linkname: text } };
+    if (kind === 'link') return { header: { ...header, linkname: String(text) } };
     return { header, body: kind === 'file' ? text : null };
   });
   return await packTar(entries);

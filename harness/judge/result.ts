@@ -1,3 +1,4 @@
+import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
 import type { Latencies } from '../define/latency.ts';
 import { signatureOf, type StoryLine, type Verdict, type ViolationClass } from './verdict.ts';
@@ -102,5 +103,5 @@ export function isSameFailure(
 
 /** Returns a string of the fields that must be identical every time a plan is run. */
 export function identityOf({ digest, verdict, check, reason, event }: RunResult): string {
-  return JSON.stringify([digest, verdict, check, reason, event]);
+  return JSON.stringify([digest, verdict, check, reason && shortenMiddle(reason), event]);
 }

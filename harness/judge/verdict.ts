@@ -1,3 +1,4 @@
+import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
 import { storedCheckName } from './stored-check-names.ts';
 
@@ -72,5 +73,5 @@ export function signatureOf(finding: Pick<Finding, 'check' | 'message' | 'kind'>
     .replace(/"[^"]*"/g, '"…"')
     .replace(/\b[a-z]+\d+(#\d+)?\b/g, '…')
     .replace(/\d+(\.\d+)?/g, '#');
-  return `${storedCheckName(finding.check)}: ${message}`;
+  return `${storedCheckName(finding.check)}: ${shortenMiddle(message)}`;
 }

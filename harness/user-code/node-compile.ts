@@ -80,6 +80,9 @@ export async function compile(
         );
   } catch (error) {
     const errors = errorsOf(error);
+    // V8 rejects some code that esbuild accepts, such as very deeply nested expressions.
+    if (error instanceof RangeError || error instanceof SyntaxError)
+      throw new UserCodeError(`cannot load ${name}: ${error.message}`, { cause: error });
     if (errors.length === 0) throw error;
     const { formatMessages } = await import('esbuild');
     const shown = errors.slice(0, MAX_ERRORS).map(withoutAdvice);

@@ -6,16 +6,20 @@ import type { Finding } from '../judge/verdict.ts';
 import type { Answer, Order, PortableError, Envelope, InputsNotice } from './node-protocol.ts';
 import type { JobReport, Killed } from '../run/job.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
+import { shortenMiddle } from '../shorten.ts';
 import { stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import { isInBundle } from '../user-code/node-user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
 
+/** The maximum length of an error's message, which may hold a compiler's output. */
+const MAX_ERROR_LENGTH = 12_000;
+
 /** An error that was thrown in a worker. It keeps the name and details of the original error. */
 export class WorkerError extends Error {
   constructor({ name, message, stack, ...details }: PortableError) {
-    super(message);
+    super(shortenMiddle(message, MAX_ERROR_LENGTH));
     Object.assign(this, details);
     this.name = name;
     if (stack !== undefined) this.stack = stack;
@@ -36,7 +40,7 @@ export type Reply =
   | { readonly kind: 'done'; readonly report: JobReport }
   | Killed;
 
-/** Collects the stdout of node code from all workers, of which there may be many. */
+/** Collects the output of node code from all workers, of which there may be many. */
 const printed = new PassThrough().setMaxListeners(0);
 printed.pipe(process.stderr, { end: false });
 
@@ -86,8 +90,10 @@ export class Thread {
       resourceLimits: { maxOldGenerationSizeMb: HEAP_LIMIT_MB },
       // Capture the output of node code, so that it does not mix with the results on stdout.
       stdout: true,
+      stderr: true,
     });
     this.worker.stdout.pipe(printed, { end: false });
+    this.worker.stderr.pipe(printed, { end: false });
     this.worker.on('message', (message: Answer | InputsNotice) =>
       message.kind === 'inputs' ? reportInputs(message.paths) : this.onMessage(message),
     );
@@ -169,7 +175,7 @@ export class Thread {
     const who = incarnation === 0 ? node : `${node}#${incarnation}`;
     const where =
       node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
-    const message = `${where} ${what}`;
+    const message = `${where} ${shortenMiddle(what)}`;
     const finding: Finding = {
       verdict: 'crash',
       check,

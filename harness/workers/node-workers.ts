@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { startBundleLog } from '../../nodejs/load/bundle-log.ts';
 import type { RunResult } from '../judge/result.ts';
+import { shortenMiddle } from '../shorten.ts';
 import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
 import type { CodeInfo, Job, JobReport, Killed, TargetInfo, TargetSpec } from '../run/job.ts';
@@ -24,6 +25,8 @@ export interface WorkersOptions extends Limits {
   /** Number of workers. Default: 1. */
   readonly count?: number | undefined;
 }
+
+const MAX_STACK_LENGTH = 12_000;
 
 /** The results of a chunk of seeds, up to the first seed that could not be run. */
 interface SeedsDone {
@@ -114,7 +117,7 @@ export class Workers {
     if (answer === undefined) return undefined;
     if (answer.kind !== 'killed') {
       const { report } = expected(answer, 'done');
-      return { ...report, result: withOwnSources(report.result) };
+      return { ...report, result: shortened(withOwnSources(report.result)) };
     }
     return await this.killed('plan' in job.from ? job.from.plan.seed : job.from.seed, answer);
   }
@@ -167,7 +170,7 @@ export class Workers {
     try {
       const answer = await this.ask(at, { kind: 'seeds', seeds });
       if (answer.kind !== 'killed') {
-        return { results: expected(answer, 'results').results.map(withOwnSources) };
+        return { results: expected(answer, 'results').results.map(withOwnSources).map(shortened) };
       }
       if (seeds.length === 1) return { results: [(await this.killed(seed, answer)).result] };
     } catch (error) {
@@ -265,6 +268,19 @@ function withOwnSources(result: RunResult): RunResult {
   const { stack, note } = result;
   const mapped = stack === undefined ? result : { ...result, stack: inOwnSources(stack) };
   return note?.includes('.js:') === true ? { ...mapped, note: inOwnSources(note) } : mapped;
+}
+
+/** Limits the strings of a failure, in which the code under test may put any amount of data. */
+function shortened(result: RunResult): RunResult {
+  const { reason, stack, note, story } = result;
+  if (reason === undefined) return result;
+  return {
+    ...result,
+    reason: shortenMiddle(reason),
+    ...(stack !== undefined && { stack: shortenMiddle(stack, MAX_STACK_LENGTH) }),
+    ...(note !== undefined && { note: shortenMiddle(note) }),
+    ...(story && { story: story.map((line) => ({ ...line, text: shortenMiddle(line.text) })) }),
+  };
 }
 
 function undefinedIfClosed(error: unknown): undefined {

@@ -2,6 +2,10 @@ import { type Grade, officialScore } from '../../harness/grade/grade-rows.ts';
 import { capTexts, unearnedTexts } from './authorship.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { failureLine } from '../failed-check.ts';
+import { shortenMiddle } from '../../harness/shorten.ts';
+
+/** Excel's limit is 32,767 characters. */
+const MAX_CELL_LENGTH = 32_000;
 
 /**
  * Formats grades as CSV, with one row per solution and one column per part of a lab. A solution
@@ -67,7 +71,7 @@ function asName(name: string): string {
  * Quotes a cell as RFC 4180 requires, and escapes text that a spreadsheet would run as a formula.
  */
 function cell(value: string | number): string {
-  const text = String(value);
+  const text = shortenMiddle(String(value), MAX_CELL_LENGTH);
   const safe = /^[=+@\t\r-]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

@@ -18,6 +18,7 @@ import { limitPrinting } from '../../../harness/workers/node-thread.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { findSolution, listSubmissions } from './class/submissions.ts';
+import { withGradescope } from './class/gradescope.ts';
 import { keptFolder } from './class/kept.ts';
 import { grade } from './grade-file.ts';
 import type { GradeJob } from './job.ts';
@@ -43,7 +44,7 @@ import { wantsScreen } from './course/wants-screen.ts';
 import { watchCourse } from './course/watch.ts';
 import { storedFailures, storeFailures } from './last-failures.ts';
 import { parseLabs } from '../../options/labs.ts';
-import type { ReporterOptions } from '../../options/reporters.ts';
+import { gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
 import { withTestReport, type TestReport } from '../../reporters/test-report.ts';
 import { rangeText } from '../../../harness/define/seed-range.ts';
 import { shrinkFirstFailure } from './shrink-failures.ts';
@@ -137,10 +138,11 @@ async function gradeOnce(
   const extraMs = options.duration === undefined ? undefined : parseDuration(options.duration);
   const timeoutMs = parseTimeout(options.timeout);
   const names = listSubmissions(patterns, csv);
+  const isPublished = checkGradescope(options, names);
   const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
   const name = names[0]!;
   // A scored grade reports a solution that cannot be found in that solution's own row.
-  const mayBeQuick = names.length === 1 && chooseMode(options, true) === 'quick';
+  const mayBeQuick = names.length === 1 && !isPublished && chooseMode(options, true) === 'quick';
   const file = mayBeQuick ? await findSolution(name, marks) : undefined;
   const mode = chooseMode(options, file !== undefined && isGoCode(file));
   const rerun = rerunOf(names, mode, options, readFailures);
@@ -156,7 +158,8 @@ async function gradeOnce(
     reporter.end(result);
     return result.exitCode;
   }
-  const maxExplained = json || verbose ? MAX_EXPLAINED[names.length > 1 ? 'class' : 'one'] : 1;
+  const maxExplained =
+    json || verbose || isPublished ? MAX_EXPLAINED[names.length > 1 ? 'class' : 'one'] : 1;
   const requiresLabs = options.lab !== undefined && options.onlyFailed !== true;
   const range = seedRange({ seeds, count });
   const job = { ...common, range, requiresLabs, extraMs, maxExplained };
@@ -173,14 +176,24 @@ async function gradeScored(
   limitPrinting(MAX_PRINTED_BYTES);
   const isClass = names.length > 1;
   const text = isClass ? new ClassReporter(names) : new TerminalReporter();
-  const reporter = reportingTo(report, printerOf(round, text), true);
+  const printer = reportingTo(report, printerOf(round, text), true);
+  const results = gradescopeFile(options);
+  const reporter = results === undefined ? printer : withGradescope(results, printer);
+  const isIsolated = isClass || results !== undefined;
   // With these options, the user is waiting to edit the code.
   const shrinks = options.watch !== true && options.bail === undefined;
-  const isAdvised = report.isText && !isClass && !isGoCode(names[0]!);
+  const isAdvised = report.isText && !isIsolated && !isGoCode(names[0]!);
   if (isAdvised)
     typeErrorLines(await typeErrors(names[0]!, interrupted), textWidth()).forEach(print);
   const pending = gradeClass(
-    { names, layers, job: { ...job, isAdvised }, isResumed, shrinksFirst: shrinks && json },
+    {
+      names,
+      layers,
+      job: { ...job, isAdvised },
+      isResumed,
+      isIsolated,
+      shrinksFirst: shrinks && json,
+    },
     interrupted,
     isClass ? reporter : storing(job, reporter),
   );
@@ -189,8 +202,20 @@ async function gradeScored(
   const exitCode = grades.length < names.length ? ExitCode.interrupted : exitCodeOfGrades(grades);
   if (!report.isText) return exitCode;
   if (isClass) printClassEnding(grades, exitCode === ExitCode.interrupted);
-  else if (shrinks && grades[0] !== undefined) await printShrunk(grades[0], job, interrupted);
+  else if (shrinks && !isIsolated && grades[0] !== undefined)
+    await printShrunk(grades[0], job, interrupted);
   return exitCode;
+}
+
+/** Returns true if the grade is for Gradescope, after checking that it will have one score. */
+function checkGradescope(options: GradeOptions, names: readonly string[]): boolean {
+  if (gradescopeFile(options) === undefined) return false;
+  const { quick, bail, onlyFailed, resume } = options;
+  if (names.length === 1 && (quick ?? bail ?? onlyFailed ?? resume) === undefined) return true;
+  throw new UsageError(
+    '--reporter gradescope needs exactly one solution, and cannot be combined with --quick, ' +
+      '--bail, --only-failed or --resume',
+  );
 }
 
 /** Returns the reporter that prints the grade, or undefined if `--reporter dot` prints it. */

@@ -17,7 +17,8 @@ every seed, counted as follows:
   - A solution that lacks the main idea of its protocol, such as replication, scores at most 50.
 
 If you grade several solutions at once, each gets a score and a report in .faultlab/grade.
-A solution that cannot be run gets no score.
+A solution that cannot be run gets no score. For one solution, --reporter gradescope=FILE writes
+the results in Gradescope's format.
 
 For the labs in TypeScript, --watch shows your progress and the first failure on a single terminal
 screen. To see the full report instead, add --reporter default.

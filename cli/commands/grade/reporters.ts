@@ -5,6 +5,7 @@ import { counted } from '../../../report/text/run.ts';
 import { roughly } from '../../terminal/estimate.ts';
 import { pageWidth, print, printJson, ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob, GradeListener } from './job.ts';
+import type { SavedGrade } from './class/kept.ts';
 import type { TestReport } from '../../reporters/test-report.ts';
 import { gradeCases, solutionCases } from '../../../report/export/test-case.ts';
 import { authorshipText } from '../../../report/grade/authorship.ts';
@@ -13,7 +14,7 @@ import { authorshipText } from '../../../report/grade/authorship.ts';
 export interface GradeReporter {
   listen(job: GradeJob): GradeListener;
   /** Called instead of `listen` if `--resume` reuses a saved grade. */
-  resume?(rows: readonly GradeRow[]): void;
+  resume?(saved: SavedGrade): void;
   end(grade: Grade): void;
 }
 
@@ -23,16 +24,31 @@ export function reportingTo(
   printer: GradeReporter | undefined,
   isScored: boolean,
 ): GradeReporter {
-  const row = (one: GradeRow): void => report.add(gradeCases(one));
+  const add = (row: GradeRow, wallMs: number | undefined): void =>
+    // A second case shares the runs of the first.
+    report.add(gradeCases(row).map((one, i) => (i === 0 ? { ...one, wallMs } : one)));
   return {
-    listen: (job) => combined(printer?.listen(job) ?? {}, { row }),
-    resume: (rows) => rows.forEach(row),
+    listen: (job) => combined(printer?.listen(job) ?? {}, timingRows(add)),
+    resume: ({ rows, durationsMs }) => rows.forEach((row, i) => add(row, durationsMs?.[i])),
     end(grade) {
       printer?.end(grade);
       report.add(solutionCases(grade));
       if (grade.tests === 0 || !isScored) return;
       const authors = authorshipText(grade.authorship ?? []);
       report.note(`${grade.file}: ${scoreText(grade)}. ${authors}`.trim());
+    },
+  };
+}
+
+/** Returns a listener that passes on each row with the wall time since the previous row. */
+export function timingRows(onRow: (row: GradeRow, wallMs: number) => void): GradeListener {
+  let lastMs = performance.now();
+  return {
+    begin: () => void (lastMs = performance.now()),
+    row(row) {
+      const nowMs = performance.now();
+      onRow(row, nowMs - lastMs);
+      lastMs = nowMs;
     },
   };
 }

@@ -106,6 +106,14 @@ test('an archive that says less than it holds does not fill the disk', async () 
   await expect(unpacking).rejects.toThrow('bomb.zip: cannot unpack "raft.ts"');
 });
 
+test('a name in a zip archive may be in code page 437', async () => {
+  const archive = join(folder, 'dos.zip');
+  writeFileSync(archive, zipOf([{ name: 'l\u0094sung.ts', encoding: 'latin1' }]));
+  await unpack(archive, join(folder, 'dos'));
+
+  expect(readdirSync(join(folder, 'dos'))).toEqual(['lösung.ts']);
+});
+
 describe('the solution in a folder', () => {
   test.each<[string, Readonly<Record<string, string>>, string]>([
     [

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { VERSION } from '../../../../harness/define/version.ts';
@@ -26,6 +26,8 @@ function folderNameOf(path: string): string {
 export interface SavedGrade {
   readonly grade: Grade;
   readonly rows: readonly GradeRow[];
+  /** The wall time of each row. */
+  readonly durationsMs?: readonly number[];
 }
 
 /** Saves the report and the grade of each submission, and reads grades back for `--resume`. */
@@ -73,10 +75,12 @@ export class KeptGrades {
 }
 
 /** Lists the name, size and modification time of each file of a submission. */
-function stampsOf(path: string): string[] {
-  const stat = statSync(path, { throwIfNoEntry: false });
+function stampsOf(path: string, isInside: boolean = false): string[] {
+  // A link to a folder may form a cycle, or lead out of the submission.
+  const isLink = isInside && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  const stat = existsSync(path) ? statSync(path) : undefined;
   if (stat === undefined) return [];
-  if (!stat.isDirectory()) return [`${path} ${stat.size} ${stat.mtimeMs}`];
+  if (isLink || !stat.isDirectory()) return [`${path} ${stat.size} ${stat.mtimeMs}`];
   const names = readdirSync(path).filter((name) => !isBeside(name));
-  return names.toSorted().flatMap((name) => stampsOf(join(path, name)));
+  return names.toSorted().flatMap((name) => stampsOf(join(path, name), true));
 }

@@ -14,13 +14,16 @@ import {
 /** The maximum depth of nested folders that is searched. */
 const MAX_DEPTH = 8;
 
+/** Thrown if a folder has no code of the labs. */
+export class NoSolution extends FileError {}
+
 /**
  * Searches a folder and its subfolders for a student's solution. Go labs are preferred. Returns the
  * folder itself if it has several copies of the Go labs, or several files that export a layer.
  * @throws FileError if there is no solution
  */
 export function solutionIn(folder: string, layers: readonly string[]): string {
-  const declared = declaredSolution(folder);
+  const declared = declaredSolution(unwrapped(folder));
   if (declared !== undefined) return declared;
   let level = [folder];
   for (let depth = 0; depth < MAX_DEPTH && level.length > 0; depth++) {
@@ -36,13 +39,23 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
     if (findRoots(folder).length > 0) return folder;
     throw new FileError(folder, 'contains Go files, but no package of the labs');
   }
-  throw new FileError(
+  throw new NoSolution(
     folder,
     `contains no Go module, and no file that exports ${oneOfLayers(layers)}`,
   );
 }
 
-function only(folder: string, found: readonly string[], what: string): string {
+/** Skips the folders that contain nothing but another folder, as zipping a project creates. */
+export function unwrapped(folder: string): string {
+  const [first, ...rest] = readdirSync(folder, { withFileTypes: true }).filter(
+    ({ name }) => !isBeside(name),
+  );
+  const isWrapper = rest.length === 0 && first?.isDirectory() === true && first.name !== 'src';
+  return isWrapper ? unwrapped(join(folder, first.name)) : folder;
+}
+
+/** @throws FileError if more than one path was found */
+export function only(folder: string, found: readonly string[], what: string): string {
   if (found.length === 1) return found[0]!;
   const names = found.slice(0, 3).map((path) => relative(folder, path));
   throw new FileError(folder, `contains ${found.length} ${what}, such as ${names.join(' and ')}`);

@@ -1,12 +1,17 @@
-import { readdirSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { isGoModule } from '../../../../go/wasm/node-loader.ts';
+import { FileError } from '../../../../harness/files/file-error.ts';
+import { unreadable } from '../../../../harness/files/node-read-text.ts';
+import { filesBelow, isFolder } from '../../../../harness/user-code/node-source-folder.ts';
 import { filesLike } from '../../../options/input-files.ts';
+import { hasArchiveMagic } from './archive.ts';
 import { keptFolder } from './kept.ts';
-import { solutionIn } from './solution.ts';
+import { NoSolution, only, solutionIn } from './solution.ts';
 import { isBeside, unpack } from './unpack.ts';
 
-const ARCHIVE = /\.(?:zip|tar|tgz|tar\.gz)$/i;
+const ARCHIVE = /\.(?:zip|tar|tgz|gz|rar|7z|xz|bz2)$/i;
+const MAX_NESTED_ARCHIVES = 3;
 
 /**
  * Expands glob patterns to a list of distinct files, folders and archives. Leaves out metadata
@@ -32,12 +37,45 @@ export function listSubmissions(patterns: readonly string[], table: string | und
  * @throws FileError if an archive is rejected, or the submission contains no solution
  */
 export async function findSolution(name: string, layers: readonly string[]): Promise<string> {
-  const stat = statSync(name, { throwIfNoEntry: false });
-  if (stat?.isDirectory() === true) return isInGo(name) ? name : solutionIn(name, layers);
-  if (stat === undefined || !ARCHIVE.test(name)) return name;
-  const folder = join(keptFolder(name), 'code');
-  await unpack(name, folder);
-  return solutionIn(folder, layers);
+  try {
+    return await solutionAt(name, join(keptFolder(name), 'code'), layers, MAX_NESTED_ARCHIVES);
+  } catch (error) {
+    const { path, code } = error as NodeJS.ErrnoException;
+    if (path === undefined || code === undefined) throw error;
+    if (!path.includes('\uFFFD')) throw unreadable(path, error);
+    throw new FileError(path, 'has a name that is not UTF-8; rename it');
+  }
+}
+
+/** Looks for the solution in an archive inside a folder only if the folder itself has none. */
+async function solutionAt(
+  path: string,
+  unpacked: string,
+  layers: readonly string[],
+  archivesLeft: number,
+): Promise<string> {
+  const isPacked = !isFolder(path);
+  if (isPacked ? !isArchive(path) : isInGo(path)) return path;
+  if (isPacked) await unpack(path, unpacked);
+  const folder = isPacked ? unpacked : path;
+  try {
+    return solutionIn(folder, layers);
+  } catch (error) {
+    if (!(error instanceof NoSolution)) throw error;
+    const archives = [...filesBelow(folder)].filter((file) => ARCHIVE.test(file));
+    if (archives.length === 0) throw error;
+    if (archivesLeft === 0) throw new FileError(folder, 'has too many levels of nested archives');
+    return await solutionAt(only(folder, archives, 'archives'), unpacked, layers, archivesLeft - 1);
+  }
+}
+
+/** Also recognizes an archive by its content, because upload services rename files. */
+function isArchive(file: string): boolean {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  const [start, opened] = [Buffer.alloc(6), openSync(file, 'r')];
+  readSync(opened, start);
+  closeSync(opened);
+  return ARCHIVE.test(file) || hasArchiveMagic(start.toString('latin1'));
 }
 
 /** Returns true if the folder is a Go module, or a package within one. */

@@ -1,0 +1,31 @@
+# Grades a student's project after each push. Copy this file to .github/workflows/ in the template
+# repository, and set the Actions variable FAULTLAB_URL to the address of your course's tarball.
+name: grade
+
+on: [push, workflow_dispatch]
+
+permissions:
+  contents: read
+
+jobs:
+  grade:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - name: Install Faultlab
+        env:
+          FAULTLAB_URL: ${{ vars.FAULTLAB_URL }}
+        run: |
+          curl --fail --location --output "$RUNNER_TEMP/faultlab.tgz" "${FAULTLAB_URL:?is not set}"
+          npm install --global "$RUNNER_TEMP/faultlab.tgz"
+      - run: npm install
+      - run: faultlab grade . --lab 2 --reporter github --reporter junit=results.xml
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: results
+          path: results.xml
