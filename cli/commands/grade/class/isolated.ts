@@ -29,7 +29,7 @@ const MAX_SILENT_SECONDS = 120;
 /** The maximum number of characters of one submission's output that are shown. */
 const MAX_PRINTED = 20_000;
 
-/** Like `gradeSubmission`, but also returns a grade if the submission ends or blocks its process. */
+/** Like `gradeSubmission`, but returns a grade even if the process dies or hangs. */
 export async function gradeIsolated(
   submission: Submission,
   interrupted: AbortSignal,
