@@ -16,6 +16,7 @@ import {
 } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from '../build/node-module.ts';
+import { lab2Notes, unusableLab2Parts } from './node-lab2-parts.ts';
 import { findPersisterEdits } from './node-persister-edits.ts';
 import { loadProgram, reusingLastProgram, type LoadedProgram } from './node-program.ts';
 import { hashSources } from '../build/node-build-inputs.ts';
@@ -83,7 +84,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
     return {
       makeRaft: embeddedRaft,
       // As in the course, the student's server of lab 2 stores the configurations, if there is one.
-      ...(module.started.includes('kvsrv1') && { makeKvServer: kvServerOf(program.start) }),
+      makeKvServer: kvServerOf(program.start),
       makeKvClerk: store,
       makeShardGroup: Object.assign(shardGroupOf(program), { shards: shardCount(module) }),
       makeShardCtrler: Object.assign(ctrler, { needsFirstConfig: true }),
@@ -289,7 +290,7 @@ function listLayers(module: LabModule): Loaded {
     const layers = lab === undefined ? {} : startedLayers(module, lab, NOT_BUILT);
     return layerOrigins(wanted, Object.keys(layers));
   });
-  return { layers: withoutMissing(module, Object.assign({}, ...all) as Layers), origins };
+  return { layers: without(module.missing, Object.assign({}, ...all) as Layers), origins };
 }
 
 async function buildLayers(
@@ -311,6 +312,7 @@ async function buildLayers(
     /^lab[345]/.test(lab) ? findPersisterEdits(module).note : undefined,
     isLogHidden ? HIDDEN_LOG.remark : undefined,
     UNTESTED[lab],
+    ...lab2Notes(module, lab),
     ...counters.map(describeIdCounter),
   ];
   return {
@@ -337,9 +339,11 @@ function startedLayers(module: LabModule, lab: Lab, program: ServerProgram): Lay
   const layers = LAYERS[lab](program, module);
   // Up to 2024, the shard controller is a replicated service that scenarios create through lab 4's
   // factories, such as `makeReplicatedKvServer`. Keep those even if lab 4 is not started.
-  return lab === 'lab5-2024' ? layers : withoutMissing(module, layers);
+  if (lab === 'lab5-2024') return layers;
+  const unusable = unusableLab2Parts(module).filter((part) => part.lab === lab);
+  return without([...module.missing, ...unusable.map(({ layer }) => layer)], layers);
 }
 
-function withoutMissing({ missing }: LabModule, layers: Layers): Layers {
+function without(missing: readonly string[], layers: Layers): Layers {
   return Object.fromEntries(Object.entries(layers).filter(([name]) => !missing.includes(name)));
 }

@@ -12,6 +12,7 @@ import { filesOf, sourcesOf, type LabModule } from '../build/node-module.ts';
 import { withModuleImports, type Overlay } from '../build/node-overlay-build.ts';
 import { goFilesIn, readPackage } from '../build/node-sources.ts';
 import { maskCommentsAndLiterals } from '../build/source-text.ts';
+import { unusableLab2Parts } from './node-lab2-parts.ts';
 import { findPersisterEdits } from './node-persister-edits.ts';
 
 /** The course's packages that are replaced completely by Faultlab's versions in go/shims. */
@@ -43,9 +44,6 @@ const LIBRARY_SHIMS: ReadonlyMap<string, string> = new Map([
  * editions until 2024, and into tester1 for later ones.
  */
 const PERSISTER_SHIM = 'raft/persister.go';
-
-/** The file in go/shims that runs the student's server of lab 2 as the store of lab 5. */
-const STORE_SHIM = 'lab5/store.go';
 
 function isTesterFile(file: string): boolean {
   const [folder = ''] = file.split('/');
@@ -101,10 +99,11 @@ function toShimImport(module: LabModule, source: string, imported: GoImport): Go
 function readShims(module: LabModule): Map<string, string> {
   const shimFolder = packageFile('go/shims');
   const shims = new Map<string, string>();
+  const unusable = unusableLab2Parts(module).map(({ shim }) => shim);
   for (const entry of readdirSync(shimFolder, { recursive: true, encoding: 'utf8' }).toSorted()) {
     if (!entry.endsWith('.go')) continue;
     const file = entry.replaceAll(path.sep, '/');
-    if (file === STORE_SHIM && !module.started.includes('kvsrv1')) continue;
+    if (unusable.includes(file)) continue;
     const [folder = ''] = file.split('/');
     const source = adaptShim(module, readFileSync(path.join(shimFolder, entry), 'utf8'));
     if (file === PERSISTER_SHIM) {

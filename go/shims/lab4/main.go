@@ -6,7 +6,6 @@ import (
 	"6.5840/faultlab/host"
 	"6.5840/faultlab/program"
 	kvraft "6.5840/kvraft1"
-	"6.5840/kvsrv1/lock"
 	tester "6.5840/tester1"
 )
 
@@ -17,6 +16,5 @@ func main() {
 	}
 	program.Layers["rsm"] = makeRsm
 	clerks.Clerk("clerk", func(f host.Frame) interface{} { return program.Fill(kvraft.MakeClerk, f)[0] })
-	clerks.Lock(lock.MakeLock)
 	program.Run()
 }

@@ -1,4 +1,4 @@
-// The build includes this file only if the student has written the server of lab 2.
+// The build includes this file only if it can call the student's server of lab 2.
 
 package main
 
