@@ -20,6 +20,7 @@ import type { Incarnation } from '../node/incarnation.ts';
 import { Condition, Mutex } from '../node/mutex.ts';
 import type { StateBoard } from './state-board.ts';
 import { WaitGroup } from '../node/wait-group.ts';
+import { SleepWatch } from './sleep-watch.ts';
 
 const SLEEP = eventLabel('sleep');
 const TIMER = eventLabel('timer');
@@ -59,6 +60,8 @@ export class NodeEnv implements Env {
   private readonly self: Incarnation;
   private readonly around: Surroundings;
 
+  private readonly sleeps = new SleepWatch();
+
   constructor(self: Incarnation, around: Surroundings) {
     this.self = self;
     this.around = around;
@@ -95,6 +98,7 @@ export class NodeEnv implements Env {
   sleep(ms: number): Promise<void> {
     const call = this.self.enter('sleep');
     const promise = new Promise<void>((resolve) => void this.self.timer(ms, SLEEP, resolve));
+    this.sleeps.add(this.self.kernel.event, promise);
     this.self.exit(call);
     return promise;
   }
