@@ -125,7 +125,7 @@ export class Runs {
 
   /** Warns if a pass may say nothing about the code that the user means to test. */
   async warnOfIdleCode(): Promise<void> {
-    printNotes('Note', unusedProjectNotes(this.info, this.options));
+    printNotes('Note', await unusedProjectNotes(this.info, this.options));
     await this.warnOfIdleBug();
   }
 

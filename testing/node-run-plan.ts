@@ -3,7 +3,7 @@ import { ours, type Implementation } from '../harness/define/implementation.ts';
 import type { Plan, PlanCode } from '../harness/define/plan.ts';
 import type { Layers, Scenario } from '../harness/define/scenario.ts';
 import { runPlan, type Run, type RunOptions } from '../harness/run/run-plan.ts';
-import { bindLayers, matchLayers } from '../harness/user-code/node-bind-layers.ts';
+import { bindLayers, matchLayers } from '../harness/user-code/bind-layers.ts';
 import type { UserCode } from '../harness/user-code/node-user-code.ts';
 import { runUnlessHung } from './node-hang.ts';
 import { bundlesOf, loadedFileOf } from './node-loader.ts';

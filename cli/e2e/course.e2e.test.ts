@@ -124,11 +124,11 @@ test('on a terminal, each save gives one screen that says what to do next', asyn
       handlers: {},
     });`,
     );
-    await shows(/FAIL +TestBasic4A[^]*Lab 3A is unfinished[^]*--reference raft[^]*Waiting/);
+    await shows(/FAIL +TestBasic4A[^]*Your lab 3A fails[^]*--reference raft[^]*Waiting/);
     expect(screen().split('\n').length).toBeLessThanOrEqual(40);
 
     save('raft.ts', example('raft'));
-    await shows(/4A done[^]*tests pass[^]*Waiting/);
+    await shows(/4A done[^]*Fixed: TestBasic4A[^]*tests pass[^]*Waiting/);
 
     save('raft.ts', 'export const makeRaft = (;');
     await shows(/cannot load raft\.ts[^]*Waiting/);

@@ -9,12 +9,12 @@ import type { TargetOptions } from './target-options.ts';
  * Returns a note if the reference implementation runs although the current project has code for the
  * scenario. `grade` finds that code without `--impl`, so users expect the same of other commands.
  */
-export function unusedProjectNotes(
+export async function unusedProjectNotes(
   { layers = [] }: TargetInfo,
   { impl, bug }: TargetOptions,
-): string[] {
+): Promise<string[]> {
   const solution = (impl ?? bug) === undefined ? projectSolution() : undefined;
   if (solution === undefined || !existsSync(solution)) return [];
-  if (!exportsBelow(solution).some(({ name }) => layers.includes(name))) return [];
+  if (!(await exportsBelow(solution)).some(({ name }) => layers.includes(name))) return [];
   return [`the reference implementation runs. To test your code, add --impl ${quoted(solution)}`];
 }

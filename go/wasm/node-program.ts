@@ -1,6 +1,6 @@
 /** Compiles the program of a lab, and infers the fields of its Raft. */
 import { goOutputLimit } from './flood-watch.ts';
-import type { RecordingSink, UserCode } from '../../harness/user-code/node-user-code.ts';
+import type { RecordingSink, UserCode } from '../../harness/user-code/user-code.ts';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
 import { lowerFilesOf } from '../record/lower-files.ts';

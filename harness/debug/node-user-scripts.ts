@@ -2,7 +2,7 @@
 import { Session, type Debugger } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
 import { eachMapping, originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { isInBundle } from '../user-code/node-user-code.ts';
+import { isInBundle } from '../user-code/user-code.ts';
 
 export { locateAllBundles } from '../../nodejs/load/editor-breakpoints.ts';
 

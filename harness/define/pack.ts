@@ -87,7 +87,8 @@ export interface Hint {
   when?(run: HintedRun): boolean;
   /**
    * True if the checks test the idea that defines the protocol, such as replication or caching. A
-   * solution that fails one of them scores at most 50, however many other tests it passes.
+   * system or lab part that fails one of them earns at most half of its points. In a lab, so does
+   * one that fails any of {@link scenarios} with every seed, which leaves the idea unchecked.
    */
   readonly isEssential?: boolean | undefined;
   /** The violated guarantee, in one sentence. */

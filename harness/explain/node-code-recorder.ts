@@ -5,7 +5,7 @@ import {
   setBundleRewriter,
   type BundleText,
   type RewrittenCode,
-} from '../../nodejs/load/bundle-script.ts';
+} from '../../nodejs/load/bundle-body.ts';
 import { describeThrown } from '../../sim/index.ts';
 import type { Job } from '../run/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';

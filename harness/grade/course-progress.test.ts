@@ -84,3 +84,40 @@ test('a saved pass holds only for the same version of the code', () => {
   expect(round(new CourseProgress(first.passedVersions()), 'v1', {})).toBe('');
   expect(round(new CourseProgress(first.passedVersions()), 'v2', { elect: failure })).toBe('elect');
 });
+
+test('the part after a finished one is work to do, and fails only after another edit', () => {
+  const progress = new CourseProgress();
+  round(progress, 'v1', { elect: failure });
+
+  expect(round(progress, 'v2', { agree: failure })).toContain('elect*');
+  expect(progress.fixed()).toMatchObject({ test: { name: 'elect' }, seed: '7' });
+  expect(['3A', '3B'].map((part) => progress.progressIn(part).state)).toEqual([
+    'done',
+    'unwritten',
+  ]);
+
+  round(progress, 'v3', { agree: failure });
+  expect([progress.current()?.obstacle.kind, progress.fixed()]).toEqual(['failed', undefined]);
+});
+
+test('a part that has a stub is work to do, even if no run reaches the stub', () => {
+  const progress = new CourseProgress();
+  progress.update(
+    course('v1').map((step) => ({ ...step, stub: { part: '1', file: '', line: 1 } })),
+  );
+  progress.record(progress.steps[0]!, failure);
+
+  expect(progress.current()?.obstacle).toMatchObject({ kind: 'unwritten', part: '1' });
+});
+
+test('a count says whether it covers only one seed', () => {
+  const progress = new CourseProgress();
+  round(progress, 'v1', { backup: failure });
+
+  expect(progress.progressIn('3A')).toEqual({
+    state: 'passing',
+    passed: 1,
+    tests: 1,
+    isSampled: true,
+  });
+});

@@ -1,5 +1,6 @@
 /** Tracks a student's progress through the labs across edits, and chooses the next test to run. */
 import type { RunResult } from '../judge/result.ts';
+import type { Stub } from '../user-code/stubs.ts';
 import type { GradedTest } from './grading.ts';
 
 /** A test of a lab, for one version of the code. */
@@ -9,12 +10,14 @@ export interface CourseStep {
   readonly version: string;
   /** The earlier labs whose code runs in the test. */
   readonly buildsOn: readonly number[];
+  /** The first function of the test's own part that is still the skeleton's. */
+  readonly stub?: Stub | undefined;
 }
 
 /** The reason why a lab's progress ends at a test. */
 export type Obstacle =
   | { readonly kind: 'failed'; readonly result: RunResult }
-  /** The run reached a function of `part` that is still the skeleton's. */
+  /** The run has failed because the student has not finished, or not even started, `part`. */
   | { readonly kind: 'unwritten'; readonly part: string; readonly result: RunResult }
   /** The code cannot be loaded, or the test is inconclusive. */
   | { readonly kind: 'error'; readonly message: string };
@@ -44,6 +47,21 @@ export function inCourseOrder(tests: readonly GradedTest[]): GradedTest[] {
   return tests.toSorted((a, b) => Number(a.part > b.part) - Number(a.part < b.part));
 }
 
+/** The progress in one part of a lab. */
+export interface PartProgress {
+  /**
+   * `done` means that all tests pass with all seeds, and `borrowed` that they also earn no points.
+   * `blocked` means that the part needs the unwritten code of the part `needs`.
+   */
+  readonly state:
+    'untested' | 'passing' | 'done' | 'borrowed' | 'failing' | 'unwritten' | 'blocked';
+  readonly needs?: string;
+  readonly passed: number;
+  readonly tests: number;
+  /** True if some of the passed tests have run only one seed. */
+  readonly isSampled: boolean;
+}
+
 export class CourseProgress {
   /** The tests of the current code, in course order. */
   steps: readonly CourseStep[] = [];
@@ -52,6 +70,10 @@ export class CourseProgress {
   /** The test that the student was shown last. */
   private focus: GradedTest | undefined;
   private editedLab: number | undefined;
+  /** The failure that was shown before the last edit. */
+  private lastFailure: BlockedStep | undefined;
+  /** The parts in which a test had run before the last edit. */
+  private readonly reachedParts = new Set<string>();
 
   constructor(passed: PassedVersions = {}) {
     for (const [name, version] of Object.entries(passed))
@@ -62,6 +84,9 @@ export class CourseProgress {
   update(steps: readonly CourseStep[]): void {
     const shown = this.current();
     if (shown !== undefined && shown.obstacle.kind !== 'error') this.focus = shown.test;
+    if (shown?.obstacle.kind !== 'error')
+      this.lastFailure = shown?.obstacle.kind === 'failed' ? shown : undefined;
+    for (const { test } of steps) if (this.results.has(test.name)) this.reachedParts.add(test.part);
     const outdated = steps.filter(
       ({ test, version }) => (this.results.get(test.name)?.version ?? version) !== version,
     );
@@ -73,9 +98,41 @@ export class CourseProgress {
     this.steps = steps;
   }
 
-  record({ test, version }: CourseStep, result: StepResult): void {
-    this.results.set(test.name, { version, result });
+  record(step: CourseStep, result: StepResult): void {
+    const { test, version } = step;
+    const isUnwritten = result.kind === 'failed' && this.isUnstarted(step);
+    const shown: StepResult = isUnwritten
+      ? { ...result, kind: 'unwritten', part: test.part }
+      : result;
+    this.results.set(test.name, { version, result: shown });
     if (result.kind === 'failed') this.failedSeeds.set(test.name, result.result.seed);
+  }
+
+  /** Returns the test that failed before the last edit and its seed, if that seed now passes. */
+  fixed(): { readonly test: GradedTest; readonly seed: string } | undefined {
+    const { lastFailure } = this;
+    const result = lastFailure && this.resultOf(lastFailure);
+    if (result === undefined || isObstacle(result)) return undefined;
+    return { test: lastFailure!.test, seed: this.failedSeeds.get(lastFailure!.test.name)! };
+  }
+
+  progressIn(part: string): PartProgress {
+    const steps = this.steps.filter(({ test }) => test.part === part);
+    const kinds = steps.map((step) => this.resultOf(step)?.kind);
+    const passed = kinds.filter((kind) => kind === 'sampled' || kind === 'passed').length;
+    const counts = { passed, tests: steps.length, isSampled: kinds.includes('sampled') };
+    const { obstacle } = this.blocked().find(({ test }) => test.part === part) ?? {};
+    if (obstacle?.kind === 'unwritten') {
+      const { part: needs } = obstacle;
+      return {
+        ...counts,
+        ...(needs === part ? { state: 'unwritten' } : { state: 'blocked', needs }),
+      };
+    }
+    if (obstacle !== undefined) return { ...counts, state: 'failing' };
+    if (passed === 0) return { ...counts, state: 'untested' };
+    if (passed < steps.length || counts.isSampled) return { ...counts, state: 'passing' };
+    return { ...counts, state: steps.some(({ test }) => test.unearned) ? 'borrowed' : 'done' };
   }
 
   /** Returns undefined if the test has not run with the current code. */
@@ -126,10 +183,11 @@ export class CourseProgress {
    * Returns the test whose result the student needs soonest, or undefined if nothing is left to
    * run. That is the test that was shown before the edit, and then the rest of its part. Every test
    * gets one seed before any gets all of them.
+   * @param running the tests that other workers are running
    */
-  next(): Task | undefined {
+  next(running: readonly CourseStep[] = []): Task | undefined {
     const { focus } = this;
-    const all = this.runnableBefore(undefined);
+    const all = this.runnableBefore(undefined).filter((step) => !running.includes(step));
     const ordered = [
       ...all.filter(({ test }) => test.name === focus?.name),
       ...all.filter(({ test }) => test.part === focus?.part),
@@ -143,6 +201,16 @@ export class CourseProgress {
     if (this.current()?.obstacle.kind === 'failed') return undefined;
     const sampled = ordered.find((step) => this.resultOf(step)?.kind === 'sampled');
     return sampled && { step: sampled, isComplete: true };
+  }
+
+  /**
+   * Returns true if a test's part still has a stub, or if the last edit has only just completed the
+   * part before it. A failure is then expected, and is not a bug to explain.
+   */
+  private isUnstarted({ test, stub }: CourseStep): boolean {
+    const { focus } = this;
+    const isNext = focus !== undefined && focus.lab === test.lab && focus.part < test.part;
+    return stub !== undefined || (isNext && !this.reachedParts.has(test.part));
   }
 
   private currentLab(): number {

@@ -1,5 +1,6 @@
 import { appliesTo, type Hint, type HintedRun, type Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
+import { seedCount, type SeedRange } from '../define/seed-range.ts';
 import type { RunResult } from '../judge/result.ts';
 import { storedCheckName, PREMISE } from '../judge/stored-check-names.ts';
 import { ofLab, suiteOf } from './suite.ts';
@@ -253,4 +254,9 @@ export function systemNamed(packs: readonly Pack[], name: string): string {
     ({ lab, scenarios }) => lab === undefined && scenarios[0]?.name.startsWith(`${name}/`),
   );
   return owner?.name ?? name;
+}
+
+/** Returns the seeds of a test, which are a multiple of those in `range`. */
+export function weighted(range: SeedRange, { weight }: GradedTest): SeedRange {
+  return { ...range, last: range.first + Math.ceil(seedCount(range) * weight) - 1 };
 }

@@ -1,5 +1,5 @@
 /** Runs one test with a range of seeds, on any platform. */
-import { seedsIn, type SeedRange } from '../define/seed-range.ts';
+import { parseSeedRange, seedsIn, type SeedRange } from '../define/seed-range.ts';
 import type { SweepHeader } from '../files/sweep-file.ts';
 import type { RunResult } from '../judge/result.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
@@ -95,6 +95,11 @@ export interface SeedResults {
 export interface TestResults extends SeedResults {
   /** The results with Faultlab's stricter checks. Set only if they made the test fail. */
   readonly stricter?: SeedResults;
+}
+
+/** Allows one seed. As under a time limit, its run need not reach the coverage probes. */
+export function onlySeed(seed: string): Pick<TestSpec, 'range' | 'hasTime'> {
+  return { range: parseSeedRange(seed), hasTime: () => true };
 }
 
 /** Runs a test with all checks, and then as {@link repeatLeniently} does. */

@@ -1,16 +1,26 @@
+import * as esbuild from 'esbuild';
 import { expect, test } from 'vitest';
 import { declaredExports } from './declared-exports.ts';
 
 test.each([
   ['\uFEFFexport async function makeWorker(\r\n', ['makeWorker']],
   ['export const makeRaft: MakeRaft = (((', ['makeRaft']],
-  ['export {\n  mine as makeRaft, // the entry\n  type Entry,\n};', ['makeRaft']],
+  ['let mine; export {\n  mine as makeRaft, // the entry\n  type Entry,\n};', ['makeRaft']],
   ['/*\nexport function makeRaft() {}\n*/\n// export const makeLock = 1;', []],
   [`export { makeRaft } from 'faultlab/raft';`, ['makeRaft']],
   [`export { makeRaft, a as makeRsm } from './raft.ts';`, ['makeRaft (forwarded)', 'makeRsm']],
   [`import { makeRaft } from './raft.ts';\nexport { makeRaft };`, ['makeRaft (forwarded)']],
-])('%j exports %j', (source, names) => {
-  const found = declaredExports(source);
+  ['export const MS: Map<string, number> = new Map(), makeLock = f(1, 2);', ['MS', 'makeLock']],
+  ['export const { a: makeLock = 1, b: [makeRaft] } = all;', ['makeLock', 'makeRaft']],
+  ['const help = `\nexport function makeRaft() {}`; export type makeLock = 1;', []],
+  ['module.exports = { makeLock, makeRaft() {} };', ['makeLock', 'makeRaft']],
+  [
+    `exports.makeLock = module.exports['makeRsm'] = f; other.makeRaft = f;`,
+    ['makeLock', 'makeRsm'],
+  ],
+  ['Object.assign(exports, { makeLock });', ['makeLock']],
+])('%j exports %j', async (source, names) => {
+  const found = await declaredExports(source, esbuild);
 
   expect(found.map((one) => one.name + (one.isForwarded ? ' (forwarded)' : ''))).toEqual(names);
 });

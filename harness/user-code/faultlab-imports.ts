@@ -10,16 +10,22 @@ const ENTRY_EXPORT_ALL = /__reExport\(.*, module\.exports\)/;
 
 /** Matches before the comment with which the bundler starts the code of each source file. */
 const FILE_START = /^(?=\/\/ .*\.\w+$)/m;
-const INSTALLED_FILE = /^\/\/ .*node_modules\/faultlab\//;
+
+/** Returns true if a path leads into an installed copy of Faultlab. */
+export function isInstalledFile(path: string): boolean {
+  return path.includes('node_modules/faultlab/');
+}
 
 /**
  * Returns the names that a CommonJS bundle uses from Faultlab's modules. The bundler assigns each
  * imported module to a variable, and turns each use of an import into a property access.
  * @param provided the modules that the bundle imports, by name
+ * @param isOwnFile returns true if a path, relative to the bundle, is that of a file of Faultlab
  */
 export function faultlabImportsIn(
   bundle: string,
   provided: ReadonlyMap<string, unknown>,
+  isOwnFile: (path: string) => boolean = isInstalledFile,
 ): string[] {
   const used = modulePatterns(bundle).flatMap((module) => [
     ...captured(bundle, String.raw`${module}(?:\??\.|\[")(\w+)`),
@@ -32,7 +38,7 @@ export function faultlabImportsIn(
   const forwarded = (ENTRY_EXPORT_ALL.test(bundle) ? captured(bundle, EXPORT_ALL) : [])
     .flatMap((module) => Object.keys(provided.get(module) ?? {}))
     .filter((name) => !own.includes(name));
-  return [...new Set([...used, ...forwarded, ...importedByPath(bundle)])];
+  return [...new Set([...used, ...forwarded, ...importedByPath(bundle, isOwnFile)])];
 }
 
 /** Returns a pattern for each expression whose value has the exports of a module of Faultlab. */
@@ -53,13 +59,14 @@ function modulePatterns(bundle: string): string[] {
  * Returns the names that the user's files use from files of the installed package. An import of
  * such a file by its path copies the file into the bundle.
  */
-function importedByPath(bundle: string): string[] {
+function importedByPath(bundle: string, isOwnFile: (path: string) => boolean): string[] {
+  const isOwn = (file: string): boolean => isOwnFile(/^\/\/ (.*)/.exec(file)?.[1] ?? '');
   const files = bundle.split(FILE_START);
   const declared = files
-    .filter((file) => INSTALLED_FILE.test(file))
+    .filter(isOwn)
     .flatMap((file) => captured(file, /\n(?:var|(?:async )?function) (\w+)/));
   if (declared.length === 0) return [];
-  const own = files.filter((file) => !INSTALLED_FILE.test(file)).join('');
+  const own = files.filter((file) => !isOwn(file)).join('');
   const mentioned = new Set(captured(own, /(?<![\w."])(\w+)\b(?!:)/));
   // The bundler appends a number to a name that several files declare.
   return declared.filter((name) => mentioned.has(name)).map((name) => name.replace(/\d+$/, ''));

@@ -7,7 +7,7 @@ import { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { TargetSpec } from '../run/job.ts';
-import { bindLayers } from './node-bind-layers.ts';
+import { bindLayers } from './bind-layers.ts';
 import { scenarioOf } from './node-exported-scenario.ts';
 import {
   loadUserCode,

@@ -9,7 +9,7 @@ import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-lim
 import { shortenMiddle } from '../shorten.ts';
 import { stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
-import { isInBundle } from '../user-code/node-user-code.ts';
+import { isInBundle } from '../user-code/user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
 

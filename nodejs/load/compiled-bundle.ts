@@ -13,7 +13,9 @@ import { currentProcess, inSomeProcess, isSimulating, perProcess } from '../runt
 import { codedError } from '../runtime/errors.ts';
 import { NotSimulatedError } from '../runtime/unsupported.ts';
 import { logBundle } from './bundle-log.ts';
-import { bundleBody } from './bundle-script.ts';
+import { bundleBody } from './bundle-body.ts';
+import { nodeScriptRunner } from './bundle-script.ts';
+import { waitForBreakpoints } from './editor-breakpoints.ts';
 import { ADDON_LOADERS, bundleFile, type Bundle, type BundleOptions } from './bundle.ts';
 import { FILE_SCOPE, GLOBALS } from './global-names.ts';
 import { ModuleTable, type Module } from './module-table.ts';
@@ -54,7 +56,9 @@ export class CompiledBundle {
     this.sections = sectionsOf(bundle, bundle.code.split('\n'));
     const text = { code: bundle.code, map: bundle.map, folder: dirname(bundle.entry) };
     this.locate = sourceLocator(text.map, text.folder);
-    this.bodies = bundleBody(text, this.filename, (code, run) => this.compile(code, run));
+    const runner = nodeScriptRunner(text, this.filename);
+    this.bodies = bundleBody(text, runner, (code, run) => this.compile(code, run));
+    waitForBreakpoints();
   }
 
   private compile(original: string, run: (source: string) => unknown): Bodies {

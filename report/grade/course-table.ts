@@ -1,20 +1,21 @@
 /** Formats the progress through the course, with one line per lab. */
 import pc from 'picocolors';
 import type { Pack } from '../../harness/define/pack.ts';
-import {
-  isObstacle,
-  type BlockedStep,
-  type CourseProgress,
-  type CourseStep,
+import type {
+  CourseProgress,
+  CourseStep,
+  PartProgress,
 } from '../../harness/grade/course-progress.ts';
 
 export function courseTable(packs: readonly Pack[], progress: CourseProgress): string[] {
   const labs = packs.filter(({ lab }) => progress.steps.some(({ test }) => test.lab === lab));
   const titleWidth = Math.max(...labs.map(({ title }) => title.length));
-  return labs.map(({ lab, title }) => {
+  const lines = labs.map(({ lab, title }) => {
     const steps = progress.steps.filter(({ test }) => test.lab === lab);
     return ` Lab ${lab}  ${title.padEnd(titleWidth)}  ${labStatus(progress, steps)}`;
   });
+  const isSampled = progress.steps.some((step) => progress.resultOf(step)?.kind === 'sampled');
+  return isSampled ? [...lines, pc.dim(' * Some of these tests have run only one seed.')] : lines;
 }
 
 function labStatus(progress: CourseProgress, steps: readonly CourseStep[]): string {
@@ -23,7 +24,7 @@ function labStatus(progress: CourseProgress, steps: readonly CourseStep[]): stri
   if (blocked?.test.loadError !== undefined && blocked.test === first)
     return pc.red('cannot be loaded');
   if (blocked?.test === first && blocked.obstacle.kind === 'unwritten')
-    return partStatus(progress, steps, blocked);
+    return partStatus(progress.progressIn(first.part));
   if (steps.every((step) => progress.resultOf(step) === undefined)) {
     const failing = progress
       .blocked()
@@ -35,29 +36,28 @@ function labStatus(progress: CourseProgress, steps: readonly CourseStep[]): stri
   }
   const parts = [...new Set(steps.map(({ test }) => test.part))];
   const statuses = parts.map((part) => {
-    const own = steps.filter(({ test }) => test.part === part);
-    const status = partStatus(progress, own, blocked?.test.part === part ? blocked : undefined);
+    const status = partStatus(progress.progressIn(part));
     return part === String(first.lab) ? status : `${part} ${status}`;
   });
   return statuses.join('   ');
 }
 
-function partStatus(
-  progress: CourseProgress,
-  steps: readonly CourseStep[],
-  blocked: BlockedStep | undefined,
-): string {
-  const results = steps.flatMap((step) => progress.resultOf(step) ?? []);
-  const passes = results.filter((result) => !isObstacle(result));
-  const share = `${passes.length}/${steps.length}`;
-  if (blocked?.obstacle.kind === 'unwritten') {
-    const { part } = blocked.obstacle;
-    if (part !== blocked.test.part) return pc.dim(`needs ${/\d$/.test(part) ? 'lab ' : ''}${part}`);
-    return passes.length === 0 ? pc.dim('not started') : pc.yellow(`${share} unfinished`);
+function partStatus({ state, needs = '', passed, tests, isSampled }: PartProgress): string {
+  const share = `${passed}/${tests}${isSampled ? '*' : ''}`;
+  switch (state) {
+    case 'blocked':
+      return pc.dim(`needs ${/\d$/.test(needs) ? 'lab ' : ''}${needs}`);
+    case 'unwritten':
+      return passed === 0 ? pc.dim('not started') : pc.yellow(`${share} to do`);
+    case 'failing':
+      return pc.red(`${share} FAIL`);
+    case 'untested':
+      return pc.dim('-');
+    case 'passing':
+      return share;
+    case 'borrowed':
+      return pc.yellow('not all yours');
+    case 'done':
+      return pc.green('done');
   }
-  if (blocked !== undefined) return pc.red(`${share} FAIL`);
-  if (passes.length === 0) return pc.dim('-');
-  const isDone = passes.filter(({ kind }) => kind === 'passed').length === steps.length;
-  if (!isDone) return share;
-  return steps.some(({ test }) => test.unearned) ? pc.yellow('not all yours') : pc.green('done');
 }

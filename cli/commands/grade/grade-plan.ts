@@ -30,7 +30,9 @@ import { inspectCode } from '../../runs.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { suiteOf } from '../../course-tests/select-tests.ts';
 import { currentPartName, editionPartName, scenariosForGo, unportedTests } from './go-scenarios.ts';
-import type { GradeJob } from './job.ts';
+import { isAboutSolution, type GradeJob } from './job.ts';
+import { inspectFolder } from '../../../harness/user-code/layer-files.ts';
+import { isFolder, readFolder } from '../../../harness/user-code/node-source-folder.ts';
 import { withRaceStage } from './race-stage.ts';
 import { testsOf, type CourseStage, type GradePlan, type ScenarioStage } from './stages.ts';
 import { authorshipOf } from '../../../harness/grade/authorship.ts';
@@ -50,7 +52,7 @@ export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promis
   const { file, labs } = job;
   if (job.tests !== undefined)
     throw new UsageError(`--tests is for Go, but ${file} is not Go code`);
-  const code = await inspectCode(file, interrupted, solutionExports(packs, labs));
+  const code = await inspectSolution(file, interrupted, solutionExports(packs, labs));
   const { tests, ...plan } = planTests(packs, code, job);
   if (tests.length > 0) return { ...plan, stages: [{ file, tests }], notes: [] };
   const { exported } = plan.code;
@@ -61,6 +63,25 @@ export async function planGrade(job: GradeJob, interrupted: AbortSignal): Promis
     `${file} exports ${exported.join(', ') || 'nothing'}; ` +
       `the tests of ${tested} need one of ${layersOf(packs, labs).join(', ')}`,
   );
+}
+
+/** Describes a solution. A file that hangs or kills its worker does not affect the other files. */
+async function inspectSolution(
+  path: string,
+  interrupted: AbortSignal,
+  layers: readonly string[],
+): Promise<CodeInfo> {
+  try {
+    return await inspectCode(path, interrupted, layers);
+  } catch (error) {
+    if (!isAboutSolution(error) || !isFolder(path)) throw error;
+    return await inspectFolder(await readFolder(path, path), layers, (file) =>
+      inspectCode(file, interrupted).catch((own: unknown) => {
+        if (isAboutSolution(own)) return own.message;
+        throw own;
+      }),
+    );
+  }
 }
 
 async function planGoGrade(job: GradeJob, interrupted: AbortSignal): Promise<GradePlan> {

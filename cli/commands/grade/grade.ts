@@ -100,7 +100,7 @@ export async function gradeCommand(
     throw new UsageError('--watch needs exactly one solution, as a file or folder that exists');
   }
   const labs = parseLabs(packs, options.lab ?? []);
-  if (wantsScreen(watched[0]!, labs, options)) {
+  if (await wantsScreen(watched[0]!, labs, options)) {
     const { seeds, count = seeds === undefined ? DEFAULT_COUNT : undefined, reference } = options;
     const jobs = options.jobs === undefined ? undefined : jobsFor(options, Infinity);
     const solution = { name: watched[0]!, file: watched[0]!, pack: undefined, labs, reference };

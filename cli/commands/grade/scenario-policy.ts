@@ -1,13 +1,13 @@
 /** Decides which seeds, how much time and how many cores each scenario of a grade gets. */
 import { seedCount, type SeedRange, parseSeedRange } from '../../../harness/define/seed-range.ts';
-import type { GradedTest } from '../../../harness/grade/grading.ts';
+import { weighted, type GradedTest } from '../../../harness/grade/grading.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import type { GradeRow } from '../../../harness/grade/grade-rows.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from '../../../harness/grade/limits.ts';
 import { QuickBudget } from './quick-budget.ts';
-import type { TestSpec } from '../../../harness/grade/run-test.ts';
+import { onlySeed, type TestSpec } from '../../../harness/grade/run-test.ts';
 
 /** The approximate number of runs per seed in a grade. It determines the number of workers. */
 const RUNS_PER_SEED = 40;
@@ -75,11 +75,6 @@ function scoredPolicy({ range, jobs, extraMs = 0, repeated = [] }: GradeJob): Sc
   };
 }
 
-/** Allows one seed. As under a time limit, its run need not reach the coverage probes. */
-export function onlySeed(seed: string): Allowance {
-  return { range: parseSeedRange(seed), hasTime: () => true };
-}
-
 /** Allows all seeds of a range, and then further seeds for `extraMs`. */
 function extended(range: SeedRange, extraMs: number): Allowance {
   let endMs: number | undefined;
@@ -126,9 +121,4 @@ function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
       return { range: { prefix, first, last: first + MAX_QUICK_SEEDS - 1 }, hasTime };
     },
   };
-}
-
-/** Returns the seeds of a test, which are a multiple of those in `range`. */
-export function weighted(range: SeedRange, { weight }: GradedTest): SeedRange {
-  return { ...range, last: range.first + Math.ceil(seedCount(range) * weight) - 1 };
 }

@@ -43,7 +43,7 @@ export async function playCommand(
   named: string | undefined,
   given: PlayCommandOptions,
 ): Promise<number> {
-  const project = projectFor(named, given);
+  const project = await projectFor(named, given);
   const what = named ?? project?.lastEdited;
   const options = { ...given, impl: given.impl ?? project?.impl };
   const { impl, reference, pack, out, serve = false, open = true } = options;

@@ -18,19 +18,20 @@ interface ProjectOptions extends Pick<TargetOptions, 'impl' | 'pack'> {
  * Returns the project's code and the name of the lab that was edited last. Returns undefined
  * outside a project, or if the arguments ask for anything but the user's labs.
  */
-export function projectFor(
+export async function projectFor(
   what: string | undefined,
   { impl: given, pack, lessons, out }: ProjectOptions,
-): { readonly impl: string; readonly lastEdited: string | undefined } | undefined {
+): Promise<{ readonly impl: string; readonly lastEdited: string | undefined } | undefined> {
   if (lessons === true && given !== undefined)
     throw new UsageError("--lessons cannot be combined with --impl: lessons run Faultlab's code");
   const isLab = what === undefined || packsNamed(what.split('/')[0]!)[0]?.lab !== undefined;
   const impl = isLab && (given ?? pack ?? lessons ?? out) === undefined && projectSolution();
-  return impl ? { impl, lastEdited: isFolder(impl) ? lastEditedLab(impl) : undefined } : undefined;
+  if (!impl) return undefined;
+  return { impl, lastEdited: isFolder(impl) ? await lastEditedLab(impl) : undefined };
 }
 
-function lastEditedLab(folder: string): string | undefined {
-  const edits = exportsBelow(folder)
+async function lastEditedLab(folder: string): Promise<string | undefined> {
+  const edits = (await exportsBelow(folder))
     .flatMap(({ name, file }) => {
       const lab = packs.find(({ components }) => components?.some((c) => c.layers.includes(name)));
       return lab === undefined ? [] : [{ lab: lab.name, timeMs: statSync(file).mtimeMs }];

@@ -130,18 +130,18 @@ describe('the solution in a folder', () => {
       },
       '.',
     ],
-  ])('is %s', (_what, files, expected) => {
+  ])('is %s', async (_what, files, expected) => {
     const place = folderOf(files);
 
-    expect(solutionIn(place, LAYERS)).toBe(join(place, expected));
+    expect(await solutionIn(place, LAYERS)).toBe(join(place, expected));
   });
 
   test.each<[Readonly<Record<string, string>>, string]>([
     [{}, 'contains no Go module, and no file that exports one of makeRaft, makeKvServer, makeLock'],
     [{ 'other/main.go': 'package main' }, 'contains Go files, but no package of the labs'],
     [{ 'a/go.mod': '', 'b/go.mod': '' }, 'contains 2 Go modules, such as a and b'],
-  ])('is missed in %j', (files, why) => {
-    expect(() => solutionIn(folderOf(files), LAYERS)).toThrow(why);
+  ])('is missed in %j', async (files, why) => {
+    await expect(solutionIn(folderOf(files), LAYERS)).rejects.toThrow(why);
   });
 });
 

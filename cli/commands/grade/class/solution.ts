@@ -5,11 +5,8 @@ import { findRoots } from '../../../../go/build/node-module.ts';
 import { FileError } from '../../../../harness/files/file-error.ts';
 import { isBeside } from './unpack.ts';
 import { declaredSolution } from '../../../../harness/user-code/node-project.ts';
-import {
-  exportsBelow,
-  filesBelow,
-  oneOfLayers,
-} from '../../../../harness/user-code/node-source-folder.ts';
+import { exportsBelow, filesBelow } from '../../../../harness/user-code/node-source-folder.ts';
+import { oneOfLayers } from '../../../../harness/user-code/layer-files.ts';
 
 /** The maximum depth of nested folders that is searched. */
 const MAX_DEPTH = 8;
@@ -22,7 +19,7 @@ export class NoSolution extends FileError {}
  * folder itself if it has several copies of the Go labs, or several files that export a layer.
  * @throws FileError if there is no solution
  */
-export function solutionIn(folder: string, layers: readonly string[]): string {
+export async function solutionIn(folder: string, layers: readonly string[]): Promise<string> {
   const declared = declaredSolution(unwrapped(folder));
   if (declared !== undefined) return declared;
   let level = [folder];
@@ -32,7 +29,7 @@ export function solutionIn(folder: string, layers: readonly string[]): string {
       return findRoots(folder).length > 1 ? folder : only(folder, modules, 'Go modules');
     level = level.flatMap(subfoldersOf);
   }
-  const found = exportsBelow(folder).filter(({ name }) => layers.includes(name));
+  const found = (await exportsBelow(folder)).filter(({ name }) => layers.includes(name));
   if (found.length > 0)
     return found.every(({ file }) => file === found[0]!.file) ? found[0]!.file : folder;
   if ([...filesBelow(folder)].some((file) => file.endsWith('.go'))) {

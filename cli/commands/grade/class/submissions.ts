@@ -59,7 +59,7 @@ async function solutionAt(
   if (isPacked) await unpack(path, unpacked);
   const folder = isPacked ? unpacked : path;
   try {
-    return solutionIn(folder, layers);
+    return await solutionIn(folder, layers);
   } catch (error) {
     if (!(error instanceof NoSolution)) throw error;
     const archives = [...filesBelow(folder)].filter((file) => ARCHIVE.test(file));

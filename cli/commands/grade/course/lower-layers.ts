@@ -47,12 +47,10 @@ export async function lowerLayerAdvice(
   const again = await run(swapped, test);
   if (again === undefined) return [];
   const ours = `Faultlab's ${new Intl.ListFormat('en').format(names)}`;
+  // A pass says nothing about the cause, because other code also changes the timing of the run.
   const advice = isAsExpected(again)
-    ? [
-        `This seed passes on ${ours}, so the bug may be in an earlier lab.`,
-        `To test only lab ${test.lab}: ${gradeLine(swapped, test.part)}`,
-      ]
-    : [`This seed also fails on ${ours}, so look at lab ${test.lab} first.`];
+    ? `To test lab ${test.lab} on ${ours}: ${gradeLine(swapped, test.part)}`
+    : `Your lab ${test.lab} has a bug of its own: it fails this seed even if it runs on ${ours}.`;
   const labs = earlierLabs.map(({ lab }) => String(lab));
   const firstTests = gradedTests(
     packs,
@@ -61,14 +59,14 @@ export async function lowerLayerAdvice(
   )
     .filter((one) => names.includes(one.component))
     .filter((one, i, all) => all.findIndex(({ part }) => part === one.part) === i);
-  const unfinished: GradedTest[] = [];
+  const failing: GradedTest[] = [];
   for (const earlier of firstTests) {
-    if (earlier.lab === unfinished.at(-1)?.lab) continue;
+    if (earlier.lab === failing.at(-1)?.lab) continue;
     const found = await run(job, earlier);
-    if (found !== undefined && !isAsExpected(found)) unfinished.push(earlier);
+    if (found !== undefined && !isAsExpected(found)) failing.push(earlier);
   }
   return [
-    ...unfinished.map(({ part, name }) => `Lab ${part} is unfinished: it fails ${name}.`),
-    ...advice,
+    ...failing.map(({ part, name }) => `Your lab ${part} fails ${name} with this seed.`),
+    advice,
   ];
 }

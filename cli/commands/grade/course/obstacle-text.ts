@@ -2,11 +2,9 @@
 import pc from 'picocolors';
 import type { Hint } from '../../../../harness/define/pack.ts';
 import type { BlockedStep } from '../../../../harness/grade/course-progress.ts';
-import { placeIn } from '../../../../harness/grade/outcome.ts';
 import { hintOn, type GradedTest } from '../../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../../harness/judge/result.ts';
-import { exportsBelow } from '../../../../harness/user-code/node-source-folder.ts';
-import { findStubs } from '../../../../harness/user-code/node-stubs.ts';
+import { toDoText } from '../../../../report/grade/to-do.ts';
 import { optionWords } from '../../../../report/repro.ts';
 import { quoted } from '../../../../report/shell-word.ts';
 import { clean, visible } from '../../../../report/text/fold.ts';
@@ -19,7 +17,8 @@ import type { ScreenContent } from './screen.ts';
 
 type Text = Pick<ScreenContent, 'body' | 'advice'>;
 
-export function obstacleText(job: GradeJob, { test, obstacle }: BlockedStep, width: number): Text {
+export function obstacleText(job: GradeJob, step: BlockedStep, width: number): Text {
+  const { test, obstacle } = step;
   switch (obstacle.kind) {
     case 'error':
       return {
@@ -29,7 +28,7 @@ export function obstacleText(job: GradeJob, { test, obstacle }: BlockedStep, wid
         advice: [],
       };
     case 'unwritten':
-      return unwrittenText(job, test, obstacle.part, obstacle.result);
+      return unwrittenText(job, step, obstacle.part, obstacle.result);
     case 'failed':
       return failureText(job, test, obstacle.result, width);
   }
@@ -50,9 +49,8 @@ export function finishedText(job: GradeJob, tests: number, missing: number): Tex
   };
 }
 
-function unwrittenText(job: GradeJob, test: GradedTest, part: string, result: RunResult): Text {
-  const place = placeIn(result.stack)?.replace(/:\d+$/, '');
-  const code = place === undefined ? 'code that' : `the code at ${clean(place)}, which`;
+function unwrittenText(job: GradeJob, step: BlockedStep, part: string, result: RunResult): Text {
+  const { test } = step;
   const { lab = Infinity, components = [] } =
     packs.find((pack) => pack.lab === Number(part[0])) ?? {};
   const reference = [...(job.reference ?? []), ...components.map(({ name }) => name)];
@@ -60,7 +58,7 @@ function unwrittenText(job: GradeJob, test: GradedTest, part: string, result: Ru
   return {
     body: [
       pc.bold(`To do: lab ${clean(part)}  ${labPart(part)?.title ?? ''}`),
-      `   ${test.name} needs ${code} is not written yet.`,
+      `   ${clean(toDoText(step, result))}`,
     ],
     advice: [...handoutLines(job, part), ...(lab < test.lab! ? [skip] : [])],
   };
@@ -77,7 +75,6 @@ function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: 
   return {
     body: [pc.bold(`${word}  ${test.name}  seed ${seed}`), ...reasonLines(result, width)],
     advice: [
-      ...stubLines(job, test.part),
       ...(hint === undefined ? [] : wrap(`Rule: ${hint.guarantee}`, '', width)),
       ...handoutLines(job, test.part, hint),
       `Next: npx faultlab ${command} ${words.map(quoted).join(' ')}`,
@@ -85,19 +82,11 @@ function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: 
   };
 }
 
-/** Points to the part's stubs. Some never throw, because the student has to add the calls too. */
-function stubLines(job: GradeJob, part: string): string[] {
-  const places = [...new Set(exportsBelow(job.file).map(({ file }) => file))].flatMap((file) => {
-    const stub = findStubs([file]).find((one) => one.part === part);
-    return stub === undefined ? [] : [`${clean(file)}:${stub.line}`];
-  });
-  return places.length === 0
-    ? []
-    : [pc.yellow(`To do: lab ${part} has unwritten code at ${places.join(', ')}.`)];
-}
-
-/** Names the part's handout, unless the solution's folder does not have it. */
+/** Names the handout of a part, and that of the part which states the broken rule. */
 function handoutLines({ file }: GradeJob, part: string, hint?: Hint): string[] {
-  const handout = handoutFor(file, part, hint);
-  return handout === undefined ? [] : [`Read: ${clean(handout)}`];
+  const [own, ofRule] = [handoutFor(file, part), handoutFor(file, part, hint)];
+  return [
+    ...(own === undefined ? [] : [`Read: ${clean(own)}`]),
+    ...(ofRule === undefined || ofRule === own ? [] : [`The rule is from ${clean(ofRule)}`]),
+  ];
 }

@@ -6,12 +6,16 @@ import { courseLayers } from '../../../../scenarios/lab-components.ts';
 const SUPPORTED = new Set('watch impl lab reference seed seeds count timeout jobs'.split(' '));
 
 /** Returns true if `grade --watch` shows one screen instead of repeating the full report. */
-export function wantsScreen(solution: string, labs: readonly string[], options: object): boolean {
+export async function wantsScreen(
+  solution: string,
+  labs: readonly string[],
+  options: object,
+): Promise<boolean> {
   return (
     process.stdout.isTTY &&
     Object.keys(options).every((name) => SUPPORTED.has(name)) &&
     labs.every((lab) => /^\d/.test(lab)) &&
     !isGoCode(solution) &&
-    exportsBelow(solution).some(({ name }) => courseLayers.includes(name))
+    (await exportsBelow(solution)).some(({ name }) => courseLayers.includes(name))
   );
 }

@@ -1,21 +1,18 @@
 /** `grade --watch` for the labs in TypeScript, which shows one screen after each save. */
 import pc from 'picocolors';
-import { VERSION } from '../../../../harness/define/version.ts';
-import { componentsIn, type Authorship } from '../../../../harness/grade/authorship.ts';
+import type { Authorship } from '../../../../harness/grade/authorship.ts';
 import {
   CourseProgress,
-  inCourseOrder,
   type BlockedStep,
-  type CourseStep,
   type Obstacle,
   type StepResult,
   type Task,
 } from '../../../../harness/grade/course-progress.ts';
 import { countUnearned } from '../../../../harness/grade/coverage.ts';
 import type { GradedTest } from '../../../../harness/grade/grading.ts';
-import { tallyOf, unwrittenPart } from '../../../../harness/grade/outcome.ts';
+import { courseSteps, runTask } from '../../../../harness/grade/course-steps.ts';
 import { ExitCode } from '../../../../harness/judge/exit-code.ts';
-import { isAsExpected } from '../../../../harness/judge/result.ts';
+import { findStubs } from '../../../../harness/user-code/node-stubs.ts';
 import { limitPrinting } from '../../../../harness/workers/node-thread.ts';
 import { authorshipText, unearnedTexts } from '../../../../report/grade/authorship.ts';
 import { courseTable } from '../../../../report/grade/course-table.ts';
@@ -28,8 +25,7 @@ import { textWidth } from '../../../terminal/output.ts';
 import { watchRounds } from '../../../watch/watch-rounds.ts';
 import { planGrade } from '../grade-plan.ts';
 import { isAboutSolution, runOptionsOf, type GradeJob } from '../job.ts';
-import { onlySeed, weighted } from '../scenario-policy.ts';
-import { testsOf, type GradePlan } from '../stages.ts';
+import { testsOf } from '../stages.ts';
 import { lowerLayerAdvice } from './lower-layers.ts';
 import { finishedText, obstacleText } from './obstacle-text.ts';
 import { readProgress, saveProgress } from './saved-progress.ts';
@@ -76,7 +72,9 @@ class Round {
     const plan = await planGrade(job, outdated);
     this.authorship = plan.authorship ?? [];
     this.missing = plan.missing ?? [];
-    progress.update(stepsOf(job, plan));
+    const stubs = findStubs(plan.code.sources!.map(({ file }) => file));
+    const tests = plan.stages.flatMap(testsOf);
+    progress.update(courseSteps(packs, { code: plan.code, tests }, job, stubs));
     const checked = typeErrors(job.file, outdated).then((errors) => {
       if (!outdated.aborted) screen.show({ typeErrors: errors });
     });
@@ -99,32 +97,15 @@ class Round {
     return ExitCode.asExpected;
   }
 
-  private async runTask({ step: { test }, isComplete, seed }: Task): Promise<StepResult> {
-    if (test.loadError !== undefined) return { kind: 'error', message: test.loadError };
+  private async runTask(task: Task): Promise<StepResult> {
     const { job } = this;
-    const { prefix, first } = job.range;
+    const options = runOptionsOf(job, job.file, task.step.test);
     try {
-      const outcome = await this.runner.run({
-        scenario: test.scenario,
-        options: runOptionsOf(job, job.file, test),
-        ...(isComplete ? { range: weighted(job.range, test) } : onlySeed(seed ?? prefix + first)),
+      return await runTask(this.runner, task, {
+        range: job.range,
+        options,
         workers: job.jobs ?? 1,
-        // Show a bug even if only Faultlab's stricter checks find it.
-        isOfficial: false,
-        isDecided: (results) => !results.every(isAsExpected),
-        onResult: () => undefined,
       });
-      const result = outcome.results.find((one) => !isAsExpected(one));
-      if (result !== undefined) {
-        const part = unwrittenPart(result);
-        return part === undefined
-          ? { kind: 'failed', result }
-          : { kind: 'unwritten', part, result };
-      }
-      const { verdict, remark = verdict, unchecked } = tallyOf(test, 0, outcome);
-      if (verdict === 'pass' || !isComplete)
-        return { kind: isComplete ? 'passed' : 'sampled', unchecked };
-      return { kind: 'error', message: `${test.name} is inconclusive: ${remark}` };
     } catch (error) {
       if (isAboutSolution(error)) return { kind: 'error', message: error.message };
       throw error;
@@ -139,6 +120,9 @@ class Round {
       ...unearnedTexts(countUnearned(this.missing)),
       ...progress.unchecked().map((text) => `not checked: ${text}`),
     ].flatMap((note) => wrap(note, ' ', textWidth()).map(pc.yellow));
+    const fixed = progress.fixed();
+    if (fixed !== undefined)
+      notes.push(pc.green(` Fixed: ${fixed.test.name} now passes with seed ${fixed.seed}.`));
     screen.show({ table: [...courseTable(packs, progress), ...notes] });
     const current = progress.current();
     if (current?.obstacle === this.shown) return;
@@ -161,19 +145,4 @@ class Round {
     const lower = await lowerLayerAdvice(runner, job, this.authorship, { test, ...obstacle });
     screen.show({ advice: [...lower.map(pc.yellow), ...advice] });
   }
-}
-
-/** Returns the tests of a plan, each with the hashes of the files that it runs. */
-function stepsOf({ range, timeoutMs, reference = [] }: GradeJob, plan: GradePlan): CourseStep[] {
-  const labTests = plan.stages.flatMap(testsOf).filter(({ lab }) => lab !== undefined);
-  return inCourseOrder(labTests).map((test) => {
-    const own = componentsIn(packs, test).filter(({ name }) => !reference.includes(name));
-    const hashes = plan.code
-      .sources!.filter(({ layer }) => own.some(({ layers }) => layers.includes(layer)))
-      .map(({ layer, hash }) => [layer, hash]);
-    const buildsOn = packs
-      .filter(({ lab, components }) => lab !== test.lab && components?.some((c) => own.includes(c)))
-      .map(({ lab }) => lab!);
-    return { test, version: JSON.stringify([VERSION, range, timeoutMs, hashes]), buildsOn };
-  });
 }

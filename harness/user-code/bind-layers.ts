@@ -4,7 +4,7 @@ import type { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { completing, isClass, withOurRules } from './complete-layers.ts';
 import { isSimilarTo, isTypoOf } from './layer-names.ts';
-import type { UserCode } from './node-user-code.ts';
+import type { UserCode } from './user-code.ts';
 import { UserCodeError } from './user-code-error.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
