@@ -1,5 +1,5 @@
 /** Tests the built `grade` command on the submissions of a class, most of which are broken. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -25,9 +25,8 @@ export function makeRaft(env: any, peers: any, me: number) {
 }
 `;
 
-const CORRECT = JSON.stringify(join(EXAMPLES, 'raft-async.ts'));
-
-const ours = (does: string): string => `import { makeRaft as right } from ${CORRECT};
+/** Returns a correct Raft that also runs the given code. An import of the example earns nothing. */
+const ours = (does: string): string => `import { makeRaft as right } from './lib/copy.ts';
 let made = 0;
 export function makeRaft(...args: Parameters<typeof right>) {
   ${does}
@@ -81,6 +80,7 @@ const row = (csv: string, name: string): string =>
   csv.split(/\r\n(?!\s)/).find((line) => line.startsWith(`${name},`))!;
 
 test('every file gets its output and its CSV row, even if other files are broken', async () => {
+  cpSync(join(EXAMPLES, 'raft-async.ts'), join(folder, 'lib/copy.ts'));
   for (const [name, [source]] of Object.entries(CLASS)) writeFileSync(join(folder, name), source);
   const line = ['grade', '*.ts', '--lab', '3A', '--count', '1', '--csv', 'grades.csv'];
   const { code, out, err } = await grade(line);
