@@ -30,6 +30,12 @@ export interface WorldPlan {
    * profile's latency. Default: false, so that a delayed message can arrive long after healing.
    */
   readonly flushOnHeal?: boolean | undefined;
+  /**
+   * If true, every fault ends at its `untilMs`, even if the scenario freezes it with
+   * `t.keepHealthy`. A search sets this if the protocol bounds the length of faults.
+   * Default: false.
+   */
+  readonly endsOnTime?: boolean | undefined;
 }
 
 /** Returns a plan with no faults and the default profiles. */

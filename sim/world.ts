@@ -1,3 +1,4 @@
+import { isDiskFailure } from './disk/disk-error.ts';
 import type { DiskStore } from './disk/disk-store.ts';
 import { Buggify } from './faults/buggify-points.ts';
 import { Faults, type FaultWorld } from './faults/faults.ts';
@@ -6,7 +7,7 @@ import { Guard } from './guard/guard.ts';
 import { Strict } from './guard/strict.ts';
 import { LeakError, type Failure } from './kernel/failure.ts';
 import { YIELD_EVERY, type Host } from './kernel/host.ts';
-import { eventLabel } from './kernel/event.ts';
+import { eventLabel, type Owner } from './kernel/event.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { runSteps, type Watch } from './kernel/step-loop.ts';
 import { formatUs, msToUs, usToMs } from './kernel/time.ts';
@@ -236,6 +237,14 @@ export class World implements FaultWorld {
     return this.board.shown;
   }
 
+  /**
+   * Calls `listener` with a copy of {@link shown} after each change. Returns a function that stops
+   * this.
+   */
+  watchShown(listener: (state: ShownState) => void): () => void {
+    return this.board.watch(listener);
+  }
+
   /** The fields that were looked up in {@link shown}, but that no node has ever published. */
   get unpublishedFields(): readonly string[] {
     return this.board.unpublishedFields();
@@ -288,9 +297,19 @@ export class World implements FaultWorld {
    */
   private exit(machine: Machine, life: Incarnation, error: unknown): boolean {
     const { exitsOn, onExit } = machine.exits;
-    if (exitsOn?.(error) !== true) return false;
+    if (exitsOn?.(error) !== true) return this.exitOnDiskError(life, error);
     this.end(machine, life, describeThrown(error).name);
     onExit?.(error);
+    return true;
+  }
+
+  /** Ends the process and returns true if a disk fault restarts the node after this error. */
+  private exitOnDiskError({ id }: Owner, error: unknown): boolean {
+    const machine = this.machines.get(id);
+    if (machine?.afterDiskError === undefined || !isDiskFailure(error)) return false;
+    if (machine.life === undefined) return true;
+    this.end(machine, machine.life, describeThrown(error).name);
+    machine.afterDiskError();
     return true;
   }
 
@@ -322,14 +341,27 @@ export class World implements FaultWorld {
    * forever
    */
   heal(core?: readonly string[]): void {
-    this.healedMs ??= this.now();
-    this.network.overrides.isHealed = true;
-    this.faults.heal();
-    this.network.inTransit?.flush(this.kernel.now + this.network.profile.latencyUs[1]);
+    this.endFaultPhase(() => this.faults.heal());
     if (core === undefined) return;
     for (const id of this.targets()) {
       if (!core.includes(id)) this.machine(id).pause();
     }
+  }
+
+  /**
+   * Ends the faults on all other nodes and on the links between them, and cancels the scheduled
+   * faults. The remaining faults last until {@link heal}; see also {@link WorldPlan.endsOnTime}.
+   */
+  confineFaults(faulty: readonly string[]): void {
+    this.endFaultPhase(() => this.faults.confine(new Set(faulty), this.plan.endsOnTime === true));
+  }
+
+  private endFaultPhase(endFaults: () => void): void {
+    const { network } = this;
+    this.healedMs ??= this.now();
+    network.overrides.isHealed = true;
+    endFaults();
+    network.inTransit?.flush(this.kernel.now + network.profile.latencyUs[1]);
   }
 
   /** The fault actions that have started, with their targets resolved to node names. */
@@ -403,9 +435,7 @@ export class World implements FaultWorld {
 
   private createEnv(life: Incarnation, machine: Machine): Env {
     this.network.connect(life);
-    if (machine.exits.exitsOn !== undefined) {
-      life.endsBy = (error) => this.exit(machine, life, error);
-    }
+    life.endsBy = (error) => this.exit(machine, life, error);
     return new NodeEnv(life, {
       network: this.network,
       rpc: this.rpc,
@@ -423,13 +453,9 @@ export class World implements FaultWorld {
     if (isA(reason, CrashSignal)) return;
     this.hasStrayRejection = true;
     // When the loop yields after every event, the rejection must come from the node that ran last.
-    const { lastEntered } = this.kernel;
-    this.kernel.fail(
-      'crash',
-      'stray rejection',
-      reason,
-      this.yieldsEveryEvent ? lastEntered : undefined,
-    );
+    const owner = this.yieldsEveryEvent ? this.kernel.lastEntered : undefined;
+    if (owner !== undefined && this.exitOnDiskError(owner, reason)) return;
+    this.kernel.fail('crash', 'stray rejection', reason, owner);
   }
 
   private failWithLeak(globalName: string, alternative: string): Error {

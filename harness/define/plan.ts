@@ -45,6 +45,8 @@ export interface Plan extends Decisions {
   readonly params: JsonObject;
   /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
   readonly timeoutMs?: number | undefined;
+  /** The strategy with which a search has added faults to the plan, if it has. */
+  readonly strategy?: string | undefined;
   /** The code that the plan was run with. A replay uses it unless other code is given. */
   readonly code?: PlanCode | undefined;
 }

@@ -22,6 +22,12 @@ type WithOptionalId<F> = F extends unknown
   ? Omit<F, 'id' | 'untilMs'> & { readonly id?: string }
   : never;
 
+/**
+ * The nodes for {@link Tester.keepHealthy}: either a list, or a random majority of some nodes
+ * together with all nodes that `majorityOf` does not name, such as the clients.
+ */
+export type HealthyNodes = readonly string[] | { readonly majorityOf: readonly string[] };
+
 /** The API that a scenario uses to build a cluster, drive its clients and make assertions. */
 export interface Tester<P, L> {
   readonly params: P;
@@ -81,6 +87,17 @@ export interface Tester<P, L> {
    * scheduled, and restarts the nodes that {@link crash} has stopped.
    */
   heal(faultId?: string): void;
+  /**
+   * Heals some nodes and the links between them, and freezes the other active faults until
+   * {@link heal} is called. The plan starts no more faults. Follow it with {@link eventually} to
+   * test progress during faults. If `autoFaults.maxMs` is set, the faults still end on time.
+   * @returns the healthy nodes. Nodes that are added later are healthy too.
+   * @throws PlanError if a node does not exist
+   * @example
+   * await t.sleep(1000);
+   * const healthy = t.keepHealthy({ majorityOf: servers });
+   */
+  keepHealthy(nodes: HealthyNodes): string[];
 
   /** Returns the true virtual time in ms, which clock faults do not affect. */
   now(): number;
@@ -123,9 +140,10 @@ export interface Tester<P, L> {
   ): Promise<void>;
   /**
    * Waits until a condition holds, and ends the run with a liveness violation if it still does not
-   * after `ms`. Call {@link heal} first, unless the condition must be reached despite the faults.
+   * after `ms`. Call {@link heal} or {@link keepHealthy} first.
    * @param problem describes what is still wrong, or returns undefined if the condition holds. It
-   *   is called at growing intervals, so it can miss a condition that holds only briefly.
+   *   is called after every change of published state, and at intervals. A function that waits,
+   *   for example for a reply, is called only at intervals, and must return within the limit.
    * @example
    * await t.eventually('a leader is elected', 5000, (state) => {
    *   const roles = [...state.values()].map((fields) => fields.get('role'));

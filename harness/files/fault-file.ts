@@ -31,7 +31,7 @@ const base = { id: z.string().min(1), atMs: ms, untilMs: ms.optional() };
 
 /** The fields that are specific to each kind of fault. */
 const fields = {
-  loss: { ...messages, ppm, burstPpm: ppm.optional() },
+  loss: { ...messages, ppm, burstPpm: ppm.optional(), typePpm: ppm.optional() },
   duplicate: { ...messages, ppm, laterMs: range.optional(), typePpm: ppm.optional() },
   delay: { ...messages, extraMs: range, ppm: ppm.optional(), typePpm: ppm.optional() },
   reorder: { ...messages, windowMs: z.int().min(1), ppm: ppm.optional() },
@@ -70,8 +70,13 @@ const fields = {
       .optional(),
   },
   'disk-slow': { node: target, extraMs: range },
-  'disk-error': { node: target, ops: z.array(z.enum(['read', 'write', 'fsync'])).optional(), ppm },
-  'disk-full': { node: target },
+  'disk-error': {
+    node: target,
+    ops: z.array(z.enum(['read', 'write', 'fsync'])).optional(),
+    ppm,
+    restartMs: ms.optional(),
+  },
+  'disk-full': { node: target, restartMs: ms.optional() },
   'bit-rot': { node: target, ppm },
   'misdirected-write': { node: target, ppm },
   'stale-read': { node: target, ppm },

@@ -65,6 +65,8 @@ const plan = z.strictObject({
   overrides: z.array(messageOverride),
   timeoutMs: z.int().min(1).optional(),
   flushOnHeal: z.boolean().optional(),
+  endsOnTime: z.boolean().optional(),
+  strategy: z.string().optional(),
   code: z
     .strictObject({
       scenarioFile: z.string().optional(),

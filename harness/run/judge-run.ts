@@ -4,6 +4,7 @@ import type { Scenario } from '../define/scenario.ts';
 import type { Check, FinishedRun } from '../judge/check.ts';
 import { signatureOf, verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
+import { timeLimitMs } from './time-limit.ts';
 
 /**
  * Returns the failure of a run, or undefined if it passed. The checks run even after a liveness
@@ -27,14 +28,16 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
   if (tester.hasFinished) return undefined;
   const waiting = tester.history.lines.filter((line) => line.status === 'pending').length;
   const isOverLimit = world.events >= tester.maxEvents;
-  const isDeadlock = !isOverLimit && world.now() < tester.maxSimMs;
-  const isTimeout = !isOverLimit && world.now() === tester.plan.timeoutMs;
+  const isDeadlock = !isOverLimit && world.now() < timeLimitMs(tester);
+  const isTimeout = !isOverLimit && !isDeadlock && tester.maxSimMs === tester.plan.timeoutMs;
   const limit = isOverLimit
     ? `${tester.maxEvents} events`
     : `${tester.maxSimMs} ms of virtual time`;
+  const isExtended = !isOverLimit && timeLimitMs(tester) > tester.maxSimMs;
+  const since = isExtended ? " since the search's faults ended" : '';
   const cause = isDeadlock
     ? 'deadlock: the scenario is still waiting, but no message or timer is pending'
-    : `the run had not finished after ${limit}`;
+    : `the run had not finished after ${limit}${since}`;
   // Saved regressions contain a signature that is built from this wording.
   const kind = isDeadlock
     ? 'nothing is left to happen, and the scenario still waits'

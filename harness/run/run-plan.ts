@@ -30,12 +30,13 @@ import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
-import { withAssumptions } from './broken-assumptions.ts';
+import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
 import { isIdle } from './idle-run.ts';
+import { runToLimit } from './time-limit.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions {
@@ -151,7 +152,11 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   const found = verdictOf(scenario, tester);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const started = asStarted(plan, tester.world.faultsStarted);
-  const result = resultOf(scenario, tester, finding && withAssumptions(finding, scenario, started));
+  const result = resultOf(
+    scenario,
+    tester,
+    finding && withFaultNotes(finding, scenario, started, tester),
+  );
   const run: Run = {
     plan: started,
     result: finding === undefined ? withGaps(result, scenario, tester, options) : result,
@@ -274,7 +279,7 @@ async function execute(
     return tester;
   }
   try {
-    await world.run({ untilMs: tester.maxSimMs, maxEvents: tester.maxEvents, yieldEvery });
+    await runToLimit(tester, yieldEvery);
   } finally {
     // Undo what Node.js code has changed in shared objects, before the checks or another run start.
     releaseRun(tester);

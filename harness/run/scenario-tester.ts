@@ -8,7 +8,6 @@ import {
   type Problem,
   hashString,
   type Program,
-  type ShownState,
   type World,
 } from '../../sim/index.ts';
 import { tracked } from '../../nodejs/running-node.ts';
@@ -19,7 +18,7 @@ import { eventLimit, type Implementation } from '../define/implementation.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
-import type { InjectedFault, Tester } from '../define/tester.ts';
+import type { HealthyNodes, InjectedFault, Tester } from '../define/tester.ts';
 import { describeStep, type Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
@@ -28,6 +27,8 @@ import { assignToRun } from '../define/per-run.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
 import { checkCondition } from './check-condition.ts';
+import { ConditionWait, type Condition } from './eventually.ts';
+import { faultyNodes } from './healthy-nodes.ts';
 import { PassEvidence } from './pass-evidence.ts';
 
 /** The maximum number of warnings in a result, so that a crash loop does not fill the report. */
@@ -90,7 +91,10 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   readonly skippedChecks: Set<string> = new Set();
   /** Set if the scenario rejected the user's input with {@link refuse}. */
   refusal: UserCodeError | undefined = undefined;
-  /** The run's limit of virtual time, in ms. */
+  /** Set while {@link keepHealthy} confines the faults to some nodes. */
+  confinement: { readonly atMs: number; readonly faulty: readonly string[] } | undefined =
+    undefined;
+  /** The run's limit of virtual time in ms, not counting the time until a search's faults end. */
   readonly maxSimMs: number;
   /** The maximum number of events in the run. */
   readonly maxEvents: number;
@@ -260,8 +264,20 @@ export class ScenarioTester implements Tester<unknown, Layers> {
   heal(faultId?: string): void {
     if (faultId !== undefined) return this.world.lift(faultId);
     this.evidence.isHealedAtStart ||= this.now() === 0;
+    this.confinement = undefined;
     this.world.heal();
     this.restart([...this.crashed]);
+  }
+
+  keepHealthy(nodes: HealthyNodes): string[] {
+    const { world } = this;
+    const faulty = faultyNodes(world, nodes);
+    this.evidence.isHealedAtStart ||= this.now() === 0;
+    world.confineFaults(faulty);
+    this.restart([...this.crashed].filter((id) => !faulty.includes(id)));
+    this.confinement =
+      faulty.length === 0 ? undefined : { atMs: this.now(), faulty: faulty.toSorted() };
+    return world.targets().filter((id) => !faulty.includes(id));
   }
 
   now(): number {
@@ -343,30 +359,19 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.expectInTime(check, await this.inTime(ms, work), problem);
   }
 
-  async eventually(
-    check: string,
-    ms: number,
-    problem: (state: ShownState) => Problem | undefined | Promise<Problem | undefined>,
-  ): Promise<void> {
+  async eventually(check: string, ms: number, problem: Condition): Promise<void> {
     if (!Number.isFinite(ms) || ms <= 0) {
       throw new RangeError(`eventually: expected a positive time limit in ms, got ${String(ms)}`);
     }
     this.awaitCheck(check, ms);
-    const deadlineMs = this.now() + ms;
-    for (let pauseMs = ms / 256; ; pauseMs = Math.min(2 * pauseMs, ms / 16)) {
-      const leftMs = deadlineMs - this.now();
-      const found = await problem(this.world.shown);
-      if (typeof found === 'boolean') {
-        throw new TypeError(
-          `eventually: the function for "${check}" returned ${String(found)}. Return a ` +
-            'description of what is still wrong, or undefined if the condition holds.',
-        );
-      }
-      if (found === undefined || leftMs <= 0) {
-        return this.expectInTime(check, found === undefined, () => found!);
-      }
-      await this.sleep(Math.ceil(Math.min(pauseMs, leftMs)));
+    const found = await new ConditionWait(this.own(), this.world, problem).within(ms);
+    if (typeof found === 'boolean') {
+      throw new TypeError(
+        `eventually: the function for "${check}" returned ${String(found)}. Return a ` +
+          'description of what is still wrong, or undefined if the condition holds.',
+      );
     }
+    this.expectInTime(check, found === undefined, () => found!);
   }
 
   expectWithin(check: string, holds: boolean, problem: () => Problem): void {

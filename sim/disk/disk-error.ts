@@ -16,3 +16,9 @@ export class DiskError extends Error {
     this.file = file;
   }
 }
+
+/** Returns true if an error, or the one that caused it, reports a failing or full disk. */
+export function isDiskFailure(error: unknown): boolean {
+  const { code, cause } = (error ?? {}) as { code?: unknown; cause?: { code?: unknown } | null };
+  return [code, cause?.code].some((one) => one === 'EIO' || one === 'ENOSPC');
+}

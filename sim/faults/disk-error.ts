@@ -1,6 +1,6 @@
 import type { DiskAccess } from '../disk/disk-effect.ts';
 import { scale } from '../random/bits.ts';
-import { overDisks, type DiskFault } from './disk-fault.ts';
+import { failDisks, restartProblem, type FailingDisk } from './failing-disk.ts';
 import { namesProblem, ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
@@ -8,7 +8,7 @@ import { describeTarget } from './target.ts';
  * Makes some disk operations fail with EIO. A failed read or write has no effect. After a failed
  * fsync, it is unknown which changes are durable.
  */
-export interface DiskErrors extends DiskFault {
+export interface DiskErrors extends FailingDisk {
   readonly kind: 'disk-error';
   /** The operations that can fail. `write` covers every modification. Default: all three. */
   readonly ops?: readonly DiskAccess[] | undefined;
@@ -20,11 +20,14 @@ const ACCESSES: readonly DiskAccess[] = ['read', 'write', 'fsync'];
 
 export const diskError: FaultKind<DiskErrors> = {
   isAwaited: () => true,
-  problem: ({ ops, ppm }) => ppmProblem('ppm', ppm) ?? namesProblem('ops', ops, ACCESSES),
+  problem: (action) =>
+    ppmProblem('ppm', action.ppm) ??
+    namesProblem('ops', action.ops, ACCESSES) ??
+    restartProblem(action),
   describe: ({ node, ops, ppm }) =>
     `disk-error ${describeTarget(node)}, ${ppm} ppm of ${ops?.join(' ') ?? 'all operations'}`,
   start: (site, { ops, ...action }) =>
-    overDisks(site, action, (disk) => {
+    failDisks(site, action, (disk) => {
       const name = `fault/${action.id}/${disk.name}`;
       return {
         errorOf(access) {

@@ -1,5 +1,6 @@
 import type { DiskStore } from '../disk/disk-store.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { LinkRule } from '../network/link-rules.ts';
 import type { Network } from '../network/network.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Streams } from '../random/streams.ts';
@@ -25,6 +26,8 @@ export interface FaultSite {
   readonly streams: Streams;
   readonly buggify: Buggify;
   machine(id: string): Machine;
+  /** Activates a rule for the links that the fault may affect, and returns its removal. */
+  addRule(rule: LinkRule): Lift;
   /** Returns the nodes that faults may target. */
   targets(): readonly string[];
   /** Returns true if faults must not affect this node. */

@@ -2,6 +2,7 @@ import { eventLabel } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isTime, MAX_MS, msToUs, usToMs } from '../kernel/time.ts';
 import { PlanError } from '../plan/plan-error.ts';
+import { confined } from './confine.ts';
 import { formatValue, type FaultSite, type Lift } from './fault-kind.ts';
 import { describeFault, faultKinds, kindOf, type FaultAction } from './kinds.ts';
 import {
@@ -14,7 +15,7 @@ import {
 } from './target.ts';
 
 /** The parts of the world that {@link Faults} needs, including the resolution of targets. */
-export interface FaultWorld extends Omit<FaultSite, 'matched'> {
+export interface FaultWorld extends Omit<FaultSite, 'matched' | 'addRule'> {
   /** Returns the names of the scenario's selectors. */
   selections(): string[];
   /** Returns the nodes that a target refers to at the current time. */
@@ -25,6 +26,12 @@ export interface FaultWorld extends Omit<FaultSite, 'matched'> {
 interface TimeInForce {
   readonly fromUs: number;
   untilUs: number;
+}
+
+/** A fault in force, with its targets resolved to node names. */
+interface ActiveFault {
+  readonly action: FaultAction;
+  readonly lift: Lift;
 }
 
 /** A validated action, with its start and end times in µs. */
@@ -42,7 +49,9 @@ export class Faults {
   private readonly world: FaultWorld;
   private readonly site: FaultSite;
   private readonly ids = new Set<string>();
-  private readonly active = new Map<string, Lift>();
+  private readonly active = new Map<string, ActiveFault>();
+  /** Ids of the actions whose `untilMs` no longer applies. */
+  private readonly frozen = new Set<string>();
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
@@ -61,6 +70,7 @@ export class Faults {
       streams: world.streams,
       buggify: world.buggify,
       machine: (id) => world.machine(id),
+      addRule: (rule) => world.network.addRule(rule),
       targets: () => world.targets(),
       isImmune: (id) => world.isImmune(id),
       disk: (id) => world.disk(id),
@@ -90,7 +100,10 @@ export class Faults {
       if (at === 0 && kernel.event === 0) atOnce.push(start);
       else kernel.schedule('action', undefined, at, start, label);
       if (until === undefined) continue;
-      kernel.schedule('action', undefined, until, () => this.lift(action.id), label);
+      const end = (): void => {
+        if (!this.frozen.has(action.id)) this.lift(action.id);
+      };
+      kernel.schedule('action', undefined, until, end, label);
     }
     for (const start of atOnce) start();
   }
@@ -136,9 +149,36 @@ export class Faults {
     for (const id of [...this.active.keys()]) this.lift(id);
   }
 
+  /**
+   * Cancels the scheduled faults, and confines the active ones to some nodes and their links.
+   * @param endsOnTime if false, the remaining faults last until they are lifted or healed
+   */
+  confine(faulty: ReadonlySet<string>, endsOnTime: boolean): void {
+    this.healCount++;
+    const site: FaultSite = {
+      ...this.site,
+      addRule: (rule) =>
+        this.site.addRule({
+          ...rule,
+          covers: (from, to) => (faulty.has(from) || faulty.has(to)) && rule.covers(from, to),
+        }),
+    };
+    for (const [id, { action, lift }] of [...this.active]) {
+      // A crash point has no planned time at which the crash that replaces it could end.
+      const isOver = action.kind === 'crash-point' && (endsOnTime || this.idle.has(id));
+      const rest = isOver ? undefined : confined(action, faulty, site);
+      if (rest === undefined) this.lift(id);
+      else if (!endsOnTime) this.frozen.add(id);
+      if (rest === undefined || rest === action) continue;
+      // The new fault starts first, so that a faulty node does not restart or resume in between.
+      this.active.set(id, { action: rest, lift: kindOf(rest).start(site, rest) });
+      lift();
+    }
+  }
+
   /** Ends one fault if it is active. */
   lift(id: string): void {
-    const lift = this.active.get(id);
+    const lift = this.active.get(id)?.lift;
     if (lift === undefined) return;
     this.active.delete(id);
     this.times.get(id)!.untilUs = this.kernel.now;
@@ -209,6 +249,6 @@ export class Faults {
     if (hasNoTarget || kind.isAwaited?.(action) === true) this.idle.add(action.id);
     else this.idle.delete(action.id);
     this.times.set(action.id, { fromUs: this.kernel.now, untilUs: Infinity });
-    this.active.set(action.id, kind.start(this.site, action));
+    this.active.set(action.id, { action, lift: kind.start(this.site, action) });
   }
 }

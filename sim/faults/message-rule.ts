@@ -22,7 +22,7 @@ export function onMessages(
   const meets = (): void => site.matched(action.id);
   const covers = (from: string, to: string): boolean =>
     isMeant(from, to) && !site.isImmune(from) && !site.isImmune(to);
-  return site.network.addRule({
+  return site.addRule({
     covers,
     effectOn: (link) => ({ types, meets, ...effectOn(link) }),
   });

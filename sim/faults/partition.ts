@@ -30,7 +30,7 @@ export const partition: FaultKind<Partition> = {
     };
     const meets = (): void => site.matched(id);
     const begin = (): (() => void) =>
-      site.network.addRule({ covers, effectOn: () => ({ isCut: true, meets }) });
+      site.addRule({ covers, effectOn: () => ({ isCut: true, meets }) });
     return flapping(site, id, flapMs, begin);
   },
 };

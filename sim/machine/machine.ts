@@ -53,7 +53,8 @@ export interface NodeOptions {
   /**
    * Returns true for uncaught errors that should crash only this node and not fail the run, like a
    * server that panics on a failed fsync. Invariant violations, leaks and unhandled rejections
-   * always fail the run. By default, every uncaught error fails the run.
+   * always fail the run. By default, every uncaught error fails the run, except for the disk errors
+   * of a fault with `restartMs`.
    */
   readonly exitsOn?: (error: unknown) => boolean;
   /** Called after each crash caused by `exitsOn`, so that a supervisor can restart the node. */
@@ -73,6 +74,8 @@ export interface Parts {
 /** A simulated machine, with its program, its disk and its current incarnation. */
 export class Machine {
   readonly id: string;
+  /** If set, an uncaught disk error only crashes the node, and this function is then called. */
+  afterDiskError: (() => void) | undefined = undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly disk: DiskStore;
   readonly isImmune: boolean;

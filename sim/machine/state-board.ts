@@ -55,6 +55,7 @@ export class StateBoard {
   private readonly watching = new Map<string | undefined, Invariant[]>();
   private readonly missed = new Set<string>();
   private readonly published = new Set<string>();
+  private readonly listeners = new Set<(state: ShownState) => void>();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
@@ -66,11 +67,17 @@ export class StateBoard {
     }
   }
 
+  /** Calls `listener` with a copy of the state after each change, until the result is called. */
+  watch(listener: (state: ShownState) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
   /** Updates a node's published fields. An unchanged field costs only one comparison. */
   show(node: string, incarnation: number, fields: object): void {
     let shown = this.shown.get(node);
     if (shown === undefined) this.shown.set(node, (shown = new ShownFields(this.missed)));
-    const isObserved = this.kernel.isTraced || this.watching.size > 0;
+    const isObserved = this.kernel.isTraced || this.watching.size + this.listeners.size > 0;
     let changed: Record<string, unknown> | undefined;
     for (const field in fields) {
       const value: unknown = fields[field as never];
@@ -83,6 +90,7 @@ export class StateBoard {
     }
     if (changed === undefined) return;
     this.kernel.tell({ kind: 'state', node, incarnation, label: 'state', payload: changed });
+    this.notifyListeners();
     if (this.watching.size === 0) return;
     this.checkInvariants({ node, incarnation, timeMs: usToMs(this.kernel.now), fields: changed });
   }
@@ -94,7 +102,18 @@ export class StateBoard {
 
   /** Removes the published state of a node that crashed. */
   forget(node: string): void {
-    this.shown.delete(node);
+    if (this.shown.delete(node)) this.notifyListeners();
+  }
+
+  private notifyListeners(): void {
+    if (this.listeners.size === 0) return;
+    const state = new Map<string, ShownFields>();
+    for (const [node, fields] of this.shown) {
+      const copy = new ShownFields(this.missed);
+      for (const [field, value] of fields) copy.set(field, value);
+      state.set(node, copy);
+    }
+    for (const listener of this.listeners) listener(state);
   }
 
   private checkInvariants(change: StateChange): void {

@@ -47,6 +47,8 @@ export class Network {
   interceptor: Interceptor | undefined = undefined;
   /** Set if the plan has `flushOnHeal`. */
   inTransit: InTransit | undefined = undefined;
+  /** The time in µs by which all messages whose fate was forced have arrived or been lost. */
+  forcedUntilUs = 0;
   private taps: readonly Wiretap[] = [];
   /** The taps that need their own copy of a message's content. */
   private readonly keepingTaps = new Set<Wiretap>();
@@ -228,7 +230,7 @@ export class Network {
     // Even a message that is lost in transit occupies the sender's network card.
     fate.departure = sender?.hardware === undefined ? undefined : depart(sender, link, payload);
     const override = lane.overrides?.get(n);
-    if (override !== undefined) this.overrides.apply(override, fate);
+    if (override !== undefined) this.applyOverride(override);
     else if (this.interceptor !== undefined && !fate.isLost) this.intercept(link, lane, n, way);
     const { from } = link;
     const hash = payload.hash ^ link.hash ^ n;
@@ -288,7 +290,18 @@ export class Network {
       isReply,
       delayUs: fate.delayUs,
     });
-    if (forced !== undefined) forceFate(forced, fate);
+    if (forced === undefined) return;
+    forceFate(forced, fate);
+    this.noteForcedFate();
+  }
+
+  private applyOverride(override: MessageOverride): void {
+    this.overrides.apply(override, this.fate);
+    if (override.untilHeal === true && !this.overrides.isHealed) this.noteForcedFate();
+  }
+
+  private noteForcedFate(): void {
+    this.forcedUntilUs = Math.max(this.forcedUntilUs, this.kernel.now + this.fate.delayUs);
   }
 
   private detailOf({ from, to }: Link, n: number, payload: Payload): EventDetail {

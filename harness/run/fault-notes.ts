@@ -1,0 +1,60 @@
+import type { Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { aimedEntries } from '../define/tolerance.ts';
+import type { Finding } from '../judge/verdict.ts';
+import { makePlan } from './make-plan.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+
+/** Adds notes on the faults of its run to a failure. */
+export function withFaultNotes(
+  finding: Finding,
+  scenario: Scenario,
+  plan: Plan,
+  tester: ScenarioTester,
+): Finding {
+  const added = [assumptionsNote(scenario, plan), confinementNote(tester), strategyNote(plan)];
+  const notes = [finding.note, ...added].filter((note) => note !== undefined);
+  return notes.length === 0 ? finding : { ...finding, note: notes.join(' ') };
+}
+
+function confinementNote({ confinement, world }: ScenarioTester): string | undefined {
+  if (confinement === undefined || world.faultsInForce === 0) return undefined;
+  const { atMs, faulty } = confinement;
+  const frozen = world.plan.endsOnTime === true ? '' : ' The faults that remained had no end.';
+  return `At ${atMs} ms, the scenario healed all nodes except ${faulty.join(', ')}.${frozen}`;
+}
+
+function strategyNote(plan: Plan): string | undefined {
+  if (plan.strategy === undefined || aimedEntries(plan).length === 0) return undefined;
+  return `The search found this failure with ${plan.strategy}.`;
+}
+
+/**
+ * Returns a note if a plan breaks an assumption of the protocol, because a correct implementation
+ * may then fail too. An assumption does not count if the plan that the scenario itself draws for
+ * the seed breaks it, since the scenario then demands that the code survives it.
+ */
+function assumptionsNote(scenario: Scenario, plan: Plan): string | undefined {
+  const broken = scenario.brokenAssumptions?.(plan) ?? [];
+  if (broken.length === 0) return undefined;
+  const own = brokenByScenario(scenario, plan);
+  const added = broken.filter(({ id }) => !own.includes(id));
+  if (added.length === 0) return undefined;
+  const assumptions = added.map(({ message }) => message).join(', and that ');
+  return (
+    `This run breaks the system's assumption that ${assumptions}. ` +
+    'A correct implementation may fail it too.'
+  );
+}
+
+/** Returns the ids of the assumptions that the scenario's own plan for this seed breaks. */
+function brokenByScenario(scenario: Scenario, { seed, params }: Plan): string[] {
+  let own: Plan;
+  try {
+    own = makePlan(scenario, seed, { params });
+  } catch {
+    // A stored plan is complete, so it keeps its verdict even if the generator no longer works.
+    return [];
+  }
+  return scenario.brokenAssumptions!(own).map(({ id }) => id);
+}

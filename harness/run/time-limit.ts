@@ -1,0 +1,30 @@
+/**
+ * A run's limit of virtual time counts from the end of the faults that a search has added.
+ * Otherwise a few long outages would fail a correct protocol that has long timeouts.
+ */
+import { delayMs } from '../define/combined-faults.ts';
+import { AIMED } from '../define/tolerance.ts';
+import { sum } from '../sum.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+
+/** Runs the world until the scenario ends, or reaches its limit of time or events. */
+export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Promise<void> {
+  const { world, maxEvents } = tester;
+  for (let untilMs = tester.maxSimMs; ; untilMs = timeLimitMs(tester)) {
+    await world.run({ untilMs, maxEvents, yieldEvery });
+    const isOver = world.kernel.stopped || world.failure !== undefined;
+    if (isOver || world.now() < untilMs || timeLimitMs(tester) <= untilMs) return;
+  }
+}
+
+/** Returns the time at which a run is stopped, given the faults that it has had so far. */
+export function timeLimitMs({ world, maxSimMs }: ScenarioTester): number {
+  if (world.plan.flushOnHeal !== true) return maxSimMs;
+  const { healedMs = Infinity } = world;
+  const added = world.faultsStarted.filter(({ id }) => id.startsWith(AIMED));
+  const endsMs = added.map((fault) => (fault.untilMs ?? fault.atMs) + delayMs(fault));
+  // A crash point can fire at any time, so its downtime is added to the other faults.
+  const downMs = sum(added, (fault) => (fault.kind === 'crash-point' ? fault.downMs : 0));
+  const calmMs = Math.max(world.network.forcedUntilUs / 1000, ...endsMs) + downMs;
+  return maxSimMs + Math.ceil(Math.min(calmMs, healedMs));
+}

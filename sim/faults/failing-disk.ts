@@ -1,0 +1,56 @@
+import type { DiskEffect } from '../disk/disk-effect.ts';
+import type { DiskStore } from '../disk/disk-store.ts';
+import { eventLabel } from '../kernel/event.ts';
+import { isTime, MAX_MS, msToUs } from '../kernel/time.ts';
+import { overDisks, type DiskFault } from './disk-fault.ts';
+import { formatValue, type FaultSite, type Lift, type Problem } from './fault-kind.ts';
+import { nodesOf } from './target.ts';
+
+/** Fields shared by the faults that make disk operations throw. */
+export interface FailingDisk extends DiskFault {
+  /**
+   * If set, a node that does not catch the error crashes, and restarts after this many ms or when
+   * the fault ends. By default, an uncaught error fails the run.
+   */
+  readonly restartMs?: number | undefined;
+}
+
+export function restartProblem({ restartMs }: FailingDisk): Problem | undefined {
+  if (restartMs === undefined || (isTime(restartMs) && restartMs >= 1)) return undefined;
+  const why = `expected milliseconds from 1 to ${MAX_MS}, got ${formatValue(restartMs)}`;
+  return { field: 'restartMs', why };
+}
+
+/** Like {@link overDisks}, but also restarts the nodes that do not catch the disk's errors. */
+export function failDisks(
+  site: FaultSite,
+  action: FailingDisk,
+  effectOf: (disk: DiskStore) => DiskEffect,
+): Lift {
+  const { kernel } = site;
+  const { id, node, restartMs } = action;
+  const lift = overDisks(site, action, effectOf);
+  if (restartMs === undefined) return lift;
+  const down = new Set<string>();
+  let downUs = msToUs(restartMs, 'restartMs');
+  const restart = (name: string): void => void (down.delete(name) && site.letUp(name));
+  for (const name of nodesOf(node)) {
+    // The handler outlasts the fault, because a node may learn of a failed fsync later.
+    site.machine(name).afterDiskError = () => {
+      down.add(name);
+      site.holdDown(name);
+      kernel.schedule(
+        'action',
+        undefined,
+        kernel.now + downUs,
+        () => restart(name),
+        eventLabel(id),
+      );
+    };
+  }
+  return () => {
+    lift();
+    downUs = 0;
+    for (const name of down) restart(name);
+  };
+}
