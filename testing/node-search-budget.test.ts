@@ -16,3 +16,17 @@ test("on a busy machine, only the default search ends before the test's timeout"
   expect(spend()).toEqual([false, true]);
   expect(budgets[0]!.shortfall).toContain("raise the test's timeout");
 });
+
+test('a search that starts late in a test ends before the timeout', ({ task }) => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  task.result!.startTime! -= 0.7 * task.timeout;
+  const budget = new SearchBudget(undefined, undefined);
+  onTestFinished(() => {
+    clock.mockRestore();
+    budget.close();
+  });
+
+  expect(budget.spend({ events: 1 } as RunResult, false)).toBe(true);
+  clock.mockReturnValue(0.25 * task.timeout);
+  expect(budget.spend({ events: 1 } as RunResult, false)).toBe(false);
+});

@@ -5,7 +5,7 @@ import {
   systemThreadId,
   ThreadTime,
 } from '../harness/workers/node-thread-time.ts';
-import { currentTest } from './node-test-runner.ts';
+import { currentTest, timeLeftInTestMs } from './node-test-runner.ts';
 
 /**
  * The default budget counts work, so that a seed gives the same verdict on every machine. It is
@@ -41,7 +41,7 @@ export class SearchBudget {
     // Vitest's default timeout of 5 s is too short for a whole search.
     const timeoutMs = currentTest()?.timeout || Infinity;
     const defaultMs = Math.min(DEFAULT_CPU_MS, 0.6 * timeoutMs);
-    this.deadlineMs = this.isDefault ? performance.now() + 0.8 * timeoutMs : Infinity;
+    this.deadlineMs = this.isDefault ? performance.now() + 0.8 * timeLeftInTestMs() : Infinity;
     this.maxMs = durationMs ?? (this.isDefault ? defaultMs : Infinity);
     const thread = systemThreadId();
     this.cpuTime = new ThreadTime(() => clocksOf(thread));

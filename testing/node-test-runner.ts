@@ -6,12 +6,18 @@ import { runInThisContext } from 'node:vm';
 interface VitestTest {
   readonly timeout?: number;
   readonly concurrent?: boolean;
-  readonly result?: { readonly state: string };
+  readonly result?: { readonly state: string; readonly startTime?: number };
   readonly context?: { onTestFinished?(hook: () => void): void };
 }
 
 /** The calls that each test has started and that have not ended, as their functions' names. */
 const pendingCalls = new WeakMap<VitestTest, string[]>();
+
+/** The clock as it was before a test installed fake timers. */
+const { now: wallClockMs } = Date;
+
+/** The time at which each test's previous attempt ended. Vitest's own start time spans retries. */
+const attemptEndsMs = new WeakMap<VitestTest, number>();
 
 /** True until the warning about a sandbox has been printed. */
 let isSandboxUnreported = runInThisContext('globalThis') !== globalThis;
@@ -47,6 +53,17 @@ export function currentTest(): VitestTest | undefined {
   return worker?.current;
 }
 
+/** Returns the time in ms until the running test times out. Infinity if that is not known. */
+export function timeLeftInTestMs(): number {
+  const test = currentTest();
+  const timeoutMs = test?.timeout || Infinity;
+  if (test?.result?.startTime === undefined) return timeoutMs;
+  const usedMs = wallClockMs() - Math.max(test.result.startTime, attemptEndsMs.get(test) ?? 0);
+  // The start time includes the `beforeEach` hooks, which have their own timeouts. If the test is
+  // still running after its timeout, they must have taken that time.
+  return usedMs < timeoutMs ? timeoutMs - usedMs : timeoutMs;
+}
+
 function pendingOfCurrentTest(): string[] {
   const test = currentTest();
   // Among concurrent tests, the current one need not be the caller.
@@ -56,6 +73,7 @@ function pendingOfCurrentTest(): string[] {
   pendingCalls.set(test, pending);
   test.context?.onTestFinished?.(() => {
     pendingCalls.delete(test);
+    attemptEndsMs.set(test, wallClockMs());
     if (pending.length === 0 || test.result?.state !== 'pass') return;
     throw new Error(`The test ended while ${pending[0]} was running. Await or return its promise.`);
   });
