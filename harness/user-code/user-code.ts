@@ -92,7 +92,7 @@ interface NeededParam {
 /** Matches the first frame of a stack that belongs to the loader. */
 const LOADER_FRAME = new RegExp(
   String.raw`\n.*(?:evalmachine|node:|node-user-|node-compile|user-code/compile|CompiledBundle)|` +
-    String.raw`\n +at (?:\w+\.)?evaluate \((?:file|https?):`,
+    String.raw`\n +at (?:\w+\.)?evaluate\d* \((?:file|https?):`,
 );
 
 /** A 1-based position in a bundle. */

@@ -37,19 +37,21 @@ export async function buildSources(bundler: Bundler, options: Options): Promise<
   }
 }
 
-/** Runs one build. On Linux, kills the bundler if it needs too much memory. */
+/** Runs one build. On Linux, kills the bundler if it needs too much memory or time. */
 async function buildWithinLimit(
   bundler: Bundler,
   options: Options,
 ): Promise<esbuild.BuildResult<Options>> {
-  const maxMb = 1024;
+  const [maxMb, maxSeconds, tickMs] = [1024, 60, 50];
+  let ticks = 0;
   let cause: string | undefined;
   const timer = setInterval(() => {
-    for (const pid of bundlersLargerThan(maxMb)) {
-      cause = `it needed more than ${maxMb} MB of memory`;
+    const isLate = ++ticks * tickMs > maxSeconds * 1000;
+    for (const pid of bundlersLargerThan(isLate ? 0 : maxMb)) {
+      cause = `needed more than ${isLate ? `${maxSeconds} s` : `${maxMb} MB of memory`}`;
       process.kill(pid, 'SIGKILL');
     }
-  }, 50);
+  }, tickMs);
   try {
     return await bundler.build(options);
   } catch (error) {
@@ -57,7 +59,7 @@ async function buildWithinLimit(
     if (errors !== undefined) throw error;
     // Make the next build start a new process.
     await bundler.stop();
-    const text = `the bundler was stopped by this code: ${cause ?? message}`;
+    const text = `the bundler ${cause ?? `crashed (${message})`} on this code`;
     throw Object.assign(new Error(text), { errors: [{ text, location: null }] });
   } finally {
     clearInterval(timer);

@@ -43,6 +43,7 @@ import { watchRounds } from '../../watch/watch-rounds.ts';
 import { wantsScreen } from './course/wants-screen.ts';
 import { watchCourse } from './course/watch.ts';
 import { storedFailures, storeFailures } from './last-failures.ts';
+import { readManifest } from '../../options/manifest.ts';
 import { parseLabs } from '../../options/labs.ts';
 import { gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
 import { withTestReport, type TestReport } from '../../reporters/test-report.ts';
@@ -130,6 +131,8 @@ async function gradeOnce(
   const labs = parseLabs(packs, options.lab ?? ownPacks().map(({ name }) => name));
   const layers = layersOf(packs, labs);
   if (patterns.length === 0) {
+    // If the project's package.json is damaged, report that instead.
+    if (existsSync('package.json')) readManifest('.');
     const exports = pack === undefined ? '' : ` that exports one of ${layers.join(', ')}`;
     throw new UsageError(`grade: name a file${exports}: faultlab grade my-raft.ts`);
   }

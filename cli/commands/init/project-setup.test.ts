@@ -3,8 +3,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, projectVersionNote } from '../../options/project-version.ts';
-import { readManifest, setUpProject } from './project-setup.ts';
+import { setUpProject } from './project-setup.ts';
 import { writeSkeleton } from './skeletons.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-setup-'));

@@ -1,11 +1,11 @@
 /** The files that let a project from `init` find Faultlab on any machine. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { FileError } from '../../../harness/files/file-error.ts';
 import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { readSource } from '../../../harness/user-code/node-source-text.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
 import { makeFolder } from '../../../report/store/node-make-folder.ts';
+import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
 
 const SHARED = 'examples/skeletons/shared';
@@ -15,23 +15,6 @@ const IGNORED = ['node_modules/', '.faultlab/'];
 
 /** npm removes an unlisted package whenever it changes node_modules, and then runs one of these. */
 const HOOKS = ['postinstall', 'dependencies'];
-
-export interface Manifest {
-  scripts?: Record<string, string>;
-  dependencies?: Record<string, string>;
-  devDependencies?: Record<string, string>;
-}
-
-/** @throws FileError if the project's package.json is missing or invalid */
-export function readManifest(folder: string): Manifest {
-  const file = join(folder, 'package.json');
-  const text = orFileError(file, readSource, 'read');
-  try {
-    return { ...(JSON.parse(text) as Manifest) };
-  } catch (error) {
-    throw new FileError(file, `is not valid JSON: ${(error as Error).message}`);
-  }
-}
 
 /**
  * Makes `npm install` in a project use the machine's installation of Faultlab. It keeps the user's

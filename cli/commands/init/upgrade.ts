@@ -3,10 +3,11 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
+import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT } from '../../options/project-version.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { print } from '../../terminal/output.ts';
-import { readManifest, setUpProject } from './project-setup.ts';
+import { setUpProject } from './project-setup.ts';
 
 /** `init --upgrade`: moves the project in the current folder to the installed Faultlab. */
 export function upgradeCommand(): number {

@@ -38,6 +38,8 @@ export function listSubmissions(patterns: readonly string[], table: string | und
  */
 export async function findSolution(name: string, layers: readonly string[]): Promise<string> {
   try {
+    // Node replaces the invalid bytes of a name, and then cannot find the file.
+    if (name.includes('\uFFFD')) statSync(name);
     return await solutionAt(name, join(keptFolder(name), 'code'), layers, MAX_NESTED_ARCHIVES);
   } catch (error) {
     const { path, code } = error as NodeJS.ErrnoException;
