@@ -5,9 +5,10 @@ import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
+import { groupBy } from '../harness/group-by.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
-import { searchRuns, type Runner } from '../harness/search/search.ts';
+import { searchRuns, strategyNames, type Runner } from '../harness/search/search.ts';
 import type { testProperty } from '../testing/node-property.ts';
 import { runInTest } from '../testing/node-run-plan.ts';
 import { SearchBudget } from '../testing/node-search-budget.ts';
@@ -24,11 +25,14 @@ interface Options {
   readonly attempts: number;
   readonly fixed?: boolean;
   readonly baseline?: string;
+  /** The name of a strategy to leave out. */
+  readonly without?: string;
 }
 
 interface Attempt {
   /** The check that failed. Undefined if the budget ran out first. */
   readonly check?: string | undefined;
+  readonly strategy?: string | undefined;
   readonly runs: number;
   readonly cpuMs: number;
 }
@@ -40,22 +44,35 @@ interface Compiled {
 }
 
 /** Searches as `testProperty` does with this seed, but ends at the first failure. */
-export async function attempt(url: string, seed: number, fixed: boolean): Promise<Attempt> {
+export async function attempt(url: string, seed: number, options: Options): Promise<Attempt> {
+  const { fixed = false, without } = options;
   const { scenario } = (await import(url)) as Compiled;
-  const runner: Runner = { run: (plan, how) => runInTest(scenario, plan, {}, how) };
+  const runner: Runner = { run: (plan, how) => runInTest(scenario, plan, {}, how), without };
   const budget = new SearchBudget(undefined, undefined);
   let runs = 0;
-  const { value: check, cpuMs } = await time(async () => {
+  const { value: last, cpuMs } = await time(async () => {
     for (let n = 1; ; n++) {
       const first = makePlan(scenario, `${seed}-${n}`, { params: { fixed } });
       for await (const one of searchRuns(first, runner)) {
         const { result } = one.run;
         runs++;
-        if (!isAsExpected(result) || !budget.spend(result, false)) return result.check;
+        if (!isAsExpected(result) || !budget.spend(result, false)) return one.run;
       }
     }
   });
-  return { check, runs, cpuMs };
+  const { check } = last.result;
+  return { check, strategy: check && (last.plan.strategy ?? 'no faults'), runs, cpuMs };
+}
+
+/** Returns true if `testProperty` finds a violation. It works with any version of Faultlab. */
+export async function findsViolation(url: string, seed: number): Promise<boolean> {
+  const compiled = (await import(url)) as Compiled;
+  return await compiled
+    .testProperty(compiled.scenario, { seed, regressions: false, quiet: true })
+    .then(
+      () => false,
+      (error: unknown) => /^VIOLATION/m.test(String(error)),
+    );
 }
 
 export async function runsPerSecond(url: string): Promise<number> {
@@ -85,39 +102,53 @@ function withCompiled<T>(name: string, checkout: string, work: (url: string) => 
   });
 }
 
-async function findRow(name: string, { attempts, fixed = false }: Options): Promise<Cell[]> {
+async function findRow(name: string, options: Options): Promise<Cell[]> {
+  const { attempts } = options;
   const all = await withCompiled(name, packageFile('.'), (url) =>
     Array.from({ length: attempts }, (_, i) =>
-      callInChild(import.meta.url, attempt, url, i + 1, fixed),
+      callInChild(import.meta.url, attempt, url, i + 1, options),
     ),
   );
-  const checks = all.flatMap(({ check }) => check ?? []);
+  const found = all.filter(({ check }) => check !== undefined);
+  const finders = [...groupBy(found, ({ strategy }) => strategy)].map(
+    ([strategy, some]) => `${some.length} ${strategy}`,
+  );
   const medians = [medianBy(all, ({ runs }) => runs), medianBy(all, ({ cpuMs }) => cpuMs / 1000)];
-  return [name, `${checks.length} of ${attempts}`, ...medians, [...new Set(checks)].join(', ')];
+  return [name, `${found.length} of ${attempts}`, ...medians, finders.join(', ')];
 }
 
-async function speedRow(name: string, baseline: string): Promise<Cell[]> {
-  const speedOf = (checkout: string): Promise<number> =>
-    withCompiled(name, checkout, (url) => callInChild(import.meta.url, runsPerSecond, url));
-  const [own, other] = [await speedOf(packageFile('.')), await speedOf(baseline)];
-  return [name, own, other, own / other];
+/** The baseline must support the protocol's settings, or this throws. */
+async function baselineRow(name: string, baseline: string, attempts: number): Promise<Cell[]> {
+  const measure = (checkout: string): Promise<{ finds: number; speed: number }> =>
+    withCompiled(name, checkout, (url) => {
+      const seeds = Array.from({ length: attempts }, (_, i) => i + 1);
+      const finding = seeds.filter((seed) =>
+        callInChild(import.meta.url, findsViolation, url, seed),
+      );
+      return { finds: finding.length, speed: callInChild(import.meta.url, runsPerSecond, url) };
+    });
+  const [own, other] = [await measure(packageFile('.')), await measure(baseline)];
+  return [name, own.finds, other.finds, own.speed, other.speed, own.speed / other.speed];
 }
 
 export async function run(chosen: readonly string[], options: Options): Promise<Table[]> {
   const files = readdirSync(GALLERY).filter((file) => file.endsWith(SUFFIX));
   const names = chosen.length > 0 ? chosen : files.map((file) => file.slice(0, -SUFFIX.length));
-  const { baseline } = options;
+  const { baseline, without, attempts } = options;
+  if (without !== undefined && !strategyNames.includes(without)) {
+    throw new Error(`unknown strategy "${without}"; use one of: ${strategyNames.join(', ')}`);
+  }
   const table: Table =
     baseline === undefined
       ? {
           title: 'The default search, until its first failure. Each attempt is a new process.',
-          columns: ['protocol', 'failed', 'median runs', ['median CPU s', 1], 'check'],
+          columns: ['protocol', 'failed', 'median runs', ['median CPU s', 1], 'found by'],
           rows: await Promise.all(names.map((name) => findRow(name, options))),
         }
       : {
-          title: `Runs per CPU second in a search of ${SPEED_RUNS} runs of the corrected protocol`,
-          columns: ['protocol', 'this version', 'baseline', ['ratio', 2]],
-          rows: await Promise.all(names.map((name) => speedRow(name, baseline))),
+          title: `Finds in ${attempts} searches, and runs per CPU second on the corrected protocol`,
+          columns: ['protocol', 'finds', 'baseline', 'runs/s', 'baseline', ['ratio', 2]],
+          rows: await Promise.all(names.map((name) => baselineRow(name, baseline, attempts))),
         };
   return [table];
 }

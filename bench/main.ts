@@ -110,7 +110,8 @@ addBenchmark('gallery', 'measure the search on published bugs', () => import('./
   .argument('[protocols...]', 'names from examples/gallery (default: all)')
   .option('--attempts <n>', 'number of searches per protocol', parsePositiveInteger, 10)
   .option('--fixed', 'search the corrected protocols, which must not fail')
-  .option('--baseline <folder>', 'compare the speed with a built checkout of another version');
+  .option('--without <strategy>', 'leave out one strategy, such as "lasting conditions"')
+  .option('--baseline <folder>', 'compare with a built checkout of another version');
 addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
   '[filter]',
   'measure only the pages whose name contains this word, such as "history" or "live"',

@@ -1,3 +1,4 @@
+import { autoFaultKinds } from '../harness/define/auto-faults.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { settingsFor, Tolerance } from '../harness/define/tolerance.ts';
 import type { Run } from '../harness/run/run-plan.ts';
@@ -41,6 +42,8 @@ export class Coverage {
   private readonly types = new Set<string>();
   /** The kinds of fault that the search may add, but that have had no effect in any run. */
   private ineffective: Set<string> | undefined;
+  /** The kinds of fault that the search may not add. */
+  private offKinds: readonly string[] = [];
   /** The kinds of fault that were in some plan, with or without an effect. */
   private readonly triedKinds = new Set<string | undefined>();
 
@@ -55,8 +58,11 @@ export class Coverage {
     this.hasTriedFault ||= tried > 0;
     this.hasHadEffect ||= tried > idleFaults.length + unmatchedOverrides;
     this.tally.add(result);
-    if (seen !== undefined && limits !== undefined)
-      this.ineffective ??= new Set(new Tolerance(limits, plan).kinds());
+    if (seen !== undefined && limits !== undefined && this.ineffective === undefined) {
+      const allowed = new Tolerance(limits, plan).kinds();
+      this.ineffective = new Set(allowed);
+      this.offKinds = autoFaultKinds.filter((kind) => !allowed.includes(kind));
+    }
     for (const fault of plan.faults) this.triedKinds.add(settingsFor(fault)[0]);
     const faults = plan.faults.filter(({ id }) => !idleFaults.includes(id));
     for (const one of [...faults, ...plan.overrides.filter(({ untilHeal }) => untilHeal)]) {
@@ -125,6 +131,7 @@ export class Coverage {
       `faults: ${listed(faults) || 'none had an effect'}`,
       idle.length > 0 && `faults tried without effect: ${idle.join(', ')}`,
       untried.length > 0 && `faults never tried: ${untried.join(', ')}`,
+      this.offKinds.length > 0 && `faults that are off in autoFaults: ${this.offKinds.join(', ')}`,
       shortfall ?? false,
       `messages: ${messages}${messageTypes.length > 0 ? ` (${messageTypes.join(', ')})` : ''}`,
       operations > 0 && `recorded operations: ${operations}`,

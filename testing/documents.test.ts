@@ -32,7 +32,7 @@ test('docs/testing.md quotes its checks from the gallery', () => {
     .join('');
   const samples = [...section.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code!);
 
-  expect(samples).toHaveLength(4);
+  expect(samples).toHaveLength(5);
   for (const code of samples) expect(unindented(sources)).toContain(unindented(code));
 });
 

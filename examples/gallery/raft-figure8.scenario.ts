@@ -17,7 +17,7 @@ type Append = { term: number; prev: number; prevTerm: number; entries: Entry[]; 
 type Appended = { term: number; ok: boolean; index: number };
 
 /** One of three servers, so that it forms a majority with any one peer. Indexes start at 1. */
-class Raft {
+export class Raft {
   env: Env;
   fixed: boolean;
   peers: string[];

@@ -1,30 +1,40 @@
 import { z } from 'zod';
 import { PlanError } from '../../sim/index.ts';
 
-/** The kinds of fault that Faultlab can aim by itself. */
-export const autoFaultKinds = [
-  'crash',
-  'pause',
-  'partition',
-  'loss',
-  'delay',
-  'duplicate',
-  'clock',
-] as const;
+/** The kinds of fault that a search adds unless they are turned off. */
+const defaultKinds = ['crash', 'pause', 'partition', 'loss', 'delay', 'duplicate'] as const;
 
-export type AutoFaultKind = (typeof autoFaultKinds)[number];
+/** The kinds of fault that a search adds only on request, because many protocols exclude them. */
+const optionalKinds = ['clock', 'drift', 'slow', 'disk', 'corruption', 'buggify'] as const;
+
+export type AutoFaultKind = (typeof defaultKinds)[number] | (typeof optionalKinds)[number];
+
+/** The kinds of fault that Faultlab can add by itself. */
+export const autoFaultKinds: readonly AutoFaultKind[] = [...defaultKinds, ...optionalKinds];
 
 /**
- * States what a protocol does not tolerate, which limits the faults that Faultlab aims at it. Set a
- * kind to false to turn it off, or to a list of nodes to restrict it to those nodes. `loss`,
- * `delay` and `duplicate` then affect only messages from or to them.
+ * States which faults a protocol tolerates, and therefore which ones a search adds. Set a kind to
+ * true or false, or to a list of nodes to restrict it to those nodes. `loss`, `delay` and
+ * `duplicate` then affect only messages from or to them.
  *
- * By default every kind except `clock` is on for all nodes, but clients do not crash. `clock` sets
- * `env.now()` forward or back, and leaves `env.monotonic()` and timers alone.
+ * `crash`, `pause`, `partition`, `loss`, `delay` and `duplicate` are on by default, but clients do
+ * not crash. These kinds are off by default:
+ * - `clock` sets `env.now()` forward or back, and leaves `env.monotonic()` and timers alone.
+ * - `drift` makes a node's clocks and timers up to 1% too fast or too slow.
+ * - `slow` slows down a node's steps, its fsyncs, its hardware or the waking of its tasks.
+ * - `disk` makes a server's reads, writes and fsyncs throw, or fills its disk. If the server does
+ *   not catch the error and may crash, it crashes and restarts.
+ * - `corruption` makes a server's disk return damaged, misplaced or stale data without an error.
+ * - `buggify` enables the points that the code marks with `env.buggify`.
  */
 export interface AutoFaults extends Partial<
   Readonly<Record<AutoFaultKind, boolean | readonly string[]>>
 > {
+  /**
+   * The setting of every kind that is not named, as in `{ all: true, corruption: false }`. A list
+   * of nodes confines all faults to those nodes.
+   */
+  readonly all?: boolean | readonly string[];
   /**
    * The maximum number of faults that are added to one run. A single lost or late message counts as
    * one. Default: no limit.
@@ -42,6 +52,11 @@ export interface AutoFaults extends Partial<
    * 5,000 ms, or three times the longest timer in the run, up to a minute.
    */
   readonly maxMs?: number;
+  /**
+   * The largest error that `clock` and `drift` together give one clock, in ms. Two clocks can
+   * differ by twice as much. Default: `maxMs`.
+   */
+  readonly maxClockMs?: number;
 }
 
 /** A node that exists when a run starts. Only such nodes can be named in a plan's faults. */
@@ -63,8 +78,8 @@ export function checkAutoFaults(settings: AutoFaults, nodes: readonly PlannedNod
     if (LIMITS.includes(name)) {
       if (!z.int().min(1).safeParse(value).success)
         reject(`expected a positive integer, got ${JSON.stringify(value)}`);
-    } else if (!(autoFaultKinds as readonly string[]).includes(name)) {
-      reject(`unknown setting; use one of: ${[...autoFaultKinds, ...LIMITS].join(', ')}`);
+    } else if (!SWITCHES.includes(name)) {
+      reject(`unknown setting; use one of: ${[...SWITCHES, ...LIMITS].join(', ')}`);
     } else if (Array.isArray(value)) {
       const unknown: unknown = value.find((id: string) => !ids.includes(id));
       if (unknown !== undefined)
@@ -75,12 +90,21 @@ export function checkAutoFaults(settings: AutoFaults, nodes: readonly PlannedNod
   }
 }
 
-const LIMITS: readonly string[] = ['maxFaults', 'maxDown', 'maxMs'];
+const SWITCHES: readonly string[] = ['all', ...autoFaultKinds];
+const LIMITS: readonly string[] = ['maxFaults', 'maxDown', 'maxMs', 'maxClockMs'];
+
+/** A client that restarts would perform its operations again, which few checks expect. */
+const SERVER_KINDS: readonly AutoFaultKind[] = ['crash', 'disk', 'corruption'];
+
+/** Returns the setting of a kind of fault, with its default applied. */
+export function settingOf(settings: AutoFaults, kind: AutoFaultKind): boolean | readonly string[] {
+  return settings[kind] ?? settings.all ?? (defaultKinds as readonly string[]).includes(kind);
+}
 
 /** Returns true if a kind of fault may affect a node. */
 export function mayAffect(settings: AutoFaults, kind: AutoFaultKind, node: PlannedNode): boolean {
-  const setting = settings[kind] ?? kind !== 'clock';
-  if (typeof setting !== 'boolean') return setting.includes(node.id);
-  // A client that restarts would perform its operations again, which few checks expect.
-  return setting && !(kind === 'crash' && node.isClient);
+  const setting = settingOf(settings, kind);
+  const isOn = typeof setting === 'boolean' ? setting : setting.includes(node.id);
+  const isNamed = Array.isArray(settings[kind]);
+  return isOn && (isNamed || !node.isClient || !SERVER_KINDS.includes(kind));
 }

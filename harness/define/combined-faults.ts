@@ -8,14 +8,17 @@ import { groupBy } from '../group-by.ts';
 import { sum } from '../sum.ts';
 
 /** The name of an effect on one node or link, and its largest possible length in ms. */
-type Effect = readonly [name: string, ms: number];
+export type Effect = readonly [name: string, ms: number];
 
 /** The kinds of fault during which one node may not hear from another at all. */
-const OUTAGES = new Set(['crash', 'crash-point', 'pause', 'partition', 'cut', 'loss']);
+const OUTAGES = new Set([
+  ...['crash', 'crash-point', 'pause', 'partition', 'cut', 'loss'],
+  ...['slow', 'disk-slow', 'late-wakes', 'disk-error', 'disk-full'],
+]);
 
 /**
- * Returns the longest outage between each two nodes, the longest delay on each link, and the
- * largest error of each clock. The faults must name their nodes, and not use selectors.
+ * Returns the longest outage between each two nodes, and the longest delay on each link. The
+ * faults must name their nodes, and not use selectors.
  * @param calmMs the time without faults after which an outage counts as over
  */
 export function combinedEffects(
@@ -37,7 +40,6 @@ export function combinedEffects(
       const onLink = faults.filter((_, i) => coverage[i]!(a, b));
       const forced = overrides.get(`${a}>${b}`) ?? [];
       effects.push([`delay on ${a}>${b}`, totalDelayMs(onLink, forced)]);
-      if (a === b) effects.push([`clock of ${a}`, peak(onLink, clockErrorMs)]);
       if (a > b) continue;
       // Both directions count together, because a request is of no use without its reply.
       const between = faults.filter((_, i) => coverage[i]!(a, b) || coverage[i]!(b, a));
@@ -56,8 +58,35 @@ export function delayMs(one: FaultAction | MessageOverride): number {
   return one.kind === 'priorities' ? one.windowMs : 0;
 }
 
-function clockErrorMs(fault: FaultAction): number {
-  return fault.kind === 'clock' ? Math.abs(fault.offsetMs ?? 0) : 0;
+/** Returns the largest error of each node's clock. */
+export function clockErrors(
+  entries: readonly (FaultAction | MessageOverride)[],
+  nodes: readonly string[],
+): Effect[] {
+  const clocks = entries.filter((one) => 'kind' in one && one.kind === 'clock');
+  return nodes.map((id) => {
+    const own = clocks.filter(({ node }) => [node].flat().includes(id));
+    // The error that a drift has built up remains when the drift ends.
+    const lasting = own.map((one) =>
+      one.driftPpm ? { ...one, untilMs: undefined, offsetMs: clockErrorMs(one), driftPpm: 0 } : one,
+    );
+    return [`clock of ${id}`, peak(lasting, clockErrorMs)];
+  });
+}
+
+/** Returns the largest error that one fault gives a clock, in ms. */
+export function clockErrorMs(fault: FaultAction): number {
+  if (fault.kind !== 'clock') return 0;
+  const { offsetMs = 0, driftPpm = 0, atMs, untilMs = Infinity } = fault;
+  return Math.abs(offsetMs) + (driftPpm && (Math.abs(driftPpm) * (untilMs - atMs)) / 1e6);
+}
+
+/** Returns the time at which a fault has ended, and so has the last step that it slowed down. */
+export function endMs(fault: FaultAction): number {
+  const { untilMs = Infinity } = fault;
+  if (fault.kind === 'slow') return untilMs + fault.stepMs[1];
+  if (fault.kind === 'late-wakes') return untilMs + fault.lateMs[1];
+  return fault.kind === 'disk-slow' ? untilMs + fault.extraMs[1] : untilMs;
 }
 
 function totalDelayMs(
@@ -78,7 +107,7 @@ function outageMs(
   overrides: readonly MessageOverride[],
   calmMs: number,
 ): number {
-  const faults = all.filter(({ kind }) => kind !== 'clock' && kind !== 'duplicate');
+  const faults = all.filter(({ kind }) => !['clock', 'duplicate', 'buggify'].includes(kind));
   // These entries can strike at any time, so nothing else can be kept at a distance from them.
   const isUntimed =
     overrides.some(({ fate }) => (typeof fate === 'string' ? fate : fate.and) === 'drop') ||
@@ -104,11 +133,11 @@ function linksCoveredBy(fault: FaultAction): (from: string, to: string) => boole
 
 /** Returns the longest interval that faults, sorted by start, cover with no gap above `gapMs`. */
 function longestChainMs(faults: readonly FaultAction[], gapMs: number): number {
-  let [longestMs, startMs, endMs] = [0, 0, -Infinity];
-  for (const { atMs, untilMs = Infinity } of faults) {
-    if (atMs > endMs + gapMs) startMs = atMs;
-    endMs = Math.max(endMs, untilMs);
-    longestMs = Math.max(longestMs, endMs - startMs);
+  let [longestMs, startMs, untilMs] = [0, 0, -Infinity];
+  for (const fault of faults) {
+    if (fault.atMs > untilMs + gapMs) startMs = fault.atMs;
+    untilMs = Math.max(untilMs, endMs(fault));
+    longestMs = Math.max(longestMs, untilMs - startMs);
   }
   return longestMs;
 }

@@ -15,11 +15,19 @@ import { assumptionsBrokenBy, type CrashLimits } from './assumptions.ts';
 import {
   autoFaultKinds,
   mayAffect,
+  settingOf,
   type AutoFaultKind,
   type AutoFaults,
   type PlannedNode,
 } from './auto-faults.ts';
-import { combinedEffects, delayMs } from './combined-faults.ts';
+import {
+  clockErrorMs,
+  clockErrors,
+  combinedEffects,
+  delayMs,
+  endMs,
+  type Effect,
+} from './combined-faults.ts';
 import type { Plan } from './plan.ts';
 
 /** The prefix of the IDs of the faults that a search has added. */
@@ -56,7 +64,7 @@ export function aimedEntries({
 /** The name of a limit, and the amount by which a plan exceeds it. At most 0 if the limit holds. */
 type Excess = readonly [limit: string, amount: number];
 
-/** The settings that each kind of fault needs. Only a scenario itself can add other kinds. */
+/** The settings that each kind of fault needs. */
 const SETTINGS: Partial<Record<FaultAction['kind'], readonly AutoFaultKind[]>> = {
   crash: ['crash'],
   'crash-point': ['crash'],
@@ -71,9 +79,28 @@ const SETTINGS: Partial<Record<FaultAction['kind'], readonly AutoFaultKind[]>> =
   clock: ['clock'],
 };
 
+/** Like {@link SETTINGS}, for kinds that the settings do not limit if a scenario draws them. */
+const SEARCH_SETTINGS: typeof SETTINGS = {
+  slow: ['slow'],
+  limp: ['slow'],
+  'disk-slow': ['slow'],
+  'late-wakes': ['slow'],
+  'disk-error': ['disk'],
+  'disk-full': ['disk'],
+  'bit-rot': ['corruption'],
+  'misdirected-write': ['corruption'],
+  'stale-read': ['corruption'],
+  buggify: ['buggify'],
+};
+
 /** Returns the settings of `autoFaults` that a fault or message override falls under. */
 export function settingsFor(one: FaultAction | MessageOverride): readonly AutoFaultKind[] {
-  if ('kind' in one) return SETTINGS[one.kind] ?? [];
+  if ('kind' in one) {
+    if (!one.id.startsWith(AIMED)) return SETTINGS[one.kind] ?? [];
+    if (one.kind === 'clock' && one.driftPpm !== undefined) return ['drift'];
+    if ('restartMs' in one && one.restartMs !== undefined) return ['disk', 'crash'];
+    return SETTINGS[one.kind] ?? SEARCH_SETTINGS[one.kind] ?? [];
+  }
   const word = typeof one.fate === 'string' ? one.fate : one.fate.and;
   return [word === 'drop' ? 'loss' : (word ?? 'delay')];
 }
@@ -84,12 +111,16 @@ export function settingsFor(one: FaultAction | MessageOverride): readonly AutoFa
  */
 export class Tolerance {
   readonly limits: FaultLimits;
+  readonly servers: readonly string[];
+  readonly clients: readonly string[];
   private readonly excused = new Map<string, number>();
   private readonly nodes: ReadonlyMap<string, PlannedNode>;
 
   constructor(limits: FaultLimits, original: Disturbances) {
     this.limits = limits;
     this.nodes = new Map(limits.nodes.map((node) => [node.id, node]));
+    this.servers = limits.nodes.filter(({ isClient }) => !isClient).map(({ id }) => id);
+    this.clients = limits.nodes.filter(({ isClient }) => isClient).map(({ id }) => id);
     this.excuse(original);
   }
 
@@ -123,9 +154,10 @@ export class Tolerance {
 
   /** Returns true if a steady network may be replaced by one with a profile's jitter and loss. */
   allowsJitter({ requestLossPpm, replyLossPpm }: NetworkProfile): boolean {
-    const { delay = true, loss = true, maxMs } = this.limits.autoFaults;
+    const { autoFaults } = this.limits;
+    const [delay, loss] = [settingOf(autoFaults, 'delay'), settingOf(autoFaults, 'loss')];
     const isLossless = requestLossPpm + replyLossPpm === 0;
-    return delay === true && maxMs === undefined && (loss === true || isLossless);
+    return delay === true && autoFaults.maxMs === undefined && (loss === true || isLossless);
   }
 
   /** Returns the kinds of fault that may affect at least one node. */
@@ -140,7 +172,7 @@ export class Tolerance {
   }
 
   private excesses(plan: Disturbances, added: Disturbances): Excess[] {
-    const { maxFaults, maxMs } = this.limits.autoFaults;
+    const { maxFaults, maxMs, maxClockMs = maxMs } = this.limits.autoFaults;
     const found = added.faults.length === 0 ? [] : this.crashExcesses(plan);
     for (const one of [...added.faults, ...added.overrides]) {
       const name = 'kind' in one ? one.id : `${one.link} ${one.type} ${one.untilHeal}`;
@@ -149,29 +181,36 @@ export class Tolerance {
       for (const kind of delaysStart ? (['pause', 'loss'] as const) : settingsFor(one)) {
         if (!this.isInScope(kind, one)) found.push([`${kind} ${name}`, 1]);
       }
-      if (maxMs !== undefined) found.push([`maxMs ${name}`, lengthMs(one) - maxMs]);
+      const limitMs = 'kind' in one && one.kind === 'clock' ? maxClockMs : maxMs;
+      if (limitMs !== undefined) found.push([`maxMs ${name}`, lengthMs(one) - limitMs]);
     }
     if (maxFaults !== undefined) found.push(['maxFaults', aimedEntries(plan).length - maxFaults]);
-    if (maxMs === undefined) return found;
-    for (const [name, ms] of combinedEffects(aimedEntries(plan), [...this.nodes.keys()], maxMs)) {
-      found.push([name, Math.round(1000 * (ms - maxMs))]);
-    }
-    return found;
+    return [...found, ...this.combinedExcesses(plan)];
+  }
+
+  private combinedExcesses(plan: Disturbances): Excess[] {
+    const { maxMs, maxClockMs = maxMs } = this.limits.autoFaults;
+    if (maxClockMs === undefined) return [];
+    const [aimed, nodes] = [aimedEntries(plan), [...this.nodes.keys()]];
+    const beyond = (limitMs: number, effects: readonly Effect[]): Excess[] =>
+      effects.map(([name, ms]) => [name, Math.round(1000 * (ms - limitMs))]);
+    return [
+      ...beyond(maxClockMs, clockErrors(aimed, nodes)),
+      ...(maxMs === undefined ? [] : beyond(maxMs, combinedEffects(aimed, nodes, maxMs))),
+    ];
   }
 
   private crashExcesses(plan: Disturbances): Excess[] {
     const { faults } = plan;
-    const { autoFaults, nodes, budget, crashes } = this.limits;
+    const { autoFaults, budget, crashes } = this.limits;
     const { maxDown } = autoFaults;
     const found = budget === undefined ? [] : this.budgetExcesses('budget', faults, budget);
     if (maxDown !== undefined) {
-      const servers = nodes.filter(({ isClient }) => !isClient).map(({ id }) => id);
-      const limit = { nodes: servers, most: maxDown, wipes: Infinity };
+      const limit = { nodes: this.servers, most: maxDown, wipes: Infinity };
       found.push(...this.budgetExcesses('maxDown', faults, limit));
     }
     if (crashes === undefined) return found;
-    const clients = nodes.filter(({ isClient }) => isClient).map(({ id }) => id);
-    for (const { id } of assumptionsBrokenBy(faults, crashes, clients)) found.push([id, 1]);
+    for (const { id } of assumptionsBrokenBy(faults, crashes, this.clients)) found.push([id, 1]);
     return [...found, ...unrecoveredCrashes(plan, crashes)];
   }
 
@@ -237,6 +276,6 @@ function unrecoveredCrashes(plan: Disturbances, { fragile, recoveryMs }: CrashLi
 function lengthMs(one: FaultAction | MessageOverride): number {
   if ('link' in one) return delayMs(one);
   if (one.kind === 'crash-point') return one.downMs;
-  if (one.kind === 'clock') return Math.abs(one.offsetMs ?? 0);
-  return Math.max(Math.round(1000 * ((one.untilMs ?? Infinity) - one.atMs)) / 1000, delayMs(one));
+  if (one.kind === 'clock') return clockErrorMs(one);
+  return Math.max(Math.round(1000 * (endMs(one) - one.atMs)) / 1000, delayMs(one));
 }

@@ -8,7 +8,9 @@ import type { Plan } from '../define/plan.ts';
 import { AIMED, type Tolerance } from '../define/tolerance.ts';
 import { groupBy } from '../group-by.ts';
 import { lasting, logUniform, longestFaultMs, withDeadline } from './durations.ts';
+import { nodeFaults, type NodeFault } from './node-faults.ts';
 import type { Observer, SentMessage } from './observer.ts';
+import type { Stage } from './stage.ts';
 
 /** A plan, with what was observed when it ran. */
 export interface ObservedPlan {
@@ -18,16 +20,11 @@ export interface ObservedPlan {
 }
 
 /** The inputs of a recipe. */
-interface Aim {
-  readonly random: Random;
+interface Aim extends Omit<Stage, 'add'> {
   readonly id: string;
   /** The duration of the fault. */
   readonly ms: number;
-  /** The longest duration that a fault may have. */
-  readonly limitMs: number;
-  /** The start of the previous aimed fault, or 0. */
-  readonly fromUs: number;
-  /** The messages that were sent since then. */
+  /** The messages that were sent since the previous aimed fault started. */
   readonly messages: readonly SentMessage[];
   /** The nodes that this kind of fault may affect. */
   readonly allowed: readonly string[];
@@ -39,12 +36,18 @@ interface Aim {
 
 type Recipe = (aim: Aim) => FaultAction | FaultAction[] | undefined;
 
-/** Picks one end of a message, and a time just after the message was sent. */
-function nodeAt(aim: Aim): { node: string; atUs: number } | undefined {
+/** Disturbs one end of a message, just after the message was sent. */
+function atMessage(aim: Aim, name: NodeFault): FaultAction | undefined {
   const message = aim.message();
   if (message === undefined) return undefined;
   const node = aim.random.pick([message.from, message.to]);
-  return aim.allowed.includes(node) ? { node, atUs: message.atUs + 1 } : undefined;
+  if (!aim.allowed.includes(node)) return undefined;
+  const add: Stage['add'] = (fault, ms, isOnLinks) => {
+    // A fault on links can also start in time to stop the message itself.
+    const atUs = message.atUs + (isOnLinks === true ? aim.random.below(2) : 1);
+    return { ...fault, id: aim.id, ...lasting(atUs, ms) };
+  };
+  return nodeFaults[name]({ ...aim, add }, { node }, aim.ms);
 }
 
 /** Selects one message, or the messages of its type or link, from the time when it was sent. */
@@ -65,36 +68,6 @@ interface Link {
   readonly from: string;
   readonly to: string | undefined;
   readonly types: string[] | undefined;
-}
-
-/**
- * Selects all messages from the start of the run or of the previous fault. A race among many
- * messages is found sooner by disturbing each a little than by aiming at one.
- */
-function allMessages(aim: Aim): (ReturnType<typeof lasting> & { id: string }) | undefined {
-  const { id, allowed, all, fromUs, limitMs } = aim;
-  return allowed.length < all.length ? undefined : { id, ...lasting(fromUs, limitMs) };
-}
-
-/**
- * Delays all messages, or only some. Equal treatment keeps the nodes roughly in step, whereas a few
- * stragglers outlast timeouts, and are overtaken by whole operations.
- */
-function delayAll(aim: Aim): FaultAction | undefined {
-  const { random, ms, limitMs } = aim;
-  const messages = allMessages(aim);
-  if (messages === undefined) return undefined;
-  if (random.chance(3, 4)) {
-    const longMs = Math.ceil(limitMs / 2 ** random.between(1, 6));
-    return { ...messages, kind: 'delay', extraMs: [0, longMs], ppm: drawShare(random) };
-  }
-  const maxMs = random.chance(1, 2) ? ms : logUniform(ms, random);
-  return { ...messages, kind: 'delay', extraMs: [0, maxMs] };
-}
-
-function loseSome(aim: Aim): FaultAction | undefined {
-  const messages = allMessages(aim);
-  return messages && { ...messages, kind: 'loss', ppm: drawShare(aim.random) };
 }
 
 /** The maximum number of crashes in {@link restartsAfterSending}. */
@@ -122,7 +95,10 @@ function restartsAfterSending(aim: Aim): FaultAction[] | undefined {
   });
 }
 
-const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
+/** The kinds of fault that are short enough to be aimed. The others are lasting conditions. */
+type AimedKind = 'crash' | 'pause' | 'partition' | 'loss' | 'delay' | 'duplicate' | 'clock';
+
+const RECIPES: Readonly<Record<AimedKind, Recipe>> = {
   crash(aim) {
     const { random, id, allowed } = aim;
     // A quick restart lets a node meet the messages and leases of its previous incarnation.
@@ -135,51 +111,38 @@ const RECIPES: Readonly<Record<AutoFaultKind, Recipe>> = {
       if (!allowed.includes(node)) return undefined;
       return { id, kind: 'crash-point', atMs, ...place, downMs: ms };
     }
-    const at = nodeAt(aim);
-    const node = random.chance(1, 8) ? allowed : at?.node;
-    return at && { id, kind: 'crash', node: node!, ...lasting(at.atUs, ms) };
+    const one = atMessage({ ...aim, ms }, 'crash');
+    return one?.kind === 'crash' && random.chance(1, 8) ? { ...one, node: allowed } : one;
   },
-  pause(aim) {
-    const at = nodeAt(aim);
-    return at && { id: aim.id, kind: 'pause', node: at.node, ...lasting(at.atUs, aim.ms) };
-  },
-  partition(aim) {
-    const { random, id, allowed, all, ms } = aim;
-    const at = nodeAt(aim);
-    if (at === undefined) return undefined;
-    const odds = random.below(3);
-    const inside = allowed.filter((node) => node === at.node || random.chance(odds, 5));
-    const outside = all.filter((node) => !inside.includes(node));
-    if (outside.length === 0) return undefined;
-    const atUs = Math.max(0, at.atUs - random.below(2));
-    return { id, kind: 'partition', groups: [inside, outside], ...lasting(atUs, ms) };
-  },
+  pause: (aim) => atMessage(aim, 'pause'),
+  partition: (aim) => atMessage(aim, aim.random.pick(['isolate', 'split'])),
   loss(aim) {
-    const noise = aim.random.chance(1, 4) ? loseSome(aim) : undefined;
-    if (noise !== undefined) return noise;
     const messages = messagesAt(aim);
     return messages && { ...messages, kind: 'loss', ppm: 1_000_000 };
   },
   delay(aim) {
-    const noise = aim.random.chance(1, 4) ? delayAll(aim) : undefined;
-    if (noise !== undefined) return noise;
     const messages = messagesAt(aim);
     return messages && { ...messages, kind: 'delay', extraMs: [aim.ms, aim.ms] };
   },
   duplicate(aim) {
-    const noise = aim.random.chance(1, 4) ? allMessages(aim) : undefined;
-    if (noise !== undefined)
-      return { ...noise, kind: 'duplicate', ppm: drawShare(aim.random), laterMs: [0, aim.ms] };
     const messages = messagesAt(aim);
     const laterMs = [aim.ms, aim.ms] as const;
     return messages && { ...messages, kind: 'duplicate', ppm: 1_000_000, laterMs };
   },
-  clock(aim) {
-    const at = nodeAt(aim);
-    const offsetMs = aim.random.pick([aim.ms, -aim.ms]);
-    return at && { id: aim.id, kind: 'clock', node: at.node, atMs: at.atUs / 1000, offsetMs };
-  },
+  clock: (aim) => atMessage(aim, 'skew'),
 };
+
+/**
+ * Returns the kinds of fault for one sequence of runs. Half of the sequences use only two draws of
+ * a kind, because a bug often needs the same kind several times (swarm testing).
+ */
+export function drawKinds(tolerance: Tolerance, random: Random): readonly AimedKind[] {
+  const kinds = tolerance.kinds().filter((kind): kind is AimedKind => kind in RECIPES);
+  // Crashes are drawn twice as often, because they have the most places to be aimed at.
+  if (kinds.includes('crash')) kinds.push('crash');
+  if (kinds.length === 0 || random.chance(1, 2)) return kinds;
+  return [random.pick(kinds), random.pick(kinds)];
+}
 
 /** A recipe fails if it picks a node that it may not affect, so several are tried. */
 const ATTEMPTS = 40;
@@ -191,7 +154,7 @@ const ATTEMPTS = 40;
  */
 export function withAimedFault(
   observed: ObservedPlan,
-  kinds: readonly AutoFaultKind[],
+  kinds: readonly AimedKind[],
   random: Random,
 ): Plan | undefined {
   const drawAim = aimsAt(observed, random);
@@ -205,23 +168,8 @@ export function withAimedFault(
   return undefined;
 }
 
-/**
- * Returns the plan with other random streams and an unreliable network: random delays, and often
- * random losses. This finds races that need more late and lost messages than can be aimed one by
- * one. Returns undefined if the settings do not allow it.
- */
-export function withRandomNetwork(observed: ObservedPlan, random: Random): Plan | undefined {
-  const drawAim = aimsAt(observed, random);
-  const delays = delayAll(drawAim('delay'));
-  const isLossy = random.chance(2, 3);
-  const losses = isLossy ? loseSome(drawAim('loss', delays === undefined ? 1 : 2)) : undefined;
-  const added = [delays, losses].filter((fault) => fault !== undefined);
-  const plan = added.length === 0 ? undefined : withFaults(observed, added);
-  return plan && { ...plan, streamSeed: `${plan.streamSeed}/${random.uint32()}` };
-}
-
 /** Returns the plan with more faults, or undefined if the protocol does not tolerate them. */
-function withFaults(
+export function withFaults(
   { plan, tolerance }: ObservedPlan,
   added: readonly FaultAction[],
 ): Plan | undefined {
@@ -231,19 +179,19 @@ function withFaults(
   return { ...plan, faults, flushOnHeal: true };
 }
 
-/** Returns an unused ID for the `nth` fault to add. The IDs of a shrunk plan have gaps. */
-export function nextFaultId({ faults }: Plan, nth: number = 1): string {
+/** Returns an unused ID for a fault to add. The IDs of a shrunk plan have gaps. */
+export function nextFaultId({ faults }: Plan): string {
   const used = faults
     .filter(({ id }) => id.startsWith(AIMED))
     .map(({ id }) => Number.parseInt(id.slice(AIMED.length), 10) || 0);
-  return `${AIMED}${Math.max(faults.length, ...used) + nth}`;
+  return `${AIMED}${Math.max(faults.length, ...used) + 1}`;
 }
 
-/** Returns a function that draws the inputs of a recipe for the `nth` fault to add to a plan. */
+/** Returns a function that draws the inputs of a recipe for the next fault of a plan. */
 function aimsAt(
   { plan, seen, tolerance }: ObservedPlan,
   random: Random,
-): (kind: AutoFaultKind, nth?: number) => Aim {
+): (kind: AutoFaultKind) => Aim {
   // A fault before the previous one would change the run that the previous one was aimed at.
   const previous = plan.faults.at(-1);
   const fromUs = previous?.id.startsWith(AIMED) === true ? Math.round(previous.atMs * 1000) : 0;
@@ -254,10 +202,11 @@ function aimsAt(
   const timersMs = [...seen.timersMs].toSorted((a, b) => b - a);
   const limitMs = longestFaultMs(tolerance, seen);
   const all = tolerance.limits.nodes.map(({ id }) => id);
-  const shared = { random, limitMs, fromUs, all, messages, message, step };
-  return (kind, nth = 1) => ({
+  const { servers, clients } = tolerance;
+  const shared = { servers, clients, random, all, messages, message, step };
+  return (kind) => ({
     ...shared,
-    id: nextFaultId(plan, nth),
+    id: nextFaultId(plan),
     ms: drawDuration(timersMs, limitMs, random),
     allowed: tolerance.targetsOf(kind),
   });
@@ -290,9 +239,4 @@ function drawDuration(timersMs: readonly number[], limitMs: number, random: Rand
   if (longestMs === 0 || random.chance(2, 3)) return logUniform(limitMs, random);
   const timerMs = random.chance(1, 2) ? longestMs : random.pick(timersMs);
   return Math.min(limitMs, timerMs + logUniform(2 * Math.min(timerMs, limitMs), random));
-}
-
-/** Draws a share of all messages, in parts per million. */
-function drawShare(random: Random): number {
-  return random.pick([100_000, 250_000, 400_000]);
 }

@@ -12,6 +12,7 @@ import type { Tolerance } from '../define/tolerance.ts';
 import { nextFaultId, type ObservedPlan } from './aim-fault.ts';
 import { drawTimeoutMs, lasting, longestFaultMs, withDeadline } from './durations.ts';
 import type { Listener, Observer } from './observer.ts';
+import type { Stage } from './stage.ts';
 
 /** Decides on faults while a run is in progress. It must draw only from the injector's `random`. */
 export type Strategy = (injector: Injector) => Listener;
@@ -20,7 +21,7 @@ export type Strategy = (injector: Injector) => Listener;
  * Adds faults to a run in progress, and writes each into a plan that repeats the run without the
  * search. A fault that the protocol does not tolerate is not added.
  */
-export class Injector {
+export class Injector implements Stage {
   readonly world: World;
   readonly random: Random;
   readonly tolerance: Tolerance;
@@ -37,13 +38,12 @@ export class Injector {
   private readonly limitMs: number;
 
   constructor(world: World, { plan, seen, tolerance }: ObservedPlan, random: Random) {
-    const { nodes } = tolerance.limits;
     this.world = world;
     this.random = random;
     this.tolerance = tolerance;
     this.survey = seen;
-    this.servers = nodes.filter(({ isClient }) => !isClient).map(({ id }) => id);
-    this.clients = nodes.filter(({ isClient }) => isClient).map(({ id }) => id);
+    this.servers = tolerance.servers;
+    this.clients = tolerance.clients;
     this.limitMs = longestFaultMs(tolerance, seen);
     this.timeoutMs = Math.min(this.limitMs, drawTimeoutMs(seen, random));
     this.plan = { ...plan, faults: [...plan.faults], overrides: [...plan.overrides] };
@@ -66,12 +66,10 @@ export class Injector {
     return this.servers.includes(node) || this.clients.includes(node);
   }
 
-  /**
-   * Starts a fault right after the current event, or `afterUs` later.
-   * @returns the fault as it is in the plan, or undefined if it is not tolerated
-   */
-  add(fault: InjectedFault, ms: number, afterUs: number = 0): FaultAction | undefined {
-    const { world, plan } = this;
+  /** Starts a fault right after the current event, or sometimes after the network's latency. */
+  add(fault: InjectedFault, ms: number, mayWait: boolean = false): FaultAction | undefined {
+    const { world, plan, random } = this;
+    const afterUs = mayWait && random.chance(1, 4) ? world.network.profile.latencyUs[1] : 0;
     const { now } = world.kernel;
     const id = nextFaultId(plan);
     // A crash point must be armed in this event, and ends by itself.

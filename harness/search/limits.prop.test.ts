@@ -1,7 +1,7 @@
 /** Checks the limits of `autoFaults` against what nodes experience, without asking `Tolerance`. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Env } from '../../sim/index.ts';
+import { DiskError, type Env } from '../../sim/index.ts';
 import { autoFaultKinds, type AutoFaultKind, type AutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
@@ -31,12 +31,22 @@ class Experience {
   readonly heardMs = new Map<string, number>();
   readonly started = new Set<string>();
   readonly crashed = new Set<string>();
+  readonly failedDisks = new Set<string>();
   readonly paused = new Set<string>();
   readonly received = new Set<string>();
   readonly punctual = new Set<string>();
 }
 
 let worst = new Experience();
+
+function save(env: Env, file: string): void {
+  try {
+    env.disk.save(file, '1');
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    worst.failedDisks.add(env.id);
+  }
+}
 
 /** Sends the true time to both peers at each tick. */
 function gossip(env: Env, now: () => number): void {
@@ -58,7 +68,7 @@ function gossip(env: Env, now: () => number): void {
     if (Math.round(now() - tickedMs) > TICK_MS) worst.paused.add(env.id);
     tickedMs = now();
     worst.clockErrorMs = Math.max(worst.clockErrorMs, Math.round(Math.abs(env.now() - now())));
-    for (const file of ['x', 'y']) env.disk.save(file, '1');
+    for (const file of ['x', 'y']) save(env, file);
     for (const to of NODES) if (to !== env.id) env.send(to, 'time', now());
     env.setTimer(TICK_MS, tick);
   };
@@ -91,6 +101,7 @@ function scenarioWith(autoFaults: AutoFaults, missing: number): Scenario {
 
 function expectWithin(limits: AutoFaults, plan: Plan, { result }: Run): void {
   const { maxMs = Infinity, maxFaults = Infinity, maxDown = Infinity } = limits;
+  const { maxClockMs = maxMs } = limits;
   const added = [...plan.faults, ...plan.overrides];
   const isListed = (kind: AutoFaultKind, id: string): boolean =>
     [limits[kind]].flat().some((one) => one === true || one === id);
@@ -102,12 +113,16 @@ function expectWithin(limits: AutoFaults, plan: Plan, { result }: Run): void {
     maxDown: worst.downAtOnce > maxDown,
     silence: 2 * TICK_MS <= maxMs && worst.silenceMs > maxMs + 2 * TICK_MS,
     crashList: [...worst.crashed].some((id) => !isListed('crash', id)),
-    pauseList: [...worst.paused].some((id) => !isListed('pause', id)),
+    pauseList: [...worst.paused].some((id) => !isListed('pause', id) && !limits.slow),
+    diskList: [...worst.failedDisks].some((id) => !isListed('disk', id)),
     sparedLink: spared.length === 2 && punctualOn(spared.join(' ')) < RUN_MS / TICK_MS,
     // A message also waits for a receiver that is paused.
-    delay: !limits.pause && worst.delayMs > (limits.delay || limits.duplicate ? maxMs : 0),
-    pause: worst.pauseMs > (limits.pause ? maxMs : 0),
-    clock: worst.clockErrorMs > (limits.clock ? maxMs : 0),
+    delay:
+      !limits.pause &&
+      !limits.slow &&
+      worst.delayMs > (limits.delay || limits.duplicate ? maxMs : 0),
+    pause: worst.pauseMs > (limits.pause || limits.slow ? maxMs : 0),
+    clock: worst.clockErrorMs > (limits.clock || limits.drift ? maxClockMs : 0),
     crash: !limits.crash && result.activity['crashes']! > 0,
     duplicate: !limits.duplicate && worst.duplicates > 0,
     loss: !limits.loss && !limits.partition && !limits.crash && result.activity['lost']! > 0,
@@ -125,9 +140,13 @@ const kinds = {
   delay: on,
   duplicate: on,
   clock: on,
+  drift: on,
+  slow: on,
+  disk: on,
 };
 const bounds = {
   maxMs: fc.integer({ min: 5, max: 40 }),
+  maxClockMs: fc.integer({ min: 1, max: 40 }),
   maxFaults: fc.integer({ min: 1, max: 6 }),
   maxDown: fc.integer({ min: 1, max: 2 }),
 };

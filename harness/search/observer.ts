@@ -61,6 +61,8 @@ export class Observer implements TraceSink {
   readonly messages: SentMessage[] = [];
   readonly steps: DurableStep[] = [];
   readonly stepKinds: Set<string> = new Set();
+  /** The nodes that have written to their disks. */
+  readonly diskUsers: Set<string> = new Set();
   /** The durations of the timers that nodes have set, in whole ms. */
   readonly timersMs: Set<number> = new Set();
   /** The time of the last step. */
@@ -121,6 +123,7 @@ export class Observer implements TraceSink {
     const atUs = this.world.kernel.now;
     if (isRecorded) this.steps.push({ node, life, call, type: `${type} on ${node}`, atUs });
     if (!isWrite) return;
+    this.diskUsers.add(node);
     const kind = `${this.eventLabel}:save${++this.writesInEvent}`;
     const isLaterWrite = this.writesInEvent > 1;
     this.hasLaterWrites ||= isLaterWrite;

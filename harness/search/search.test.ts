@@ -3,6 +3,8 @@ import type { FaultAction } from '../../sim/index.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
+import { settingsFor } from '../define/tolerance.ts';
+import type { FinishedRun } from '../judge/check.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
@@ -406,4 +408,87 @@ test('a single crash point shrinks to one without a deadline', async () => {
   const shrunk = await shrink({ ...notes, autoFaults: { maxMs: 100 } }, plan, { host: nodeHost() });
 
   expect(shrunk?.plan.faults).toEqual([point]);
+});
+
+test('each optional kind is off by default, and "all" turns it on', async () => {
+  const saving = defineScenario({
+    ...scenario,
+    setup: (t) => t.addNode('a', (env) => void env.setTimer(5, () => env.disk.save('x', '1'))),
+    run: (t) => t.sleep(10),
+  });
+  const usedWith = async (autoFaults: AutoFaults): Promise<Set<string>> => {
+    const runs = await searched({ ...saving, autoFaults });
+    return new Set(runs.flatMap(({ plan }) => plan.faults.map((fault) => settingsFor(fault)[0]!)));
+  };
+  const [usual, all] = [await usedWith({}), await usedWith({ all: true, drift: false })];
+
+  expect([...all].filter((kind) => !usual.has(kind)).sort()).toEqual([
+    'buggify',
+    'clock',
+    'corruption',
+    'disk',
+    'slow',
+  ]);
+  expect(await usedWith({ all: false, disk: true })).toEqual(new Set(['disk']));
+});
+
+test('a failure names the strategy that found it', async () => {
+  const autoFaults = { all: false, drift: true };
+  const punctual = defineScenario({
+    ...scenario,
+    autoFaults,
+    setup: (t) =>
+      t.addClient('c', async (env) => {
+        await env.sleep(1000);
+        t.expect('the timer is punctual', t.now() === 1000, () => `${t.now()} ms`);
+      }),
+  });
+  const failed = (await searched(punctual)).find(({ result }) => result.verdict !== 'pass');
+
+  expect(failed?.result.note).toBe('The search found this failure with lasting conditions.');
+});
+
+test.for([
+  ['a fixed timeout', (): number => 30_000],
+  ['exponential backoff', (tries: number): number => Math.min(240_000, 15_000 * 2 ** tries)],
+] as const)('a correct client with %s of many seconds passes', async ([, timeoutOf]) => {
+  const patient = defineScenario({
+    ...scenario,
+    autoFaults: { all: true },
+    setup(t) {
+      t.addNodes(['a', 'b'], (env) => env.serve({ ping: () => (env.disk.save('x', '1'), 'pong') }));
+      t.addClient('c', async (env) => {
+        for (const to of 'abababababab') {
+          let tries = 0;
+          while (!(await env.call(to, 'ping', null, { timeoutMs: timeoutOf(tries++) })))
+            await env.sleep(1000);
+        }
+      });
+    },
+    world: { profile: 'lan' },
+    maxSimMs: 300_000,
+  });
+  const runs = await searched(patient);
+
+  expect(runs.flatMap(({ result }) => result.reason ?? [])).toEqual([]);
+  expect(runs.some(({ result }) => result.simMs > patient.maxSimMs)).toBe(true);
+});
+
+test('a check that added faults make undecidable is only a warning', async () => {
+  const judge = ({ counters }: FinishedRun) =>
+    counters.lost > 0 ? ({ verdict: 'unknown', message: 'too hard' } as const) : undefined;
+  const hard = defineScenario({
+    ...scenario,
+    checks: [{ name: 'hard', description: 'gives up', judge }],
+  });
+  const [verdicts, warnings] = [new Set<string>(), new Set<string>()];
+  const runner: Runner = {
+    run: (plan, how) => runPlan(hard, plan, { ...how, host: nodeHost() }),
+    warn: (text) => warnings.add(text),
+  };
+  for await (const one of searchRuns(makePlan(hard, '1'), runner))
+    verdicts.add(one.run.result.verdict);
+
+  expect([...verdicts]).toEqual(['pass']);
+  expect([...warnings]).toEqual([expect.stringContaining('"hard" could not be decided: too hard')]);
 });

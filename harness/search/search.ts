@@ -1,14 +1,15 @@
-import { Streams, type Random } from '../../sim/index.ts';
-import { checkAutoFaults, type AutoFaultKind } from '../define/auto-faults.ts';
+import { PlanError, Streams } from '../../sim/index.ts';
+import { checkAutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { Tolerance } from '../define/tolerance.ts';
 import { isAsExpected } from '../judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
-import { withAimedFault, withRandomNetwork, type ObservedPlan } from './aim-fault.ts';
+import { drawKinds, withAimedFault, type ObservedPlan } from './aim-fault.ts';
+import { MAX_CONDITIONS } from './conditions.ts';
 import { Injector, type Strategy } from './injector.ts';
+import { withConditions } from './lasting.ts';
 import { bareMajorities } from './majorities.ts';
 import { Observer } from './observer.ts';
-import { linkPriorities } from './priorities.ts';
 import { interruptedRecoveries, interruptedTakeovers } from './recoveries.ts';
 import { Triggers } from './triggers.ts';
 
@@ -17,8 +18,10 @@ export interface Runner {
   readonly run: (plan: Plan, options: Pick<RunOptions, 'attach'>) => Promise<Run>;
   /** Called whenever the plan of the current run grows, in case that run never returns. */
   readonly planned?: ((plan: Plan) => void) | undefined;
-  /** Called with a description of each failure that its replay did not repeat. */
+  /** Called with a description of each failure that did not repeat, and each undecided check. */
   readonly warn?: ((text: string) => void) | undefined;
+  /** One of {@link strategyNames} to leave out, for benchmarks. */
+  readonly without?: string | undefined;
 }
 
 /** One run of a search. `seen` is empty if the run's faults were chosen while it ran. */
@@ -31,24 +34,49 @@ type Runs = AsyncGenerator<SearchRun, void, void>;
 /** The number of faults that are aimed one after the other. */
 const AIMED_FAULTS = 4;
 
-/** The number of random networks that half of the sequences try before they aim a fault. */
-const RANDOM_NETWORKS = 4;
+/** The strategies that add faults while a run is in progress. */
+const LIVE_STRATEGIES = {
+  triggers: (injector) => new Triggers(injector),
+  'bare majorities': bareMajorities,
+  'interrupted recoveries': interruptedRecoveries,
+  'interrupted takeovers': interruptedTakeovers,
+} satisfies Record<string, Strategy>;
 
-const triggers: Strategy = (injector) => new Triggers(injector);
+type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
 
-/** The strategies of the runs that follow the aimed faults. The mix was chosen by measurement. */
-const MIX: readonly (readonly Strategy[])[] = [
-  ...[1, 2, 3, 4].flatMap(() => [[triggers], [bareMajorities], [triggers], [triggers]]),
-  [triggers, bareMajorities],
-  [triggers, linkPriorities],
-  [linkPriorities],
-  ...Array.from({ length: 6 }, () => [interruptedRecoveries]),
-  ...Array.from({ length: 3 }, () => [interruptedTakeovers]),
+/** The name of a strategy, as failures report it. */
+type StrategyName = MixedStrategy | 'aimed faults';
+
+export const strategyNames: readonly string[] = [
+  ...(['aimed faults', 'lasting conditions'] satisfies StrategyName[]),
+  ...Object.keys(LIVE_STRATEGIES),
 ];
 
 /**
- * Runs a plan, and then about 35 variants of it with added faults. Ends after the first run
- * that fails. The runs depend only on the plan, the scenario's limits and the code.
+ * The number of runs in a round that use each combination of strategies. They follow the aimed
+ * faults. `npm run bench -- gallery --without NAME` shows what a strategy contributes.
+ */
+const MIX: readonly (readonly [runs: number, ...strategies: MixedStrategy[]])[] = [
+  [11, 'triggers'],
+  [6, 'lasting conditions'],
+  [5, 'bare majorities'],
+  [6, 'interrupted recoveries'],
+  [3, 'interrupted takeovers'],
+  [4, 'triggers', 'lasting conditions'],
+  [2, 'triggers', 'bare majorities'],
+  [1, 'bare majorities', 'lasting conditions'],
+  [1, 'interrupted recoveries', 'lasting conditions'],
+  [2, 'interrupted takeovers', 'lasting conditions'],
+];
+
+/** The runs of {@link MIX}, interleaved so that a search that ends early has tried each. */
+const ROUND = MIX.flatMap(([runs, ...strategies]) =>
+  Array.from({ length: runs }, (_, i) => ({ place: i / runs, strategies })),
+).toSorted((a, b) => a.place - b.place);
+
+/**
+ * Runs a plan, and then a round of about 45 variants of it with added faults. Ends after the first
+ * run that fails. The runs depend only on the plan, the scenario's limits and the code.
  * @throws PlanError if `autoFaults` is invalid
  */
 export async function* searchRuns(first: Plan, runner: Runner): Runs {
@@ -57,31 +85,36 @@ export async function* searchRuns(first: Plan, runner: Runner): Runs {
   if (!isAsExpected(base.run.result)) return yield base;
   checkAutoFaults(autoFaults, nodes);
   yield base;
-  for await (const one of variantsOf(base, runner)) {
+  const plan = autoFaults.maxMs === undefined ? first : { ...first, endsOnTime: true };
+  for await (const one of variantsOf({ ...base, plan }, runner)) {
+    // Faults leave operations pending, which can make a history too hard to check.
+    if (one.run.result.verdict === 'unknown' && !isAsExpected(one.run.result)) {
+      const { checkTitle, reason } = one.run.result;
+      runner.warn?.(
+        `a run of the search was left out, because "${checkTitle}" could not be decided: ${reason}`,
+      );
+      continue;
+    }
     yield one;
     if (!isAsExpected(one.run.result)) return;
   }
 }
 
 async function* variantsOf(base: SearchRun, runner: Runner): Runs {
+  const isUsed = (name: StrategyName): boolean => name !== runner.without;
   const random = new Streams(base.plan.seed).stream('auto faults');
-  let last = base;
-  for (let left = random.chance(1, 2) ? RANDOM_NETWORKS : 0; left > 0; left--) {
-    const plan = withRandomNetwork(base, random);
-    if (plan === undefined) continue;
-    last = await observe(plan, runner, base.tolerance);
-    if (hasOtherNodes(last.run, base.run))
-      last = await observe({ ...plan, streamSeed: base.plan.streamSeed }, runner, base.tolerance);
-    yield last;
-  }
+  const kinds = isUsed('aimed faults') ? drawKinds(base.tolerance, random) : [];
   // Each fault is aimed at the previous run, so it can hit the recovery from an earlier fault.
-  const kinds = drawKinds(base.tolerance, random);
-  for (let used = last.plan.faults.length - base.plan.faults.length; used < AIMED_FAULTS; used++) {
+  for (let last = base, left = AIMED_FAULTS; left > 0; left--) {
     const plan = withAimedFault(last, kinds, random);
     if (plan === undefined) break;
-    yield (last = await observe(plan, runner, base.tolerance));
+    last = await observe({ ...plan, strategy: 'aimed faults' }, runner, base.tolerance);
+    yield last;
   }
-  for (const [i, strategies] of MIX.entries()) yield await runWith(strategies, base, i, runner);
+  for (const [i, { strategies }] of ROUND.entries()) {
+    const used = strategies.filter(isUsed);
+    if (used.length > 0) yield await runWith(used, base, i, runner);
+  }
 }
 
 /** Runs a plan, and records its messages and steps. */
@@ -110,7 +143,7 @@ function hasOtherNodes({ nodes }: Run, first: Run): boolean {
 
 /** Runs a plan, by default with other random streams, and lets the strategies add faults to it. */
 async function runWith(
-  strategies: readonly Strategy[],
+  names: readonly MixedStrategy[],
   base: SearchRun,
   variant: number,
   runner: Runner,
@@ -118,7 +151,16 @@ async function runWith(
 ): Promise<SearchRun> {
   const streamSeed = keepsStreams ? base.plan.streamSeed : `${base.plan.streamSeed}/${variant}`;
   const stream = keepsStreams ? `search/${variant}` : 'search';
-  const start: Plan = { ...base.plan, streamSeed, flushOnHeal: true };
+  const strategies = names.flatMap((name) =>
+    name === 'lasting conditions' ? [] : LIVE_STRATEGIES[name],
+  );
+  const random = new Streams(base.plan.streamSeed).stream(`conditions/${variant}`);
+  // Other strategies need a protocol that still makes progress, so they get fewer conditions.
+  const count = random.between(1, strategies.length === 0 ? MAX_CONDITIONS : 2);
+  const drawn = names.includes('lasting conditions')
+    ? withConditions(base, count, random)
+    : base.plan;
+  const start: Plan = { ...drawn, streamSeed, flushOnHeal: true, strategy: names.join(' and ') };
   let plan = start;
   const attach: RunOptions['attach'] = (world) => {
     const injector = new Injector(world, { ...base, plan: start }, world.streams.once(stream));
@@ -136,11 +178,17 @@ async function runWith(
       },
     });
   };
-  const live = await runner.run(start, { attach });
-  if (!keepsStreams && hasOtherNodes(live, base.run))
-    return await runWith(strategies, base, variant, runner, true);
+  const live = await runner.run(start, { attach }).catch((error: unknown) => {
+    // A condition may name a node that `setup` has not drawn from these streams.
+    if (keepsStreams || !(error instanceof PlanError)) throw error;
+  });
+  if (live === undefined || (!keepsStreams && hasOtherNodes(live, base.run)))
+    return await runWith(names, base, variant, runner, true);
   // Report a failure from a run of the plan alone, so that its digest and events are a replay's.
-  const isFinal = isAsExpected(live.result) || ['hang', 'leak'].includes(live.result.check!);
+  const isFinal =
+    isAsExpected(live.result) ||
+    live.result.verdict === 'unknown' ||
+    ['hang', 'leak'].includes(live.result.check!);
   const run = isFinal ? { ...live, plan } : await runner.run(plan, {});
   if (!isFinal && isAsExpected(run.result)) {
     const { verdict, checkTitle = verdict, reason = 'unexpected verdict' } = live.result;
@@ -152,16 +200,4 @@ async function runWith(
     );
   }
   return { plan, run, seen: new Observer(), tolerance: base.tolerance };
-}
-
-/**
- * Returns the kinds of fault for one sequence of runs. Half of the sequences use only two draws of
- * a kind, because a bug often needs the same kind several times (swarm testing).
- */
-export function drawKinds(tolerance: Tolerance, random: Random): readonly AutoFaultKind[] {
-  const kinds = tolerance.kinds();
-  // Crashes are drawn twice as often, because they have the most places to be aimed at.
-  if (kinds.includes('crash')) kinds.push('crash');
-  if (kinds.length === 0 || random.chance(1, 2)) return kinds;
-  return [random.pick(kinds), random.pick(kinds)];
 }

@@ -1,4 +1,4 @@
-import { overSeeds } from 'faultlab/testing';
+import { overSeeds, testProperty } from 'faultlab/testing';
 import { test } from 'vitest';
 import own from './system.ts';
 
@@ -6,4 +6,7 @@ import own from './system.ts';
 // scenarios would report the same bug.
 test('every scenario of {{NAME}} ends as expected', async () => {
   for (const scenario of own.scenarios) await overSeeds(scenario, { seeds: 20 });
+  // A search adds its own faults to a mild scenario. One server cannot survive a corrupted disk.
+  const mild = own.scenarios.find(({ name }) => name.endsWith('/slow-network'))!;
+  await testProperty(mild, { autoFaults: { all: true, corruption: false } });
 }, 300_000);

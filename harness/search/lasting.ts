@@ -1,0 +1,46 @@
+import type { Random } from '../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import { nextFaultId, withFaults, type ObservedPlan } from './aim-fault.ts';
+import { addConditions, type ConditionStage } from './conditions.ts';
+import { drawTimeoutMs, lasting, longestFaultMs } from './durations.ts';
+
+/** The lengths of conditions, as multiples of the run without faults. Faults prolong a run. */
+const LENGTHS = [1, 2, 4];
+
+/** The simulator rejects a larger offset of a clock. */
+const MAX_CLOCK_MS = 1e9;
+
+/** Returns the plan with up to `count` lasting conditions that the protocol tolerates. */
+export function withConditions(observed: ObservedPlan, count: number, random: Random): Plan {
+  const { seen, tolerance } = observed;
+  const { maxMs, maxClockMs = maxMs } = tolerance.limits.autoFaults;
+  const limitMs = longestFaultMs(tolerance, seen);
+  const timeoutMs = Math.min(limitMs, drawTimeoutMs(seen, random));
+  const runMs = Math.ceil(seen.endUs / 1000);
+  const lengthMs = Math.min(limitMs, random.pick(LENGTHS) * (runMs + timeoutMs));
+  // If the limit is shorter than the run, a condition must be able to reach the end of the run.
+  const latestStartMs = Math.max(runMs >> 1, runMs - (limitMs >> 1));
+  let { plan } = observed;
+  const stage: ConditionStage = {
+    random,
+    servers: tolerance.servers,
+    clients: tolerance.clients,
+    lengthMs,
+    limitMs,
+    timeoutMs,
+    maxClockMs: Math.min(maxClockMs ?? limitMs, MAX_CLOCK_MS),
+    types: [...new Set(seen.messages.map(({ type }) => type))],
+    diskUsers: [...seen.diskUsers],
+    canLimp: plan.hardware !== 'ideal' && maxMs === undefined,
+    targetsOf: (kind) => tolerance.targetsOf(kind),
+    add(fault, ms) {
+      const atMs = random.chance(1, 2) ? 0 : random.between(0, latestStartMs);
+      const action = { ...fault, id: nextFaultId(plan), ...lasting(1000 * atMs, ms) };
+      const longer = withFaults({ ...observed, plan }, [action]);
+      plan = longer ?? plan;
+      return longer && action;
+    },
+  };
+  addConditions(stage, count);
+  return plan;
+}
