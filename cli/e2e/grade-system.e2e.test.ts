@@ -29,7 +29,7 @@ writeFileSync(
   `import { anyMinority, defineSystem, stringWorkload } from 'faultlab/scenarios';
 ${readerWith(ALL, HONEST)}
 const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut'];
-unused.push('short-windows', 'deposed-server');
+unused.push('short-windows', 'deposed-server', 'lasting-faults');
 export default defineSystem({
   name: 'mirror',
   defaults: { operations: 5, clients: 2, convergeMs: 20_000 },

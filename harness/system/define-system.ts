@@ -129,10 +129,19 @@ function toleranceProblem(system: AnyDefinition, params: Phases): string | undef
 function scenarioSpecsOf(system: AnyDefinition, defaults: object): ScenarioSpec[] {
   const { prefix = system.name, without = {} } = system;
   const specs = new Map<string, ScenarioSpec>();
-  const has = (kind: StandardScenarioName): boolean =>
-    !(kind in without) && standardScenarios[kind].suits?.(system) !== false;
+  const has = (kind: StandardScenarioName): boolean => {
+    const standard = standardScenarios[kind];
+    if (standard.extends !== undefined && !has(standard.extends)) return false;
+    return !(kind in without) && standard.suits?.(system) !== false;
+  };
   for (const kind of (Object.keys(standardScenarios) as StandardScenarioName[]).filter(has)) {
-    const { suits: _, loadFor, coveredBy: _covering, ...standard } = standardScenarios[kind];
+    const {
+      suits: _,
+      loadFor,
+      coveredBy: _covering,
+      extends: _base,
+      ...standard
+    } = standardScenarios[kind];
     const name = `${prefix}/${kind}`;
     specs.set(name, {
       ...standard,

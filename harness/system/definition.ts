@@ -161,6 +161,7 @@ export type StandardScenarioName =
   | 'replace-servers'
   | 'restart-clients'
   | 'slow-network'
+  | 'lasting-faults'
   | 'outage'
   | 'derived-lies';
 
@@ -200,7 +201,10 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   readonly selectors?: Readonly<Record<string, Selector<Cluster<O>>>>;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
-  /** Returns settings that replace those of the standard `chaos` scenario. */
+  /**
+   * Returns settings that replace those of the standard `chaos` scenario. Its `kinds` and `budget`
+   * also limit `lasting-faults`.
+   */
   chaos?(stream: DrawStream, params: P): Partial<ChaosPlan>;
   /**
    * Draws planned behavior for servers in the standard scenarios, such as the false messages that a

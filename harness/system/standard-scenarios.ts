@@ -10,6 +10,7 @@ import { drawCrashes } from '../workload/crash-table.ts';
 import type { ClientLoad, ClientNeeds } from '../workload/workload.ts';
 import { drawLies, LIES } from './adversary.ts';
 import { deposeServers, drawDepositions } from './deposed-server.ts';
+import { drawLastingFaults } from './lasting-faults.ts';
 import { widenWindows } from './short-windows.ts';
 import { drawOutage } from './outages.ts';
 import type { ResolvedSystem } from './cluster.ts';
@@ -25,6 +26,8 @@ export interface StandardScenario extends Omit<
   suits?(system: ResolvedSystem): boolean;
   /** A standard scenario that includes these faults. If a system has it, `grade` skips this one. */
   readonly coveredBy?: StandardScenarioName;
+  /** A standard scenario whose kinds of fault this one uses. Turning that off turns off both. */
+  readonly extends?: StandardScenarioName;
   /** Returns the scenario's default load, given the system's. Default: the system's load. */
   loadFor?(load: Partial<ClientLoad>): Partial<ClientLoad>;
   /**
@@ -79,10 +82,7 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     widensWindows: 'always',
     // Even a widened window is hit in only about one run out of ten.
     seedFactor: 2,
-    loadFor: ({ clients, operations }) => ({
-      ...(clients !== undefined && { clients: Math.max(clients, Math.min(2 * clients, 8)) }),
-      ...(operations !== undefined && { operations: Math.ceil(operations / 2) }),
-    }),
+    loadFor: withMoreClients,
   },
   'near-timeouts': {
     description: 'links hold their messages for just under or just over a timeout',
@@ -127,6 +127,16 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     planFor: planSlowNetwork,
     run: (_, cluster) => cluster.healAndFinish(),
   },
+  'lasting-faults': {
+    description:
+      'a few conditions last for the whole run, such as cut links or lossy message types',
+    extends: 'chaos',
+    isChaos: true,
+    seedFactor: 2,
+    loadFor: withMoreClients,
+    planFor: planLastingFaults,
+    run: (_, cluster) => cluster.healAndFinish(),
+  },
   outage: {
     description:
       'nodes that the system can afford to lose stay down or cut off; clients must finish',
@@ -144,6 +154,14 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     run: (_, cluster) => cluster.healAndFinish(),
   },
 };
+
+/** Spreads the same operations over up to twice as many clients, so that more of them overlap. */
+function withMoreClients({ clients, operations }: Partial<ClientLoad>): Partial<ClientLoad> {
+  return {
+    ...(clients !== undefined && { clients: Math.max(clients, Math.min(2 * clients, 8)) }),
+    ...(operations !== undefined && { operations: Math.ceil(operations / 2) }),
+  };
+}
 
 function canCrash({ roles }: ResolvedSystem): boolean {
   return Object.values(roles).some(({ crashes }) => crashes !== 'never');
@@ -166,6 +184,22 @@ function planOutage(
     ...drawProfiles(system, stream, params),
     // Servers get no planned misbehavior, because the outage uses up the system's redundancy.
     clients: system.workload.drawClients(stream, params, { spanMs }),
+    faults: [...schedules.randomPhases(stream('phases'), targets), ...faults],
+  };
+}
+
+function planLastingFaults(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): Partial<Decisions> {
+  const targets = targetsOf(system, stream, params);
+  const chaos = system.chaos?.(stream, params) ?? {};
+  const untilMs = params.warmUpMs + params.chaosMs;
+  const faults = drawLastingFaults(stream('faults'), targets, chaos, untilMs);
+  return {
+    ...drawProfiles(system, stream, params),
+    clients: drawPlanEntries(system, stream, params, {}),
     faults: [...schedules.randomPhases(stream('phases'), targets), ...faults],
   };
 }

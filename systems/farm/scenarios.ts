@@ -205,6 +205,7 @@ function withWritesToFirstAccount(intent: Intent): Intent {
 export const scenarios: readonly FarmScenario[] = [
   // The minimum counts allow for applications that abandon a transaction when their machine fails.
   { name: 'farm/chaos', atLeast: { operations: 80, commits: 80, aborts: 10, recoveries: 1 } },
+  { name: 'farm/lasting-faults', atLeast: { operations: 80 } },
   // In these standard scenarios, four applications attempt 30 transactions each. Only 100 must
   // finish, because an application abandons a transaction when its machine fails.
   ...['crash-at-point', 'isolate-role', 'late-duplicates', 'near-timeouts', 'delay-then-cut'].map(
