@@ -8,3 +8,7 @@ export function paperMethod(method: string): PaperMethod | undefined {
   if (/request_?vote/i.test(method) && !/pre/i.test(method)) return 'RequestVote';
   return /install_?snap/i.test(method) ? 'InstallSnapshot' : undefined;
 }
+
+/** Matches Raft's RPCs, the persister's files, and the fields that the harness publishes for it. */
+export const RAFT_NAMES: RegExp =
+  /append_?(entr|log)|heart_?beat|vote|install_?snap|^raft\b|^(role|term|\w*Index|lastApplied)$/i;

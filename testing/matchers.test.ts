@@ -51,7 +51,7 @@ describe('toPass', () => {
     expect(text).toContain('failed check: "at most one client holds a lock at a time"');
     expect(text).toMatch(/c\d acquired lock "l\d" while c\d still held it/);
     expect(text).toMatch(/^ +\d+\.\d+ s {2}c\d +acquire\("l\d"\) by "c\d" {2}<- here$/m);
-    expect(text).toMatch(/^ {3}at event \d+ of \d+ +digest [0-9a-f]{16}$/m);
+    expect(text).toMatch(/^ {3}at event \d+ of \d+, digest [0-9a-f]{16}$/m);
     const again = `npx faultlab run lock/chaos --seed ${failing} --bug LK1  # faultlab`;
     expect(text).toContain(`\n   rerun    ${again}`);
   });

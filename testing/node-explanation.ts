@@ -1,21 +1,44 @@
+/** Adds the timeline and the excerpt of a failure to the error of a test. */
 import { spawnSync } from 'node:child_process';
 import type { Plan } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
+import { identityOf } from '../harness/judge/result.ts';
+import { failureTimelineLines } from '../report/text/failure-timeline.ts';
+import { Trace } from '../sim/index.ts';
+import { runInTest } from './node-run-plan.ts';
+import type { RunScenarioOptions, ScenarioRun } from './run-scenario.ts';
 
 /** The explanation is given up after this long, in ms. */
 const TIMEOUT_MS = 60_000;
 
+const WIDTH = 100;
+
 /**
- * Returns the explanation of a saved failure, or '' if none of the user's code ran. The command
- * computes it, because the test runner has loaded that code without instrumentation.
+ * Returns the timeline and the excerpt of a saved failure, or no lines if none of the user's code
+ * ran. The command computes them, because the test runner has loaded that code without
+ * instrumentation.
  */
-export function explanationOfFile(file: string, { code }: Plan): string {
-  if ((code?.impl ?? code?.scenarioFile ?? code?.packs) === undefined) return '';
+export function explanationOfFile(file: string, { code }: Plan): string[] {
+  if ((code?.impl ?? code?.scenarioFile ?? code?.packs) === undefined) return [];
   const args = [packageFile('cli/faultlab.js'), 'replay', file, '--explain'];
   const env = { ...process.env, NODE_OPTIONS: '' };
   const options = { encoding: 'utf8', env, timeout: TIMEOUT_MS } as const;
   const { stdout, stderr, error } = spawnSync(process.execPath, args, options);
-  if (error === undefined && stdout.trim() !== '') return `\n\n${stdout.trimEnd()}`;
+  if (error === undefined && stdout.trim() !== '') return stdout.trimEnd().split('\n');
   const why = error?.message ?? stderr.trim().split('\n')[0]!;
-  return why === '' ? '' : `\n   No explanation: ${why}`;
+  return why === '' ? [] : [`   The code is not shown: ${why}`];
+}
+
+/** Repeats a failed run in this process, and returns its timeline. That needs no command. */
+export async function timelineOf(
+  scenario: Scenario,
+  { plan, result }: ScenarioRun,
+  options: RunScenarioOptions,
+): Promise<string[]> {
+  if (scenario.once === true || result.verdict === 'pass') return [];
+  const trace = new Trace();
+  const again = await runInTest(scenario, plan, options, { trace });
+  if (identityOf(again.result) !== identityOf(result)) return [];
+  return failureTimelineLines({ ...again, trace: trace.toColumns() }, WIDTH);
 }

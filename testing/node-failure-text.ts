@@ -3,7 +3,7 @@ import { FileError } from '../harness/files/file-error.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { checkLabel } from '../report/failed-check.ts';
 import { replayLine } from '../report/repro.ts';
-import { failureBlock, runLine, sweepBlock } from '../report/text/run.ts';
+import { failureFoot, failureHead, runLine, sweepBlock } from '../report/text/run.ts';
 import type { SweepSummary } from '../harness/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { failureKey } from '../harness/shrink/trials.ts';
@@ -24,22 +24,28 @@ export function resultOf(judged: Judged): RunResult {
  * `.faultlab/latest` then points. The text has no colours, because it may end up in a log.
  * @param seed the seed to show. A search passes its own, because the seed that it has derived for
  *   one plan does not repeat the added faults
+ * @param timeline is shown if the command cannot explain the failure; see `timelineOf`
  */
-export function failureText(judged: Judged, seed: string = resultOf(judged).seed): string {
-  const result = resultOf(judged);
+export function failureText(
+  judged: Judged,
+  seed: string = resultOf(judged).seed,
+  timeline: readonly string[] = [],
+): string {
   const { repro, file } = saved(judged);
-  const text = plain(failureBlock({ ...result, seed, repro }, undefined));
-  // If the report shows the check's title, also print the check's stored name before the reason.
-  // Users' tests match the message against that name.
-  const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
-  const all = withRelatives(
-    judged,
-    text.replace('\n', () => `${name}\n`),
-  );
+  const result = { ...resultOf(judged), seed, repro };
   // While fast-check shrinks, every candidate fails with a message, and most are never shown.
   const isFinal = familyOf(judged) === undefined;
   const hasPlan = file !== undefined && 'plan' in judged;
-  return isFinal && hasPlan ? all + plain(explanationOfFile(file, judged.plan)) : all;
+  const explained = isFinal && hasPlan ? explanationOfFile(file, judged.plan) : [];
+  // A single line only says why the command has no explanation.
+  const body = explained.length > 1 ? explained : [...timeline, ...explained];
+  const [title, ...head] = failureHead(body.length > 1 ? { ...result, story: undefined } : result);
+  // If the report shows the check's title, also print the check's stored name before the reason.
+  // Users' tests match the message against that name.
+  const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
+  const middle = body.length === 0 ? [] : ['', ...body, ''];
+  const lines = [title + name, ...head, ...middle, ...failureFoot(result, undefined)];
+  return withRelatives(judged, plain(lines.join('\n')));
 }
 
 /** Appends the other failures that a property has met while it shrank the same plan. */

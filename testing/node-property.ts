@@ -20,6 +20,7 @@ import { counted } from '../report/text/run.ts';
 import { planLines } from '../report/text/shrink.ts';
 import { Coverage, type PropertyReport } from './coverage.ts';
 import { DistinctFailures } from './distinct-failures.ts';
+import { timelineOf } from './node-explanation.ts';
 import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
@@ -179,7 +180,8 @@ async function describe(
   const run = await withCommand(scenario, found, options);
   const { plan, result } = run;
   const shrunk = ['The shrunk plan:', ...planLines(plan)].map((line) => `   ${plain(line)}`);
-  const lines = [failureText(run, options.seed), '', ...shrunk];
+  const timeline = await timelineOf(scenario, run, options);
+  const lines = [failureText(run, options.seed, timeline), '', ...shrunk];
   if (hasAimedFaults(plan)) {
     lines.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
@@ -187,7 +189,7 @@ async function describe(
   }
   if (!run.isKnownToCommand) {
     lines.push(
-      '   For an explanation and a command, export the scenario and the code from files that',
+      '   For an excerpt and a command, export the scenario and the code from files that',
       '   contain no tests.',
     );
   }

@@ -5,6 +5,7 @@ import { parseSeedRange, seedsIn } from '../harness/define/seed-range.ts';
 import { belowBounds, type SweepSummary } from '../harness/sweep/summary.ts';
 import { summarise } from '../harness/sweep/tally.ts';
 import { counted } from '../report/text/run.ts';
+import { timelineOf } from './node-explanation.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
 import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
@@ -57,7 +58,8 @@ async function sweep(
     results.push(run.result);
     if (!isAsExpected(run.result)) {
       const before = counted(results.length - 1, 'seed');
-      throw new SeedsFailed(`${failureText(run)}\n   ${before} passed before this failure`);
+      const text = failureText(run, undefined, await timelineOf(scenario, run, options));
+      throw new SeedsFailed(`${text}\n   ${before} passed before this failure`);
     }
     // One run is enough, because the result of a `once` scenario does not depend on the seed.
     if (scenario.once === true) break;

@@ -5,6 +5,9 @@ import { describePages, type Look } from './testing/node-pages.ts';
 import { line, reportOf } from './testing/recorded.ts';
 import { htmlOf, pageOf } from './testing/views.ts';
 
+const showControls = (page: Page): Promise<void> =>
+  page.getByRole('button', { name: 'More controls' }).click();
+
 describePages('the timeline', (pages) => {
   const opened = async (html: string, look?: Look): Promise<Page> => {
     const page = await pages.open(html, look);
@@ -37,6 +40,11 @@ describePages('the timeline', (pages) => {
       const card = page.locator('#violation');
       expect(await card.innerText()).toMatch(/put of that value.*ErrVersion[^]*linearizable/);
       expect(await where(page)).toContain('event 495');
+      const numbers = (await card.locator('.moment-number').allInnerTexts())
+        .map(Number)
+        .filter(Boolean);
+      expect(numbers).toEqual(numbers.map((_, i) => i + 1));
+      expect(numbers.length).toBeGreaterThan(1);
       await card.getByRole('button', { name: 'The operation' }).click();
       const details = page.locator('.details-card');
       expect(await details.innerText()).toContain('cannot be linearized');
@@ -48,6 +56,7 @@ describePages('the timeline', (pages) => {
     test('follows causes, and highlights the past and the future', async () => {
       const page = await opened(await pageOf('raft/late-votes', '1', 'R9'));
       expect(await page.locator('header').innerText()).toContain('two leaders in term 3');
+      await showControls(page);
       await tab(page, 'Event');
       await page.getByRole('heading', { name: /RequestVote.reply/ }).waitFor();
       await page.keyboard.press('c');
@@ -195,7 +204,8 @@ describePages('the timeline', (pages) => {
     const page = await opened(await pageOf('raft/late-votes', '1', 'R9'), { scheme });
     const problems: string[] = [];
     const rules = RULES[scheme];
-    // Check again with node state and graphs shown.
+    problems.push(...(await problemsIn(page, { rules, part: '#violation' })));
+    await showControls(page);
     for (const key of ['l', 'g']) await page.keyboard.press(key);
     problems.push(...(await problemsIn(page, { rules })));
     for (const name of ['Event', 'State', 'Operations', 'Run']) {

@@ -48,7 +48,11 @@ function html(): string {
     { event: 4, node: 'shop', cause: 1, kind: 'message', ...rest },
   ]);
   const failure = { verdict: 'violation', check: 'once', reason: 'twice', event: 4 } as const;
-  return htmlOf({ ...report, recording, result: { ...report.result, ...failure } });
+  return htmlOf({
+    ...report,
+    recording,
+    result: { ...report.result, ...failure, subject: { field: 'count' } },
+  });
 }
 
 describePages('the source pane', (pages) => {
@@ -59,6 +63,8 @@ describePages('the source pane', (pages) => {
     await text('.source-line.has-run').toMatch(/this\.count \+= 1;\s*count: 1 -> <img src=x>/);
     await text('.changes').toMatch(/this\.count\s+1 -> <img src=x>/);
     await text('.source').toContain(`// ${MARKUP}`);
+    await text('.why').toContain('Click an underlined value');
+    expect(await page.getByRole('tab').count()).toBe(0);
     expect(await page.locator('img').count()).toBe(0);
     expect(await problemsIn(page, { rules: RULES.light })).toEqual([]);
 
@@ -68,6 +74,7 @@ describePages('the source pane', (pages) => {
     await page.getByRole('list', { name: 'Trail' }).getByRole('button').first().click();
     await text('.where').toContain('event 4 ');
 
+    await page.getByRole('button', { name: 'More controls' }).click();
     await page.locator('.inspector').getByRole('button', { name: 'State' }).click();
     await page.locator('.changes').getByRole('button', { name: 'this.count' }).click();
     await text('.where').toContain('event 2 ');

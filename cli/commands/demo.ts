@@ -230,7 +230,7 @@ async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): 
   print(
     `Shrinking seed ${seed} reduces the run from ${before.events} events to ${after.events}:\n`,
   );
-  await printExplainedOutcome(runs, report, { maxFaultLines: Infinity });
+  await printExplainedOutcome(runs, report);
   return true;
 }
 

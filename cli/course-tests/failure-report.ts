@@ -2,7 +2,7 @@
 import { closeSync, cpSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { explainOutcome, shortReason, summarizeOutcome } from '../../go/course/explain.ts';
+import { explainOutcome, shortReason } from '../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../go/course/node-run-test.ts';
 import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
@@ -24,7 +24,7 @@ import { describeThrown } from '../../sim/index.ts';
 import { diagnoseRaftStall } from '../../scenarios/lab3-raft/diagnosis/stall.ts';
 import { watchRaft } from '../../scenarios/node-user-modules.ts';
 import { isUsage } from '../terminal/errors.ts';
-import { plainExplanation } from '../terminal/explanation.ts';
+import { explainedLines, plainLines } from '../terminal/explanation.ts';
 import { saveTrace } from './saved-trace.ts';
 
 /** The arguments of `faultlab test` that a failure depends on, apart from the test and the seed. */
@@ -41,12 +41,12 @@ export interface TestInvocation {
 /** How many bytes are saved from each end of an output that is longer than twice this size. */
 const SAVED_END_BYTES = 2 ** 25;
 
-/** A report fits in 30 lines of 100 columns, with its indentation, its title and Output. */
-const DETAIL_LINES = 28;
+/** A report fits in 40 lines of 100 columns, with its indentation, its title and Output. */
+const DETAIL_LINES = 38;
 const DETAIL_WIDTH = 94;
 
 /** The explanation gets this many lines even after a very long reason. */
-const MIN_CODE_LINES = 10;
+const MIN_CODE_LINES = 18;
 
 /** Returns true if a run failed or was inconclusive. */
 export function isUnsuccessful({ status }: SeedOutcome): boolean {
@@ -208,21 +208,24 @@ export class FailureRecorder {
   ): Promise<string[]> {
     const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = this.invocation;
     const { seed } = outcome;
+    const settings = { test, seed, timeoutMs, isStress };
+    const lastRpcs = (): Promise<string[]> =>
+      this.tracer.lastRpcs(settings, outcome, signal).catch(() => []);
     let traced: TracedRun | undefined;
     try {
-      traced = await this.tracer.trace({ test, seed, timeoutMs, isStress }, outcome, signal);
+      traced = await this.tracer.trace(settings, outcome, signal);
     } catch (error) {
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
       const note = `No trace: ${prefix}${describeThrown(error).message}`;
-      return [...explainOutcome(outcome), ...wrapDetail(note)];
+      return [...explainOutcome(outcome), ...(await lastRpcs()), ...wrapDetail(note)];
     }
     if (traced === undefined) return explainOutcome(outcome);
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
     const reason = shortReason(outcome);
     const { isSaved, ...run } = saveTrace(folder, { test, outcome, traced, reason, repro });
-    const hasCode = traced.recording.events.length > 0;
-    const head = hasCode ? summarizeOutcome(outcome).flatMap(wrapDetail) : explainOutcome(outcome);
+    const rpcs = traced.isTruncated ? await lastRpcs() : [];
+    const head = [...explainOutcome(outcome), ...rpcs].flatMap(wrapStack);
     const tail = [
       ...invariantNotes(traced).flatMap(wrapDetail),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
@@ -236,7 +239,11 @@ export class FailureRecorder {
       path: this.shortPath(file.path),
     }));
     const recording = { ...traced.recording, files };
-    return [...head, ...plainExplanation({ ...run, recording }, room, DETAIL_WIDTH), ...tail];
+    return [
+      ...head,
+      ...plainLines(explainedLines({ ...run, recording }, room, DETAIL_WIDTH + 3)),
+      ...tail,
+    ];
   }
 
   /** Names a file outside the working directory as the stacks do, relative to the labs. */
@@ -250,6 +257,11 @@ export class FailureRecorder {
 /** Breaks a sentence of a failure's report into lines. */
 export function wrapDetail(text: string): string[] {
   return wrap(text, '', DETAIL_WIDTH);
+}
+
+/** Breaks a line of a stack, and keeps its indentation. */
+function wrapStack(line: string): string[] {
+  return wrap(line.trimStart(), /^ */.exec(line)![0], DETAIL_WIDTH);
 }
 
 /** Breaks a long `Repeat:` or `View:` line with backslashes, so that it can still be pasted. */
@@ -274,8 +286,5 @@ function invariantNotes(traced: TracedRun): readonly string[] {
   const other = mostSerious(violations);
   if (other === undefined)
     return isChecked ? ["No violation of Raft's invariants was found."] : briefRemarks;
-  return [
-    `Second finding, which may be unrelated: ${describeViolation(other, module)}`,
-    ...briefRemarks,
-  ];
+  return [`Raft also broke one of its rules: ${describeViolation(other, module)}`, ...briefRemarks];
 }

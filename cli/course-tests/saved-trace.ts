@@ -6,13 +6,13 @@ import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../go/course/node-test-suite.ts';
 import type { TracedRun } from '../../go/course/trace/node-trace-run.ts';
 import type { View } from '../../harness/define/view.ts';
-import type { ExplainedRun } from '../../harness/explain/explain.ts';
 import type { Recording } from '../../harness/explain/recording.ts';
 import { parseJson, validate } from '../../harness/files/json-file.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import { parseTrace } from '../../harness/files/trace-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
+import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import { writeExport } from '../../report/store/node-export-file.ts';
 import { trySaving } from '../../report/store/node-file-errors.ts';
 import { pointTo, prepareFolder, writeTrace } from '../../report/store/node-output-folder.ts';
@@ -92,11 +92,11 @@ export interface TracedFailure {
   readonly repro: string;
 }
 
-/** Saves a traced run, and returns it in the form that the explanation engine takes. */
+/** Saves a traced run, and returns it in the form of a run of the simulator. */
 export function saveTrace(
   folder: string,
   failure: TracedFailure,
-): ExplainedRun & { readonly isSaved: boolean } {
+): Pick<JobReport, 'result' | 'trace' | 'focus'> & { readonly isSaved: boolean } {
   const { test, outcome, traced, reason, repro } = failure;
   const { trace, revealed, remarks, facts, recording } = traced;
   const { seed, digest = '' } = outcome;
@@ -125,7 +125,8 @@ export function saveTrace(
     writeExport(path.join(folder, TEST_FILE), [JSON.stringify(content)]);
     pointTo(folder);
   });
-  return { result: resultOf(content, trace), trace, recording, isSaved };
+  const focus = focusOf(test.folder);
+  return { result: resultOf(content, trace), trace: trace.toColumns(), focus, isSaved };
 }
 
 /**
@@ -154,6 +155,7 @@ export function savedTestRun(folder: string, options: SubjectOptions): SavedTest
     result: resultOf(saved, trace),
     trace: trace.toColumns(),
     recording: readRecording(path.join(folder, RECORDING_FILE)),
+    focus: focusOf(saved.folder),
     picture: { revealed: saved.revealed, checked: [] },
     unmatchedOverrides: 0,
     idleFaults: [],
@@ -199,6 +201,11 @@ function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
     calls: calls.length,
     ...{ wallMs: 0, operations: 0, bytes: 0, latency: {}, activity: {}, probes: {} },
   };
+}
+
+/** The timeline of a service leaves out the Raft below it. */
+function focusOf(folder: string): JobReport['focus'] {
+  return folder.startsWith('raft') ? {} : { lowerLayerNames: RAFT_NAMES, relatedFields: ['shard'] };
 }
 
 /** Returns Raft's views. Its cluster diagram shows only one group, and no clients. */

@@ -199,15 +199,15 @@ describe('run', () => {
     });
   });
 
-  test('a failure prints its reason, folder and rerun command; exit 1', async () => {
+  test('a failure prints its reason, timeline and folder; exit 1', async () => {
     const { code, out } = await faultlab('run kv/unreliable-net --bug KV1 --seed 4');
 
     expect(code).toBe(1);
     expect(out).toMatch(/^VIOLATION {2}kv\/unreliable-net {2}seed 4\n/);
     expect(out).toContain('failed check: "each put is applied exactly once"');
     expect(out).toMatch(/event \d+ of \d+/);
-    expect(out).toContain('npx faultlab replay .faultlab/kv/unreliable-net/4');
-    expect(out).toMatch(/npx faultlab run kv\/unreliable-net --seed 4 --bug KV1 {2}# faultlab/);
+    expect(out).toContain('Timeline (seconds');
+    expect(out).toContain('npx faultlab view .faultlab/kv/unreliable-net/4');
   });
 
   test('a failure as JSON has signature, reason and event', async () => {

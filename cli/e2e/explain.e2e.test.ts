@@ -47,39 +47,24 @@ export default defineScenario({ name: 'sum', description: 'three requests', setu
   return name;
 }
 
-test('the trail leads from a stale leader to a voter, on one screen', async () => {
+/** Returns the whole trail of a scenario's first seed. */
+async function trailOf(file: string): Promise<string> {
+  return (await run(['replay', file, '--seed', '1', '--more'], { cwd })).out;
+}
+
+test('a report fits on one screen, and --more leads from a stale leader to a voter', async () => {
   const impl = raftWith('length.ts', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;');
   const { out, code } = await run(['run', 'raft/chaos-5', '--impl', impl, '--seed', '5'], { cwd });
   const more = await run(['replay', '.faultlab/raft/chaos-5/5', '--more'], { cwd });
   const lines = out.trimEnd().split('\n');
 
   expect(code).toBe(1);
-  expect(out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
-  expect(out).not.toContain('After the restart');
-  expect(lines.length).toBeLessThanOrEqual(30);
+  expect(out).toMatch(/Timeline[^]*role: candidate -> leader[^]*State at the failure/);
+  expect(lines.length).toBeLessThanOrEqual(40);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
-  expect(out.match(/^ +> /gm)).toHaveLength(3);
-  expect(more.out.match(/^ +> /gm)!.length).toBeGreaterThan(3);
-});
-
-test('a missing persist is found before the crash that reveals it', async () => {
-  const impl = raftWith('forgets.ts', /(firstNew\)\);\s+)this\.persist\(\);/, '$1');
-  const { out } = await run(['run', 'raft/persist-1', '--impl', impl], { cwd });
-
-  expect(out).toMatch(/s\d set this\.entries at .*, and crashed before its next disk write/);
-  expect(out).toMatch(/\| +log\.replaceFrom\(first/);
-});
-
-test('a stuck run shows where Raft stands, and the assignment that changes nothing', async () => {
-  const impl = raftWith(
-    'stuck.ts',
-    /Math\.max\(\s+this\.nextIndexAfter[^]*?true;/,
-    'prevLogIndex + 1;',
-  );
-  const { out } = await run(['run', 'raft/rejoin', '--impl', impl], { cwd });
-
-  expect(out).toMatch(/has rejected \d+ AppendEntries from leader s\d, all with prevLogIndex/);
-  expect(out).toMatch(/\^ nextIndex\[\d\] stays \d+/);
+  expect(out.split(/^ +> /m).length).toBeLessThanOrEqual(2);
+  expect(lines.filter((line) => line.includes('npx faultlab'))).toEqual([lines.at(-1)]);
+  expect(more.out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
 });
 
 test('a duplicated order is followed through the crash of a Node.js program', async () => {
@@ -89,7 +74,7 @@ test('a duplicated order is followed through the crash of a Node.js program', as
 
   expect(out).toContain(`shop set writes["${order}"]`);
   expect(/^ +> .*/m.exec(out)?.[0]).toContain('const writes = new Map()');
-  expect(out).not.toContain('was synced');
+  expect(out.match(new RegExp(`orders.log\\[\\d+\\] = \\{key:${order} `, 'g'))).toHaveLength(2);
 });
 
 test('a reply before the fsync is shown with the write that the crash lost', async () => {
@@ -99,32 +84,25 @@ test('a reply before the fsync is shown with the write that the crash lost', asy
   writeFileSync(server, readFileSync(server, 'utf8').replace('await log.sync();', ''));
   const { out } = await run(['sweep', path.join(folder, 'orders.scenario.ts'), '--bail'], { cwd });
 
-  expect(out).toMatch(/shop sent a message before its write to \S*orders\.log was synced/);
-  expect(out).toMatch(/> +\d+ \| +await log\.appendFile\(/);
+  expect(out).toMatch(/orders\.log\S* loses .*\{key:.*<- crash/);
 });
 
 test('a wrong reply leads to the write of its value, and names constants', async () => {
   const statement = 'enum Sum { Wrong = 7 }; if (n === 2) state.sum = Sum.Wrong;';
-  const { out } = await run(
-    [
-      'run',
-      scenarioWith('write.ts', `function set() { ${statement} } if (n < 3) set();`),
-      '--seed',
-      '1',
-    ],
-    { cwd },
-  );
+  const file = scenarioWith('write.ts', `function set() { ${statement} } if (n < 3) set();`);
+  const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toContain('^ state.sum: 0 -> Wrong');
+  // The check names no subject, so only the trail has code.
+  expect(out).not.toContain('write.ts:');
+  expect(await trailOf(file)).toContain('^ state.sum: 0 -> Wrong');
 });
 
 test('a write before the recorded end of a long run is recorded in another replay', async () => {
   const file = scenarioWith('long.ts', 'function set() { state.sum = n; }\nif (n <= 500) set();');
   const text = readFileSync(path.join(cwd, file), 'utf8');
   writeFileSync(path.join(cwd, file), text.replace('[1, 2, 3]', 'Array(12_000).keys()'));
-  const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toContain('^ state.sum: 499 -> 500');
+  expect(await trailOf(file)).toContain('^ state.sum: 499 -> 500');
 });
 
 test('a handler whose promise never settles is shown', async () => {
@@ -139,14 +117,13 @@ test('a handler whose promise never settles is shown', async () => {
   );
   const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toMatch(/pending\.ts:6 in add.*still pending/);
+  expect(out).toMatch(/add was called at .* has not returned:\n +at pending\.ts:6 in add/);
 });
 
 test("a literal's field is not shown as the variable of the same name", async () => {
   const file = scenarioWith('field.ts', 'state.sum = { n: n + 1 }.n;');
-  const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toContain('n + 1 = 4, n = 3');
+  expect(await trailOf(file)).toContain('n + 1 = 4, n = 3');
 });
 
 test('the trail enters a package on request', async () => {
@@ -154,10 +131,10 @@ test('the trail enters a package on request', async () => {
   mkdirSync(folder, { recursive: true });
   writeFileSync(path.join(folder, 'index.js'), 'exports.plus = (a, b) => {\n  return a - b;\n};');
   const file = scenarioWith('package.ts', "state.sum = require('adder').plus(state.sum, n);");
-  const without = await run(['run', file, '--seed', '1'], { cwd });
+  const without = await trailOf(file);
   const within = await run(['replay', file, '--seed', '1', '--package', 'adder'], { cwd });
 
-  expect(without.out).toContain('--package adder');
+  expect(without).toContain('--package adder');
   expect(within.out).toMatch(/adder.index\.js:2 in plus[^]*\^ a = -3, b = 3/);
 });
 
@@ -170,30 +147,53 @@ async function depositsWith(name: string, find: string, replacement: string): Pr
   return (await run(['sweep', scenario, '--faults', 'auto', '--bail'], { cwd })).out;
 }
 
-test('a request that counts twice is shown', async () => {
-  const out = await depositsWith('again', '> (state.last[client] ?? 0)', '!== state.last[client]');
-
-  expect(out).toMatch(
-    /bank received equal deposit requests from c\d .*both changed\s+state.balance/,
-  );
-});
-
-test('a restart is shown with the save that it reads', async () => {
+test('a request that counts twice is shown with each change of the state', async () => {
   const out = await depositsWith(
-    'saves',
-    'stringify(state)',
-    'stringify({ ...state, balance: 0 })',
+    'again',
+    '> (state.last[client] ?? 0)',
+    '>= (state.last[client] ?? 0)',
   );
 
-  expect(out).toMatch(/After the restart at .*state\.balance\s+is\s+0/);
-  expect(out).toContain('{ ...state, balance: 0 }');
+  expect(out).toMatch(/bank +disk balance: \d+ -> \d+ +<- deposit from c\d/);
 });
 
-test('a wait for a lock is shown with the code that took the lock', async () => {
+test('a wait for a lock is shown with the stack of its holder', async () => {
   const impl = raftWith('locks.ts', 'await this.apply(message);', 'await this.mutex.lock(); $&');
   const { out } = await run(['run', 'raft/basic-agree', '--impl', impl], { cwd });
 
-  expect(out).toMatch(/has been waiting for this\.mutex[^]*\| +await this\.mutex\.lock\(\); await/);
+  expect(out).toMatch(/it was locked in .*locks\.ts:\d+/);
+});
+
+test('a check that fails in a call shows that call', async () => {
+  const out = await reportWith(
+    'systems/paxos.ts',
+    'paxos/rivals',
+    /const value = .*/,
+    'const value = own;',
+  );
+
+  expect(out).toMatch(/in runRound, .*the check fails in this call[^]*> +\d+ \| +config\.report\(/);
+});
+
+test('two conflicting events have one excerpt each, under any name of the field', async () => {
+  const file = scenarioWith(
+    'twice.ts',
+    `state.sum += n; env.show({ total: state.sum });
+      if (n > 1) events.push(t.world.events);`,
+  );
+  const text = readFileSync(path.join(cwd, file), 'utf8')
+    .replace('setup(t) {', '$& const events: number[] = [];')
+    .replace(
+      "sum === 6, () => 'wrong sum'",
+      "false, () => ({ message: 'no', subject: { field: 'total', event: events } })",
+    );
+  writeFileSync(path.join(cwd, file), text);
+  const { out } = await run(['run', file, '--seed', '1'], { cwd });
+
+  expect(out.match(/(?<=\^ )state\.sum: \d -> \d/g)).toEqual([
+    'state.sum: 1 -> 3',
+    'state.sum: 3 -> 6',
+  ]);
 });
 
 test('a stuck election shows the condition that ends each attempt', async () => {
@@ -243,7 +243,7 @@ test('a run that changes under recording keeps its verdict, and says so', async 
 
   expect(code).toBe(1);
   expect(out).toContain('wrong sum');
-  expect(out).toContain('No explanation: the run changed when its code was recorded.');
+  expect(out).toMatch(/Timeline[^]*The code is not shown, because the run changed/);
   expect(out).not.toContain('reads-itself.ts:6');
 });
 
@@ -269,11 +269,10 @@ test('a put that was applied but rejected leads to the clerk', async () => {
   );
 
   expect(out.replace(/\s+/g, ' ')).toContain('was applied, but returned ErrVersion');
-  expect(out).toContain('isMaybe = attempt.isMaybe');
-  expect(out).not.toContain('received equal');
+  expect(out).toMatch(/in put, .*returns the result/);
 });
 
-test('an encoding that leaves out a lost key comes first', async () => {
+test("the timeline of a lost key shows its shard's move, and nothing of Raft", async () => {
   const out = await reportWith(
     'shardkv-async.ts',
     'shardkv/join-basic',
@@ -281,35 +280,13 @@ test('an encoding that leaves out a lost key comes first', async () => {
     'stringify(Object.entries(own.entries))',
   );
 
-  expect(/^ +> .*/m.exec(out)?.[0]).toContain('Object.entries(own.entries)');
-});
-
-test('an ignored snapshot names the lost data, and not a volatile field', async () => {
-  const out = await reportWith(
-    'kvraft-async.ts',
-    'kvraft/snapshot-recover',
-    'if (snapshot !== undefined) this.restore(snapshot);',
-    '',
-  );
-
-  expect(out).toMatch(/s\d set this\.rows\["k"\]/);
-  expect(/^ +> .*/m.exec(out)?.[0]).toContain('readSnapshot()');
+  expect(out).toMatch(/installShard \{shard:\d+ num:2 state:"\[\]"\}/);
+  expect(out).not.toMatch(/AppendEntries|commitIndex/);
 });
 
 test("a protocol in the scenario's own file is explained even if it imports a helper", async () => {
   writeFileSync(path.join(cwd, 'helper.ts'), 'export const double = (n: number) => 2 * n;');
   const file = scenarioWith('helped.ts', "state.sum += require('./helper.ts').double(n);");
-  const { out } = await run(['run', file, '--seed', '1'], { cwd });
 
-  expect(out).toContain('^ state.sum: 6 -> 12');
-});
-
-test('equal requests are not blamed if the client had the first reply', async () => {
-  const file = scenarioWith('equal.ts', 'state.sum += n;');
-  const text = readFileSync(path.join(cwd, file), 'utf8');
-  writeFileSync(path.join(cwd, file), text.replace('[1, 2, 3]', '[1, 1, 3]'));
-  const { out } = await run(['run', file, '--seed', '1'], { cwd });
-
-  expect(out).toContain('^ state.sum: 2 -> 5');
-  expect(out).not.toContain('received equal');
+  expect(await trailOf(file)).toContain('^ state.sum: 6 -> 12');
 });

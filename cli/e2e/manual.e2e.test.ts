@@ -84,7 +84,7 @@ function applyDiff(diff: string): void {
 function abridged(command: string, out: string): string {
   const GAP = '   ...\n';
   if (command.startsWith('shrink')) return out;
-  if (!command.startsWith('replay')) return out.replace(/(?<=^ {3}rerun .*\n\n)[^]*/m, GAP);
+  if (!command.startsWith('replay')) return out.replace(/^\n {3}Timeline[^]*\n\n/m, GAP);
   // The auditor has the first column, and its reads end the run.
   return out.replace(/^ +\d+ +[\d.]+ {2}\| \S[^]*?\n(?=\n)/m, GAP).replace(/\nVIOLATION[^]*/, '');
 }

@@ -109,7 +109,7 @@ describe('user code', () => {
 
     expect(code).toBe(1);
     expect(out).toContain('every addition counts once');
-    expect(out).toMatch(/npx faultlab run \.\/twice\.scenario\.ts --seed \d/);
+    expect(out).toMatch(/npx faultlab view \.faultlab\/counter\/exactly-once\/\d/);
   });
 
   test('a crash has its stack, node, incarnation and time, and the sweep continues', async () => {

@@ -1,6 +1,7 @@
+import { groupBy } from '../../harness/group-by.ts';
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
-import { briefFailureBlock, groupShare, sweepBlock } from '../../report/text/run.ts';
+import { groupShare, sweepBlock } from '../../report/text/run.ts';
 import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine, textWidth } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
@@ -47,17 +48,20 @@ export function defaultReporter(): Reporter {
       print(sweepBlock({ ...summary, groups }, folders, textWidth()));
     },
     async explain({ summary, folders }, explain) {
-      for (const group of deferred) {
-        const { smallest } = group;
-        const notes = [groupShare(group, summary.seeds)];
-        const headline = briefFailureBlock(
-          smallest,
-          folders.get(smallest.seed),
-          textWidth(),
-          notes,
-        );
-        print(`\n${headline}`);
-        await explain(smallest, headline);
+      // One bug often fails a check in several ways, so each check is reported once.
+      for (const groups of groupBy(deferred, ({ smallest }) => smallest.check).values()) {
+        const [{ smallest }, ...others] = groups as [(typeof groups)[number], ...typeof groups];
+        const count = groups.reduce((sum, group) => sum + group.count, 0);
+        const notes = [
+          others.length === 0
+            ? groupShare(groups[0]!, summary.seeds)
+            : `${count} of ${summary.seeds} seeds failed this check. Other messages:`,
+          ...others.map(
+            (one) => `seed ${one.smallest.seed}: ${one.smallest.reason?.split('\n')[0]}`,
+          ),
+        ];
+        print('');
+        await explain(smallest, folders.get(smallest.seed), notes);
       }
     },
   };

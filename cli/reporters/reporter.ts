@@ -23,11 +23,15 @@ export interface Reporter {
   end?(sweep: EndedSweep, explained?: readonly RunResult[]): void;
   /**
    * Called after `end`.
-   * @param explain replays a failure, and prints its explanation in the room that a headline leaves
+   * @param explain replays a failure, and prints its whole report
    */
   explain?(
     sweep: EndedSweep,
-    explain: (result: RunResult, headline: string) => Promise<void>,
+    explain: (
+      result: RunResult,
+      folder: string | undefined,
+      notes: readonly string[],
+    ) => Promise<void>,
   ): Promise<void>;
   /** Called after the last sweep. */
   close?(isInterrupted?: boolean): void;

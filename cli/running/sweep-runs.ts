@@ -13,7 +13,9 @@ import {
 import { WorkersClosed } from '../../harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { earlierSweep, failedSeeds } from './saved-sweep.ts';
-import { isExplainable, printExplanation, roomAfter } from '../terminal/explanation.ts';
+import { failureBlock } from '../../report/text/run.ts';
+import { printExplainedOutcome, tracedRun } from '../terminal/explanation.ts';
+import { print, textWidth } from '../terminal/output.ts';
 import { Runs } from '../runs.ts';
 import { sweepHeader, type SweepPart } from './sweep-header.ts';
 import { SweepProgress } from '../reporters/sweep-progress.ts';
@@ -107,11 +109,13 @@ export async function sweep(
   file?.end(summary);
   const explained = summary.groups
     .map(({ smallest }) => smallest)
-    .filter((result) => !interrupted.aborted && isExplainable(runs, result));
+    .filter((result) => !interrupted.aborted && result.verdict !== 'pass');
   const ended = progress.end(summary, folders, explained);
-  await reporter.explain?.(ended, (result, headline) =>
-    printExplanation(runs, { result }, roomAfter(headline)),
-  );
+  await reporter.explain?.(ended, async (result, folder, notes) => {
+    const traced = await tracedRun(runs, { result });
+    if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
+    else await printExplainedOutcome(runs, traced, { folder, notes });
+  });
   runs.reportInterruptedSeeds();
   return ended;
 }

@@ -1,27 +1,35 @@
-/** Replays a failure with its code recorded, and prints the explanation. */
+/** Prints the report of a failure: its timeline, and then what a replay with recorded code adds. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { tryToExplain, type ExplainedRun } from '../../harness/explain/explain.ts';
+import { tryToExplain } from '../../harness/explain/explain.ts';
 import type { Explanation } from '../../harness/explain/explanation.ts';
 import { NO_RECORDING } from '../../harness/explain/recording.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
-import { outcomeText, type OutcomeOptions } from '../../report/text/outcome.ts';
-import { failureBlock, wrap } from '../../report/text/run.ts';
-import { describeThrown } from '../../sim/index.ts';
+import { failureTimelineLines, TIMELINE_LINES } from '../../report/text/failure-timeline.ts';
+import { failureFacts, outcomeText, type OutcomeOptions } from '../../report/text/outcome.ts';
+import { failureFoot, failureHead, wrap } from '../../report/text/run.ts';
+import type { TracedFailure } from '../../report/timeline/timeline.ts';
+import { describeThrown, Trace } from '../../sim/index.ts';
 import type { Runs } from '../runs.ts';
 import { print, textWidth } from './output.ts';
 
 /** Only this many events before the failure are recorded in full, because recording is slow. */
 const RECORDED_EVENTS = 20_000;
 
-/** A failure's headline, explanation and commands fit in this many lines. */
-const SCREEN_LINES = 30;
+/** A failure's whole report fits in this many lines. */
+const SCREEN_LINES = 40;
 
-/** An explanation gets this many lines even after a very long headline. */
-const LINES_MIN = 10;
+/** The lines that the timeline leaves to the code, however long the headline is. */
+const CODE_LINES = 10;
+
+/** The lines for the empty ones and for the end of a report. */
+const FRAME_LINES = 5;
+
+/** A timeline gets this many lines even after a very long headline. */
+const TIMELINE_LINES_MIN = 8;
 
 /** A run that can be repeated, from its plan or else from its seed. */
 interface Repeatable {
@@ -59,7 +67,7 @@ export async function recordRun(
       return 'the run changed when its code was recorded';
     return { ...again, result: same };
   } catch (error) {
-    return describeThrown(error).message;
+    return `its recording failed: ${describeThrown(error).message}`;
   }
 }
 
@@ -69,39 +77,84 @@ export function withoutRecording(report: JobReport, reason: string): JobReport {
   return { ...report, recording: { ...NO_RECORDING, problems } };
 }
 
-/** Prints a run's outcome. A failure of the user's code is explained, and fits on one screen. */
+/**
+ * Prints a run's outcome. The timeline of a failure appears at once, and the excerpt follows when
+ * the run has been repeated with its code recorded.
+ */
 export async function printExplainedOutcome(
   runs: Runs,
   report: JobReport,
   options: Omit<OutcomeOptions, 'width'> = {},
 ): Promise<void> {
-  const isBrief = isExplainable(runs, report.result);
-  const headline = outcomeText(report, { ...options, isBrief, width: textWidth() });
-  print(headline);
-  await printExplanation(runs, report, roomAfter(headline));
+  const [{ result }, width] = [report, textWidth()];
+  if (!isExplainable(runs, result)) return print(outcomeText(report, { ...options, width }));
+  const foot = failureFoot(result, options.folder, width, options.notes);
+  const head = failureHead({ ...result, story: undefined }, width);
+  const left = SCREEN_LINES - FRAME_LINES - CODE_LINES - head.length;
+  const facts = failureFacts(
+    report,
+    width,
+    Math.min(Math.max(left, TIMELINE_LINES_MIN), TIMELINE_LINES),
+  );
+  print(facts.join('\n'));
+  const room = Math.max(CODE_LINES, SCREEN_LINES - facts.length - foot.length - 1);
+  const code = await codeLinesOf(runs, report, room, [], width);
+  print([...code, ...(code.length > 0 ? [''] : []), ...foot].join('\n'));
 }
 
-/** Prints how the user's code came to fail. Prints nothing if there is no such failure. */
-export async function printExplanation(
+/** Repeats a failed run with a trace. Returns undefined if that does not work. */
+export async function tracedRun(
   runs: Runs,
-  run: Repeatable,
-  maxLines?: number,
-): Promise<void> {
-  const lines = await explanationOf(runs, run, maxLines);
-  if (lines.length > 0) print(['', ...lines].join('\n'));
+  { result, plan }: Repeatable,
+): Promise<JobReport | undefined> {
+  if (runs.info.once || result.digest === '') return undefined;
+  const from = plan === undefined ? { seed: result.seed } : { plan };
+  const again = await runs.run({ from, isTraced: true, tracesConsole: true }).catch(() => {});
+  const isSame = again !== undefined && identityOf(again.result) === identityOf(result);
+  return isSame ? { ...again, result } : undefined;
 }
 
 /**
- * Returns the lines that {@link printExplanation} prints.
- * @param maxLines default: the rest of a screen that starts with the failure's headline
+ * Returns the timeline and the code of a failure, for a report that has its own headline.
+ * @param maxLines with `Infinity`, the whole trail is shown. Default: the rest of a screen
  * @param recordsPackages the packages whose code the explanation follows too
  */
 export async function explanationOf(
   runs: Runs,
-  run: Repeatable,
-  maxLines: number = roomAfter(failureBlock(run.result, 'folder')),
+  run: Repeatable | JobReport,
+  maxLines: number = TIMELINE_LINES + CODE_LINES,
   recordsPackages: readonly string[] = [],
   width: number = textWidth(),
+): Promise<string[]> {
+  if (!isFailure(run.result)) return [];
+  const traced = 'trace' in run && run.trace.level === 'full' ? run : await tracedRun(runs, run);
+  const codeRoom = Math.min(maxLines, Math.max(CODE_LINES, maxLines - TIMELINE_LINES - 1));
+  const code = await codeLinesOf(runs, run, codeRoom, recordsPackages, width);
+  return withTimeline(traced, code, maxLines, width);
+}
+
+/** Puts the timeline before the code, in the lines that the code leaves. */
+function withTimeline(
+  traced: TracedFailure | undefined,
+  code: readonly string[],
+  maxLines: number,
+  width: number,
+): string[] {
+  const room = Math.min(
+    TIMELINE_LINES,
+    maxLines === Infinity ? maxLines : maxLines - code.length - 1,
+  );
+  const timeline = traced === undefined ? [] : failureTimelineLines(traced, width, room);
+  return [...timeline, ...(timeline.length > 0 && code.length > 0 ? [''] : []), ...code];
+}
+
+/** Returns the lines about the user's code. They are empty if the failure has no such code. */
+async function codeLinesOf(
+  runs: Runs,
+  run: Repeatable,
+  maxLines: number,
+  recordsPackages: readonly string[],
+  width: number,
 ): Promise<string[]> {
   if (!isExplainable(runs, run.result)) return [];
   const attempt = async (
@@ -122,27 +175,26 @@ export async function explanationOf(
   return explanation === undefined ? [] : formatted(explanation, maxLines, width);
 }
 
-/** Formats the explanation of a recorded run. Never throws. */
-export function explainedLines(run: ExplainedRun, maxLines?: number): string[] {
-  return formatted(tryToExplain(run), maxLines);
+/** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
+export function explainedLines(
+  run: TracedFailure & Pick<JobReport, 'recording'>,
+  maxLines: number = TIMELINE_LINES + CODE_LINES,
+  width: number = textWidth(),
+): string[] {
+  const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
+  const codeRoom = Math.max(CODE_LINES, maxLines - TIMELINE_LINES_MIN - 1);
+  return withTimeline(run, formatted(explanation, codeRoom, width), maxLines, width);
 }
 
-/** Like {@link explainedLines}, without colors and indentation, for use in another report. */
-export function plainExplanation(run: ExplainedRun, maxLines: number, width: number): string[] {
-  return plainLines(formatted(tryToExplain(run), maxLines, width + '   '.length));
+function isFailure(result: RunResult): boolean {
+  return (result.verdict === 'violation' || result.verdict === 'crash') && !isAsExpected(result);
 }
 
 /** Returns true if the user's code has failed in a run that can be repeated. */
 export function isExplainable({ info }: Runs, result: RunResult): boolean {
-  const isFailure = result.verdict === 'violation' || result.verdict === 'crash';
   // A run without a digest has hung or killed its worker, and would do so again.
   const isRepeatable = !info.once && result.digest !== '';
-  return isFailure && !isAsExpected(result) && isRepeatable && info.codeHash !== undefined;
-}
-
-/** Returns the number of lines that an explanation can have on one screen with a headline. */
-export function roomAfter(headline: string): number {
-  return Math.max(LINES_MIN, SCREEN_LINES - headline.split('\n').length - 1);
+  return isFailure(result) && isRepeatable && info.codeHash !== undefined;
 }
 
 /** Removes the colors and the common indentation, for lines that become part of another report. */
@@ -151,11 +203,7 @@ export function plainLines(lines: readonly string[]): string[] {
 }
 
 /** @param explanation an explanation, or the reason why there is none */
-function formatted(
-  explanation: Explanation | string,
-  maxLines: number | undefined,
-  width: number = textWidth(),
-): string[] {
+function formatted(explanation: Explanation | string, maxLines: number, width: number): string[] {
   if (typeof explanation === 'object') return explanationLines(explanation, width, maxLines);
-  return wrap(`No explanation: ${explanation}.`, '   ', width).map(pc.yellow);
+  return wrap(`The code is not shown, because ${explanation}.`, '   ', width).map(pc.yellow);
 }

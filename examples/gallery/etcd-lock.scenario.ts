@@ -87,7 +87,10 @@ export default defineScenario({
     t.addClient('reader', async (env) => {
       const lines = await callUntilReply<string[]>(env, 'store', 'read', 0);
       for (const line of appended) {
-        t.expect('no update is lost', lines.includes(line), () => `the file lacks ${line}`);
+        t.expect('no update is lost', lines.includes(line), () => ({
+          message: `the file lacks ${line}`,
+          subject: { value: line },
+        }));
       }
     });
     await t.clientsDone();

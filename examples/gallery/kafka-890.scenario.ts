@@ -54,7 +54,10 @@ async function producer(env: Env, t: Tester<unknown, unknown>): Promise<void> {
   const visible = await callUntilReply<string[]>(env, 'broker', 'fetch', env.id);
   for (const [record, commit] of isCommitted) {
     const problem = commit ? 'committed, but is lost' : 'aborted, but is visible';
-    t.expect('atomicity', visible.includes(record) === commit, () => `${record} was ${problem}`);
+    t.expect('atomicity', visible.includes(record) === commit, () => ({
+      message: `${record} was ${problem}`,
+      subject: { value: record },
+    }));
   }
 }
 

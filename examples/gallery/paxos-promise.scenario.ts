@@ -62,7 +62,10 @@ export default defineScenario({
           const value = await propose(env, key, `${id}-${key}`);
           const first = chosen.get(key) ?? value;
           chosen.set(key, first);
-          t.expect('agreement', value === first, () => `${key} is both ${first} and ${value}`);
+          t.expect('agreement', value === first, () => ({
+            message: `${key} is both ${first} and ${value}`,
+            subject: { key },
+          }));
         }
       });
     }

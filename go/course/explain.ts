@@ -1,5 +1,5 @@
 /** Describes a run that did not pass, for the student. */
-import { describeFrame, isStudentFrame, type Frame } from './stacks.ts';
+import { describeFrame, type Frame } from './stacks.ts';
 import { STUCK_MS, type BlockedGoroutines, type TestOutcome } from './test-output.ts';
 
 const MAX_FRAMES = 4;
@@ -43,23 +43,6 @@ export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
     ...(omitted > 0
       ? [`  and more goroutines at ${omitted} other ${omitted === 1 ? 'line' : 'lines'}`]
       : []),
-  ];
-}
-
-/**
- * Like {@link explainOutcome}, for a report that also shows code. It has the innermost calls in the
- * solution, such as the place of a panic, the line of the test, and the locks that stay taken.
- */
-export function summarizeOutcome({ stack, blocked }: TestOutcome): string[] {
-  const own = stack.filter(isStudentFrame).slice(0, 2);
-  const test = stack.find(({ file }) => file.endsWith('_test.go'));
-  const frames = [...own, ...(test === undefined ? [] : [test])];
-  const holders = describeHolders(blocked).slice(0, 2);
-  const senders = blocked.filter(({ reason }) => holders.length > 0 && reason === 'chan send');
-  return [
-    ...(frames.length > 0 ? frames : stack.slice(0, 1)).map((one) => `at ${describeFrame(one)}`),
-    ...holders,
-    ...senders.slice(0, 1).map((group) => `Among the blocked goroutines: ${describeGroup(group)}`),
   ];
 }
 

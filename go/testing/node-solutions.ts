@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { explain, type ExplainedRun } from '../../harness/explain/explain.ts';
+import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
 import { Trace } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
@@ -113,6 +114,8 @@ export async function explained(target: Target, seed: string = '1'): Promise<str
   return explanationText({ ...report, trace: Trace.from(report.trace) });
 }
 
-export function explanationText(failed: ExplainedRun): string {
-  return stripVTControlCharacters(explanationLines(explain(failed), 400).join('\n'));
+export function explanationText(failed: ExplainedRun & { readonly trace: Trace }): string {
+  const timeline = failureTimelineLines({ ...failed, trace: failed.trace.toColumns() }, 400);
+  const code = explanationLines(explain(failed), 400, Infinity);
+  return stripVTControlCharacters([...timeline, ...code].join('\n'));
 }

@@ -3,7 +3,6 @@ import { goOutputLimit } from './flood-watch.ts';
 import type { RecordingSink, UserCode } from '../../harness/user-code/user-code.ts';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
-import { lowerFilesOf } from '../record/lower-files.ts';
 import { StepOutput, StepReader } from '../record/step-reader.ts';
 import type { Start } from './go-process.ts';
 import { decodeMessages } from './decode-messages.ts';
@@ -105,7 +104,6 @@ function connect(recorder: RecordingSink, code: RecordedCode): () => ProgramReco
   const { files, sites } = code;
   const [firstFile, firstSite] = [recorder.files.length, recorder.sites.length];
   recorder.files.push(...files);
-  recorder.lowerFiles.push(...lowerFilesOf(code).map((file) => firstFile + file));
   for (const site of sites) recorder.sites.push({ ...site, file: site.file + firstFile });
   const output = new StepOutput(recorder.log, firstSite, FIRST_STEP_ID);
   return () => ({

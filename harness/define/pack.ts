@@ -166,8 +166,18 @@ export interface Pack {
     trace: Iterable<TraceRecord>,
     subject: Subject,
   ) => Diagnosis | undefined;
-  /** The layers of other packs on which this one runs. Explanations show their files last. */
+  /** @deprecated This has no effect. Use {@link Pack.lowerLayerNames}. */
   readonly lowerLayers?: readonly string[];
+  /**
+   * Matches the names of the messages, files and published fields of the layer on which this pack
+   * runs, such as Raft. A failure's timeline leaves them out, unless its subject has such a name.
+   */
+  readonly lowerLayerNames?: RegExp | undefined;
+  /**
+   * Fields of requests that belong to a failure's subject if the request contains that subject. For
+   * example, `shard` makes the timeline of a key follow the moves of its shard.
+   */
+  readonly relatedFields?: readonly string[] | undefined;
   /** Hints that `grade` prints for failed checks. */
   readonly hints?: readonly Hint[];
   /**

@@ -1,14 +1,13 @@
 /** Turns a protocol's diagnosis, which knows only the trace, into starting points in the code. */
-import type { Dependencies, Recording, Site, Start, Suspect } from './recording.ts';
+import type { Dependencies, Recording, Site, Start } from './recording.ts';
 
 /** A protocol's own account of where a run went wrong. */
 export interface Diagnosis {
   /** One or two sentences that state only recorded facts. */
   readonly finding: string;
-  readonly suspect?: Suspect | undefined;
   /** Events that matter, although no single step of them is known to. */
   readonly related?: readonly number[] | undefined;
-  /** The steps that the finding is about, the most important first. */
+  /** The steps that the finding is about. The first one that was recorded is shown. */
   readonly pointers?: readonly Pointer[] | undefined;
 }
 
@@ -39,21 +38,14 @@ const EVENTS_MAX = 10;
 /** Returns the recording with a diagnosis added to its findings. */
 export function withDiagnosis(recording: Recording, diagnosis: Diagnosis | undefined): Recording {
   if (diagnosis === undefined) return recording;
-  const { findings = [], suspects = [], starts = [], related = [] } = recording;
-  const { finding, suspect = [], pointers = [] } = diagnosis;
+  const { findings = [], starts = [], related = [] } = recording;
+  const { finding, pointers = [] } = diagnosis;
+  const pointed = pointers.flatMap((pointer) => startAt(recording, pointer) ?? []);
   return {
     ...recording,
     findings: [...findings, finding],
-    // If a pointer's step did not run, its event can still lead to the code that was waiting.
-    related: [
-      ...related,
-      ...(diagnosis.related ?? []),
-      ...pointers
-        .filter((pointer) => startAt(recording, pointer) === undefined)
-        .map(({ event }) => event),
-    ],
-    suspects: suspects.concat(suspect),
-    starts: [...starts, ...pointers.flatMap((pointer) => startAt(recording, pointer) ?? [])],
+    related: [...related, ...(diagnosis.related ?? []), ...pointers.map(({ event }) => event)],
+    starts: starts.length > 0 ? starts : pointed.slice(0, 1),
   };
 }
 

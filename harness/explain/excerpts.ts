@@ -1,173 +1,89 @@
-/** Ranks the steps of a trail, and turns the nearest ones into excerpts of the source. */
+/** Turns recorded steps into excerpts of the source, and into stacks. */
 import { groupBy } from '../group-by.ts';
-import { linesOf, onePerLine, type Ranked } from './excerpt-lines.ts';
-import type { Excerpt } from './explanation.ts';
-import { callOf, type DependencyGraph, type GraphStep } from './graph.ts';
+import { sourceLines } from './code-lines.ts';
+import type { Excerpt, ExcerptLine, StackFrame } from './explanation.ts';
+import type { DependencyGraph, GraphStep } from './graph.ts';
 import { LineValues } from './line-values.ts';
-import { containsValue, isOpaque } from './names.ts';
-import type { Read, Recording, Site } from './recording.ts';
-import { isNodeStart } from './run-index.ts';
-import { EVENT_COST, isCited, type Lead } from './trail.ts';
+import type { Lead } from './trail.ts';
 
-const EXCERPTS_MAX = 12;
-
-/** A step that decides nothing ranks like one that is this much further away. */
-const PASSIVE_COST = 8;
-
-/** Returns one excerpt for each function on the trail, the nearest cause first. */
-export function excerptsOf(graph: DependencyGraph, trail: readonly Lead[]): Excerpt[] {
-  const isUnusual = unusualOperands(graph);
-  const ranked = trail
-    .filter(({ step }) => step.site.kind !== 'function')
-    .map((lead): Ranked => {
-      const { step, distance } = lead;
-      const rank =
-        (isUnusual(step) ? Math.max(0, distance - EVENT_COST) : distance) +
-        PASSIVE_COST * (Number(isPassive(graph, lead)) + 2 * Number(graph.isTestCode(step)));
-      return { ...lead, rank };
-    })
-    .toSorted((a, b) => a.rank - b.rank);
-  const functions = functionsOf(graph.recording);
-  const values = new LineValues(graph);
-  const byFunction = groupBy(ranked, ({ step: { site } }) => functions.get(site)!);
-  const calls = [...byFunction.values()].map((leads) =>
-    leads.filter((lead) => belongsTo(graph, lead, leads[0]!.step)),
-  );
-  const active = calls.filter((leads) => leads.some(({ rank, distance }) => rank <= distance));
-  return (active.length > 0 ? active : calls)
-    .toSorted((a, b) => precedenceOf(b[0]!) - precedenceOf(a[0]!) || weightOf(b) - weightOf(a))
-    .slice(0, EXCERPTS_MAX)
-    .map((leads) => {
-      const { step, remark } = leads[0]!;
-      const { event, site } = step;
-      return {
-        event: { ...event.record, node: event.node },
-        notes: event.notes,
-        step: step.id,
-        path: graph.recording.files[site.file]!.path,
-        line: site.line,
-        within: site.within,
-        remark,
-        lines: linesOf(graph, leads, functions.get(site)!, values),
-      };
-    });
+/** A step that a report shows, with a fact about it for the heading. */
+export interface CitedStep {
+  readonly step: GraphStep;
+  readonly remark?: string | undefined;
 }
 
-/**
- * Returns a test for a condition that has treated a rare value of an enumeration like a common one,
- * such as a frozen shard like a serving one.
- */
-function unusualOperands({ steps }: DependencyGraph): (step: GraphStep) => boolean {
-  const comparisons = steps.filter(
-    ({ site, raw }) => site.kind === 'condition' && /^"?[a-z]+"?$/i.test(raw[2] ?? ''),
-  );
-  const unusual = new Set(
-    [...groupBy(comparisons, ({ outcome }) => outcome).values()].flatMap((runs) => {
-      const byValue = [...groupBy(runs, ({ raw }) => raw[2]).values()];
-      return byValue.length > 2
-        ? []
-        : byValue.filter(({ length }) => 2 * length < runs.length).flat();
-    }),
-  );
-  return (step) => unusual.has(step);
-}
+const TRAIL_EXCERPTS_MAX = 12;
 
-function precedenceOf(lead: Lead): number {
-  return isCited(lead) ? 1 + Number(lead.isFirst === true) : 0;
-}
+/** An excerpt has this many lines above and below its statement, within the function. */
+const LINES_ABOVE = 6;
+const LINES_BELOW = 1;
 
-/** An excerpt shows one call, and the steps of the node's other calls that a finding is about. */
-function belongsTo(
-  graph: DependencyGraph,
-  { step: a, remark, distance }: Lead,
-  b: GraphStep,
-): boolean {
-  if (a.event.node !== b.event.node) return false;
-  if (remark !== undefined && distance < EVENT_COST) return true;
-  return (
-    outerCall(graph, a) === outerCall(graph, b) && graph.startOf(a.event) === graph.startOf(b.event)
-  );
-}
+export class Excerpts {
+  private readonly graph: DependencyGraph;
+  private readonly values: LineValues;
 
-/** Adds up a function's lines, because several near lines explain more than a setter does. */
-function weightOf(leads: readonly Ranked[]): number {
-  return onePerLine(leads).reduce((sum, { rank }) => sum + Math.SQRT2 ** -rank, 0);
-}
-
-/** Returns the sites of the named function around each site. Two functions can share a name. */
-function functionsOf({ sites }: Recording): Map<Site, readonly Site[]> {
-  const functions = new Map<Site, readonly Site[]>();
-  for (const named of groupBy(sites, ({ file, within }) => `${file} ${within}`).values()) {
-    let own: Site[] = [];
-    for (const site of named.toSorted((a, b) => a.line - b.line)) {
-      if (site.kind === 'function' && !isAnonymous(site) && site.line !== own[0]?.line) own = [];
-      own.push(site);
-      functions.set(site, own);
-    }
+  constructor(graph: DependencyGraph) {
+    this.graph = graph;
+    this.values = new LineValues(graph);
   }
-  return functions;
-}
 
-function isAnonymous({ text }: Site): boolean {
-  return /^(func)?\(/.test(text);
-}
+  /**
+   * Returns a statement with the lines around it, and the values that they had in the same call.
+   * @param others further steps of that call whose lines are shown
+   */
+  of({ step, remark }: CitedStep, others: readonly GraphStep[] = []): Excerpt {
+    const { graph } = this;
+    const { event, site } = step;
+    const source = sourceLines(graph.recording.files[site.file]!);
+    const call = graph.siblingsOf(step);
+    const ran = new Map<number, GraphStep>();
+    // Going back ends where a loop has repeated, so that all values belong to one iteration.
+    for (const one of call.slice(0, call.indexOf(step) + 1).toReversed()) {
+      if (one.site.kind === 'function' || ran.get(one.site.line)?.site === one.site) break;
+      if (one.site.line <= site.line && !ran.has(one.site.line)) ran.set(one.site.line, one);
+    }
+    for (const one of others) if (!ran.has(one.site.line)) ran.set(one.site.line, one);
+    const start = call[0]!.site.kind === 'function' ? call[0]!.site.line : 1;
+    const from = Math.min(site.line, Math.max(start, site.line - LINES_ABOVE));
+    const to = Math.max(site.line, Math.min(source.length, site.line + LINES_BELOW));
+    const around = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+    const numbers = new Set([...around, ...others.map((one) => one.site.line)]);
+    const lines = [...numbers]
+      .toSorted((a, b) => a - b)
+      .map((line): ExcerptLine => {
+        const one = ran.get(line);
+        const text = source[line - 1] || (one?.site.text ?? '');
+        if (one === undefined) return { line, text, values: [] };
+        return { line, text, values: this.values.of(one), timeUs: one.event.record.timeUs };
+      });
+    const [frame, ...callers] = this.framesOf([step, ...graph.callersOf(step)]);
+    const record = { ...event.record, node: event.node };
+    return { ...frame!, event: record, step: step.id, remark, lines, callers };
+  }
 
-/** Returns true if a step only passes a value or the control on, and decides nothing. */
-function isPassive(
-  graph: DependencyGraph,
-  { step, sought, remark, distance, isFirst }: Lead,
-): boolean {
-  const { site, reads, writes } = step;
-  if (remark !== undefined || isFirst === true || (distance === 0 && sought === 'ran'))
-    return false;
-  if (isOutsideFlag(graph, step)) return true;
-  if (site.kind === 'condition') return false;
-  if (site.kind === 'wait' || site.kind === 'resume') return true;
-  if (writes.some(({ old }) => old !== undefined) && !isNodeStart(step.event.record)) return false;
-  const copies = (value: unknown): boolean =>
-    reads.some((read) => read.value === value && read.from !== undefined);
-  if (site.kind === 'call' && writes.length === 0) {
-    return (
-      sought === 'ran' ||
-      reads.every(({ value }) => isOpaque(value)) ||
-      copies(sought?.value) ||
-      (sought !== undefined && reads.some(({ value }) => containsValue(value, sought)))
+  /** Returns one excerpt for each function on a trail, the nearest first. */
+  ofTrail(trail: readonly Lead[], shown: readonly CitedStep[]): Excerpt[] {
+    const functionOf = (step: GraphStep): unknown => this.graph.siblingsOf(step)[0]!.site;
+    const steps = trail
+      .map(({ step }) => step)
+      .filter(({ site }) => site.kind !== 'function' && site.kind !== 'resume')
+      .filter((step) => shown.every((one) => one.step.parent !== step.parent));
+    return [...groupBy(steps, functionOf).values()].slice(0, TRAIL_EXCERPTS_MAX).map((same) => {
+      const others = same.filter(({ parent }) => parent === same[0]!.parent);
+      return this.of({ step: same[0]! }, others);
+    });
+  }
+
+  framesOf(steps: readonly GraphStep[]): StackFrame[] {
+    const { files } = this.graph.recording;
+    const frames = steps.map(({ site: { file, line, within } }) => ({
+      path: files[file]!.path,
+      line,
+      within,
+    }));
+    // A callback on the line of its caller adds nothing to a stack.
+    return frames.filter(
+      ({ path, line }, i) => path !== frames[i - 1]?.path || line !== frames[i - 1]!.line,
     );
   }
-  const result = writes[0]?.value ?? step.raw[1] ?? 'undefined';
-  if (isOpaque(result)) return true;
-  if (reads.length === 0) return site.kind === 'return' || site.text.endsWith(': true');
-  // The fields of a literal are steps of their own.
-  const isField = ({ from }: Read): boolean =>
-    graph.step(from)?.site.kind === 'variable' && graph.step(from)!.site.line >= site.line;
-  if (site.kind === 'return' && (result === 'undefined' || reads.every(isField))) return true;
-  // An index chooses one of several elements.
-  if (site.kind === 'variable' && reads[0]?.name.endsWith(']') === true) return false;
-  if (site.kind === 'return' && sought === undefined && result.startsWith('{')) return true;
-  // An expression such as `Math.max(a, b)` has the value of one operand, but chooses it.
-  return reads.length === 1 && copies(result);
-}
-
-/** Returns true within a call such as Go's `killed()`, which only reads a flag of other code. */
-function isOutsideFlag(graph: DependencyGraph, step: GraphStep): boolean {
-  const call = graph.siblingsOf(step);
-  const { site, raw } = call.at(-1)!;
-  const isOwn = ({ from }: Read): boolean =>
-    from === undefined || graph.step(from)?.parent === step.parent;
-  return (
-    site.kind === 'return' &&
-    raw[1] === 'false' &&
-    call[0]!.writes.length === 0 &&
-    call.every(({ reads }) => reads.every(isOwn))
-  );
-}
-
-/** Returns the call of a step. An anonymous function counts as part of the call that defined it. */
-function outerCall(graph: DependencyGraph, step: GraphStep): number | undefined {
-  const entry = graph.step(callOf(step));
-  if (entry === undefined || !isAnonymous(entry.site)) return callOf(step);
-  let caller = graph.step(entry.parent);
-  while (caller !== undefined && caller.site.within !== step.site.within)
-    caller = graph.step(caller.parent);
-  return caller === undefined ? entry.id : outerCall(graph, caller);
 }

@@ -20,12 +20,6 @@ export interface CodeLine {
   readonly times: number;
 }
 
-/** An event, with what else happened in it, such as a crash, a save or a send. */
-export interface Moment {
-  readonly event: TraceRecord;
-  readonly notes: readonly TraceRecord[];
-}
-
 /** A value that a line read or wrote, or the result of its condition. */
 export interface NamedValue extends Write {
   /** True if `name` is the code of a condition. */
@@ -36,38 +30,54 @@ export interface ExcerptLine {
   readonly line: number;
   /** The source line, with its indentation. */
   readonly text: string;
-  /** A report that lacks room for all lines keeps those of the lowest rank. */
-  readonly rank: number;
   /** Empty if the line is shown only as context. */
   readonly values: readonly NamedValue[];
-  /** The event from which the values are. A call that waits spans several events. */
-  readonly event?: number | undefined;
-  /** True if the values are from another iteration of a loop than those of the main line. */
-  readonly isOtherIteration?: boolean | undefined;
+  /** The time of the values, in µs. A call that waits spans several events. */
+  readonly timeUs?: number | undefined;
 }
 
-/** Lines from one call of a function on which the failure depends. */
-export interface Excerpt extends Moment {
-  /** The ID of the most relevant step. The event, `path` and `line` are those of this step. */
-  readonly step: number;
+export interface StackFrame {
   readonly path: string;
   readonly line: number;
+  /** The function that contains the line, or `''` at the top level. */
   readonly within: string;
-  /** A fact about that step, such as `still waiting at the end`. */
+}
+
+/** A statement, with other lines from the same call of its function. */
+export interface Excerpt extends StackFrame {
+  /** The ID of the statement's step, and the event in which it ran. */
+  readonly step: number;
+  readonly event: TraceRecord;
+  /** A fact about the statement, such as `the check fails in this call`. */
   readonly remark?: string | undefined;
   /** In the order of the source. */
   readonly lines: readonly ExcerptLine[];
+  /** The calls that led to the statement, innermost first. */
+  readonly callers: readonly StackFrame[];
+}
+
+/** A call that has not returned, and the place at which it waits. */
+export interface CallStack {
+  readonly title: string;
+  /** Innermost first. */
+  readonly frames: readonly StackFrame[];
 }
 
 export interface Explanation {
-  /** Recorded facts that precede the excerpts, such as a field that a restart lost. */
+  /** Recorded facts that precede the code, such as an entry that a restart lost. */
   readonly findings: readonly string[];
-  /** The nearest cause first. */
+  readonly stacks: readonly CallStack[];
+  /**
+   * The statement that broke the rule or destroyed the value, or one for each of two conflicting
+   * events. Empty if there is no such statement.
+   */
   readonly excerpts: readonly Excerpt[];
-  /** The failing event and its nearest causes, latest first. They need no recorded code. */
-  readonly causes: readonly Moment[];
+  /** The other functions on which the failure depends, the nearest first. */
+  readonly trail: readonly Excerpt[];
   /** The IDs of steps near the failure that were not kept. Another replay can record them. */
   readonly missing: readonly number[];
-  /** What is missing from the explanation, and why. */
+  /** Why some of the code could not be recorded. */
   readonly limits: readonly string[];
+  /** Why the trail is incomplete. */
+  readonly trailLimits: readonly string[];
 }

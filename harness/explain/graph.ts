@@ -4,11 +4,9 @@
  */
 import type { TraceRecord } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
-import { TESTER } from '../run/scenario-tester.ts';
-import { fieldName, isComposite, isOpaque, isSerialized } from './names.ts';
+import { fieldName, isComposite, isOpaque } from './names.ts';
 import type { Dependencies, Read, Recording, Site, Step, Write } from './recording.ts';
-import { hasNote, isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
-import { sourceLines } from './code-lines.ts';
+import { isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
 
 /** One execution of a site. */
 export interface GraphStep extends Dependencies {
@@ -18,17 +16,15 @@ export interface GraphStep extends Dependencies {
   readonly site: Site;
   /** The site's index, followed by the values that its kind defines. */
   readonly raw: Step;
-  /** Identifies the site together with the result of its condition. */
-  readonly outcome: number;
 }
 
 /** The search for the sender of a value ends after this many causes of an event. */
 const CAUSES_MAX = 30;
 
+const CALLERS_MAX = 8;
+
 /** A value is identified by its text alone if the text has at least this many characters. */
 const DISTINCTIVE_LENGTH = 10;
-
-const DEFINITION = /\bdefine(Scenario|System)[<(]/;
 
 export class DependencyGraph {
   readonly index: RunIndex;
@@ -39,14 +35,11 @@ export class DependencyGraph {
   private readonly byEvent: ReadonlyMap<RunEvent | undefined, readonly GraphStep[]>;
   private readonly byCall: ReadonlyMap<number | undefined, readonly GraphStep[]>;
   private readonly starts: readonly RunEvent[];
-  /** For each file, the line on which it defines a scenario, or 0. */
-  private readonly scenarioLines: readonly number[];
   /** The nodes that have received a request. */
   readonly servers: ReadonlySet<string | undefined>;
   /** The arrivals of requests, by the number of the event that sent them. */
   private readonly requests: ReadonlyMap<number | undefined, readonly RunEvent[]>;
   private firstUses: Map<string, GraphStep> | undefined = undefined;
-  private saves: readonly GraphStep[] | undefined = undefined;
 
   /** @param last the number of the last event to include */
   constructor(trace: Iterable<TraceRecord>, recording: Recording, last?: number) {
@@ -60,8 +53,7 @@ export class DependencyGraph {
         const links = dependencies?.[i] ?? withoutLinks(site, raw, order);
         const { id, parent, reads } = links;
         const writes = site.kind === 'assignment' ? this.stateWrites(links) : links.writes;
-        const outcome = 2 * raw[0] + Number(site.kind === 'condition' && raw[1] === 'true');
-        const step = { id, parent, reads, writes, order, event, site, raw, outcome };
+        const step = { id, parent, reads, writes, order, event, site, raw };
         this.steps.push(step);
         this.byId.set(id, step);
       }
@@ -69,23 +61,9 @@ export class DependencyGraph {
     this.byEvent = groupBy(this.steps, ({ event }) => event);
     this.byCall = groupBy(this.steps, callOf);
     this.starts = this.index.events.filter(({ record }) => isNodeStart(record));
-    this.scenarioLines = recording.files.map(
-      (file) => sourceLines(file).findIndex((line) => DEFINITION.test(line)) + 1,
-    );
     const requests = this.index.events.filter(({ record }) => record.kind === 'message');
     this.requests = groupBy(requests, ({ record }) => record.cause);
     this.servers = serversOf(this.index.events);
-  }
-
-  /**
-   * Returns true if a step belongs to the scenario, and not to the code under test. The scenario's
-   * file may contain the protocol too, even within the scenario's definition.
-   */
-  isTestCode({ site, event }: GraphStep): boolean {
-    const first = this.scenarioLines[site.file]!;
-    if (first === 0) return false;
-    const isClient = this.recording.files.length > 1 && !this.servers.has(event.node);
-    return event.node === TESTER || (isClient && site.line >= first);
   }
 
   step(id: number | undefined): GraphStep | undefined {
@@ -105,24 +83,20 @@ export class DependencyGraph {
     );
   }
 
-  /**
-   * Returns the steps with which a node's start read its saved state. A function that receives that
-   * state is represented by its last step, which shows how far it got.
-   */
-  loadingSteps(start: RunEvent): GraphStep[] {
-    const steps = this.stepsOf(start).filter(({ reads }) =>
-      reads.some(({ value, from }) => from === undefined && isSerialized(value)),
-    );
-    return steps.map((step) => {
-      const callee = this.calleeOf(step);
-      return callee === undefined ? step : this.siblingsOf(callee).at(-1)!;
-    });
-  }
-
-  /** Returns the `function` step that a call has entered at once, if that function is recorded. */
-  calleeOf({ id, order, site, event }: GraphStep): GraphStep | undefined {
-    const next = this.steps[order + 1];
-    return site.kind === 'call' && next?.parent === id && next.event === event ? next : undefined;
+  /** Returns the calls that led to a step on its own node, innermost first. */
+  callersOf(step: GraphStep): GraphStep[] {
+    const callers: GraphStep[] = [];
+    for (
+      let entry = this.step(callOf(step));
+      entry !== undefined && callers.length < CALLERS_MAX;
+    ) {
+      const caller = this.step(entry.parent);
+      // A callback that runs in a later event was only registered by that call.
+      if (caller?.event !== entry.event) break;
+      callers.push(caller);
+      entry = this.step(callOf(caller));
+    }
+    return callers;
   }
 
   /** Returns the event that started the incarnation in which an event ran. */
@@ -218,27 +192,11 @@ export class DependencyGraph {
 
   /** Returns the step with which a node last wrote to its disk before an event. */
   lastSave({ node, record }: RunEvent): GraphStep | undefined {
-    return this.savingSteps().findLast(
-      ({ event }) => event.node === node && event.record.event < record.event,
-    );
-  }
-
-  /**
-   * The trace says in which events a node wrote to its disk, but not in which statement. Of the
-   * calls that ran only in such events, this takes the one that ran in most.
-   */
-  savingSteps(): readonly GraphStep[] {
-    if (this.saves !== undefined) return this.saves;
-    const saving = new Set(this.index.events.filter((event) => hasNote(event, 'save')));
-    const calls = this.steps.filter(({ site, reads }) => site.kind === 'call' && reads.length > 0);
-    const chosen = new Map<RunEvent, GraphStep>();
-    const sites = [...groupBy(calls, ({ site }) => site).values()]
-      .filter((runs) => runs.every(({ event, writes }) => saving.has(event) && writes.length === 0))
-      .map((runs) => ({ runs, count: new Set(runs.map(({ event }) => event)).size }))
-      .toSorted((a, b) => a.count - b.count);
-    for (const { runs } of sites) for (const step of runs) chosen.set(step.event, step);
-    this.saves = [...chosen.values()].toSorted((a, b) => a.order - b.order);
-    return this.saves;
+    const isEarlier = (id: number): boolean => {
+      const event = this.step(id)?.event;
+      return event !== undefined && event.node === node && event.record.event < record.event;
+    };
+    return this.step(this.recording.saves?.findLast(isEarlier));
   }
 
   /** A Go handler assigns to the fields of its reply, which are not part of the node's state. */
@@ -266,7 +224,7 @@ function serversOf(events: readonly RunEvent[]): Set<string | undefined> {
 }
 
 /** Returns the ID of the `function` step of the call to which a step belongs. */
-export function callOf({ site, id, parent }: GraphStep): number | undefined {
+function callOf({ site, id, parent }: GraphStep): number | undefined {
   return site.kind === 'function' ? id : parent;
 }
 

@@ -11,7 +11,7 @@ import type { Job } from '../run/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/node-frame.ts';
 import { StepRecorder } from './javascript/node-step-recorder.ts';
-import type { Start, Recording, Site, SourceFile } from './recording.ts';
+import type { Recording, Site, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
 
@@ -31,16 +31,33 @@ export class CodeRecorder {
   readonly findings: Map<string, { readonly text: string; readonly event: number }> = new Map();
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
-  readonly lowerFiles: number[] = [];
   private readonly indexes = new Map<string, number | undefined>();
   private readonly recorder: StepRecorder<Frame>;
   private readonly recordedPackages: readonly string[];
+  private readonly saves: number[] = [];
+  private failure: Pick<Recording, 'failedStep' | 'isInCall'> = {};
   private readonly skippedPackages = new Set<string>();
 
   constructor(job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages'> = {}) {
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
+    this.log.onSave = () => {
+      const call = this.runningCall();
+      if (call !== undefined) this.saves.push(call.frame.stepOfCall(call));
+    };
+    this.log.onFailure = () => {
+      const call = this.runningCall();
+      // A call that has run one of its own arguments is a check that the user has written.
+      if (call?.callee !== undefined && call.args!.some((one) => typeof one === 'function')) return;
+      const failedStep = call?.frame.stepOfCall(call) ?? this.recorder.lastId;
+      this.failure = { failedStep, isInCall: call !== undefined };
+    };
+  }
+
+  private runningCall(): StepRecorder<Frame>['call'] {
+    const { call } = this.recorder;
+    return call?.event === this.log.event ? call : undefined;
   }
 
   /** Instruments every bundle that is evaluated until `work` has finished. */
@@ -53,31 +70,26 @@ export class CodeRecorder {
     }
   }
 
-  /** @param lowerLayers the functions that create the layers below the tested one */
-  finish(lowerLayers: readonly string[] = []): Recording {
-    const { files, lowerFiles, sites, problems } = this;
+  finish(): Recording {
+    const { files, sites, problems } = this;
     const kept = [...this.findings.values()].slice(0, FINDINGS_MAX);
     const steps = this.log.finish();
-    const starts = kept.flatMap(({ text, event }) =>
-      startOf({ files, sites, ...steps }, text, event),
-    );
     const isBundled = (name: string): boolean =>
       files.some(({ path }) => PACKAGE.exec(path.replaceAll('\\', '/'))?.[1] === name);
     for (const name of this.recordedPackages.filter((one) => !isBundled(one))) {
       problems.push(`the code imports no package named ${name}`);
     }
-    const lowerSites = sites.filter(({ within }) => lowerLayers.includes(within));
     const packages = [...this.skippedPackages];
     return {
       files,
-      lowerFiles: [...new Set([...lowerFiles, ...lowerSites.map(({ file }) => file)])],
+      ...this.failure,
+      saves: this.saves,
       unsettled: this.recorder.unsettled(),
       sites: sites.map((site, i) => ({ ...site, ...this.recorder.waits.get(i) })),
       problems,
       packages,
       findings: kept.map(({ text }) => text),
       related: kept.map(({ event }) => event),
-      starts,
       ...steps,
     };
   }
@@ -132,14 +144,4 @@ function readText(file: string): string {
     // The steps are still useful without the source around them.
     return '';
   }
-}
-
-/** Returns the step of an event whose file and line a finding names. */
-function startOf({ files, sites, events }: Recording, finding: string, event: number): Start[] {
-  const { steps = [], dependencies = [] } = events.find((one) => one.event === event) ?? {};
-  const index = steps.findLastIndex(([site]) => {
-    const { file, line } = sites[site]!;
-    return finding.includes(`${files[file]!.path.split(/[/\\]/).at(-1)}:${line}:`);
-  });
-  return dependencies[index] === undefined ? [] : [{ step: dependencies[index].id }];
 }

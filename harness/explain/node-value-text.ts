@@ -15,7 +15,7 @@ export const UNREADABLE: unique symbol = Symbol('unreadable');
 export function valueText(value: unknown, room: number = WIDTH, depth: number = 0): string {
   switch (typeof value) {
     case 'string':
-      return JSON.stringify(value.length > STRING_MAX ? ends(value) : value);
+      return stringText(value);
     case 'function':
       return 'function';
     case 'object':
@@ -43,9 +43,15 @@ export function propertyValue(object: unknown, key: unknown): unknown {
   return undefined;
 }
 
-/** Keeps both ends of a long string, because a value that grows changes at its end. */
-function ends(text: string): string {
-  return `${text.slice(0, STRING_MAX / 2)}…${text.slice(-STRING_MAX / 2)}`;
+/**
+ * Keeps one end of a long string, because two ends of an encoded value would read as one item. A
+ * value that grows changes at its end, but JSON is recognized by its start.
+ */
+function stringText(text: string): string {
+  if (text.length <= STRING_MAX) return JSON.stringify(text);
+  const isJson = /^[[{]/.test(text);
+  const part = isJson ? `${text.slice(0, STRING_MAX)}…` : `…${text.slice(-STRING_MAX)}`;
+  return `${JSON.stringify(part)} (${text.length} characters)`;
 }
 
 function objectText(object: object, room: number, depth: number): string {

@@ -105,14 +105,6 @@ export interface RecordedEvent {
   readonly omitted?: number | undefined;
 }
 
-/** A field of a node from which an explanation starts, because it is wrong or does not advance. */
-export interface Suspect {
-  readonly node: string;
-  readonly field: string;
-  /** Later events are ignored. Default: the failing event. */
-  readonly event?: number | undefined;
-}
-
 /** A step from which an explanation starts. */
 export interface Start {
   /** The step's {@link Dependencies.id}. */
@@ -134,12 +126,16 @@ export interface Recording {
   readonly findings?: readonly string[] | undefined;
   /** The events that the findings are about. */
   readonly related?: readonly number[] | undefined;
-  /** The steps that the findings are about. They come before all others. */
+  /** The statement that the findings are about, or one for each of two conflicting events. */
   readonly starts?: readonly Start[] | undefined;
-  /** The fields that the findings are about. */
-  readonly suspects?: readonly Suspect[] | undefined;
-  /** The indexes of the files of a layer on which the code under test builds, such as Raft. */
-  readonly lowerFiles?: readonly number[] | undefined;
+  /** The ID of the last step before the check failed. Undefined if that check is the user's own. */
+  readonly failedStep?: number | undefined;
+  /** True if that step is a call during which the check failed. */
+  readonly isInCall?: boolean | undefined;
+  /** The IDs of the calls that wrote to a disk. */
+  readonly saves?: readonly number[] | undefined;
+  /** True if the code under test builds on another layer, such as Raft. */
+  readonly hasLowerLayer?: boolean | undefined;
   /** The IDs of steps that returned a promise to unrecorded code, and it never settled. */
   readonly unsettled?: readonly number[] | undefined;
   /** The packages that the code imports, and that were not recorded. */

@@ -19,6 +19,9 @@ export class StepLog {
   isPaused = true;
   /** The number of the running event. */
   event = 0;
+  /** Called when the running code writes to a disk, and when it makes a check fail. */
+  onSave: (() => void) | undefined = undefined;
+  onFailure: (() => void) | undefined = undefined;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private readonly kept = new Set<number>();
@@ -44,9 +47,11 @@ export class StepLog {
     return {
       record: (record) => {
         if (isEvent(record)) this.begin(record.event, record.node);
+        if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();
         trace.record(record);
       },
       entered: (incarnation) => trace.entered(incarnation),
+      failed: () => void (this.isPaused || this.onFailure?.()),
       observing: (isObserving) => {
         if (isObserving) {
           this.observers.push(this.isOpen);

@@ -8,7 +8,7 @@ import { isNodeStart } from './run-index.ts';
  * Copying a value adds nothing to the distance. An operand, a condition or a caller adds 1, and
  * this much more if it is in another event.
  */
-export const EVENT_COST = 3;
+const EVENT_COST = 3;
 
 /** A step on which the failure depends. */
 export interface Lead {
@@ -17,30 +17,6 @@ export interface Lead {
   readonly distance: number;
   /** The value that led to the step. `ran` if it matters only that the step ran. */
   readonly sought?: Read | 'ran' | undefined;
-  /** A recorded fact for the heading of the step's excerpt, such as `is still waiting`. */
-  readonly remark?: string | undefined;
-  /** True if the step's excerpt must come first, because the main finding is about it. */
-  readonly isFirst?: boolean | undefined;
-}
-
-/** Returns true for the step that a finding or an exception is about. */
-export function isCited({ distance, remark, isFirst }: Lead): boolean {
-  return distance === 0 && (remark !== undefined || isFirst === true);
-}
-
-/** Where to start, and the sentences that say why. */
-export interface Clues {
-  readonly leads: readonly Lead[];
-  readonly findings: readonly string[];
-}
-
-export const NO_CLUES: Clues = { leads: [], findings: [] };
-
-export function joinClues(...all: readonly Clues[]): Clues {
-  return {
-    leads: all.flatMap(({ leads }) => leads),
-    findings: all.flatMap(({ findings }) => findings),
-  };
 }
 
 /** The search ends after this many steps. */
@@ -49,16 +25,14 @@ const LEADS_MAX = 1000;
 /** The search for the conditions that let a step run covers this many earlier steps of its call. */
 const GUARD_STEPS_MAX = 100;
 
-const EMPTY: ReadonlySet<string> = new Set(['0', 'nil', 'undefined', '[]', '""']);
-
 /** Returns the steps on which the starts depend, in the order of their distance. */
-export function followTrail(graph: DependencyGraph, starts: readonly Lead[]): Lead[] {
+export function followTrail(graph: DependencyGraph, starts: readonly GraphStep[]): Lead[] {
   const trail: Lead[] = [];
   const seen = new Set<string>();
   // Distances are small integers, so the queue has one list for each.
   const queue: (Lead[] | undefined)[] = [];
   const add = (lead: Lead): unknown => (queue[lead.distance] ??= []).push(lead);
-  starts.forEach(add);
+  for (const step of starts) add({ step, distance: 0 });
   for (const leads of queue) {
     for (const lead of leads ?? []) {
       const { step, sought } = lead;
@@ -66,11 +40,7 @@ export function followTrail(graph: DependencyGraph, starts: readonly Lead[]): Le
       if (seen.has(key)) continue;
       seen.add(key);
       if (trail.push(lead) === LEADS_MAX) return trail;
-      [
-        ...dataSources(graph, lead),
-        ...controlSources(graph, lead),
-        ...unrestoredSources(graph, lead),
-      ].forEach(add);
+      [...dataSources(graph, lead), ...controlSources(graph, lead)].forEach(add);
     }
   }
   return trail;
@@ -101,7 +71,7 @@ function dataSources(graph: DependencyGraph, { step, distance, sought }: Lead): 
     // A receiver such as `this.env` only says where the code finds its data.
     if (source === undefined || (isOpaque(read.value) && source.site.kind !== 'return')) return [];
     const isCarrier = carriers.includes(read);
-    const cost = isCarrier ? 0 : operandCost(step, read, source);
+    const cost = isCarrier ? 0 : 1 + eventCost(step, source);
     return [
       {
         step: source,
@@ -111,36 +81,6 @@ function dataSources(graph: DependencyGraph, { step, distance, sought }: Lead): 
       },
     ];
   });
-}
-
-/** Returns the distance from a step to the source of one of its operands. */
-function operandCost({ site, event }: GraphStep, { value }: Read, source: GraphStep): number {
-  if (isSerialized(value)) return 0;
-  if (source.event === event) {
-    // A named boolean is part of the condition that uses it.
-    const isSameLine = source.site.line === site.line && source.site.file === site.file;
-    return isSameLine || value === 'true' || value === 'false' ? 0 : 1;
-  }
-  const isLocal =
-    source.site.kind === 'variable' &&
-    source.site.within === site.within &&
-    source.event.node === event.node;
-  return isLocal || isInitialValue(source) ? 1 : 1 + EVENT_COST;
-}
-
-function isInitialValue({ event, reads }: GraphStep): boolean {
-  return isNodeStart(event.record) && reads.length === 0;
-}
-
-/** If a field is still empty after a restart, returns the code that has restored other fields. */
-function unrestoredSources(graph: DependencyGraph, { step, distance, sought }: Lead): Lead[] {
-  if (sought === 'ran') return [];
-  const initial = step.reads
-    .flatMap(({ value, from }) => (EMPTY.has(value) ? (graph.step(from) ?? []) : []))
-    .find((source) => isInitialValue(source) && source.event !== step.event);
-  const loading = initial && graph.loadingSteps(initial.event)[0];
-  if (loading === undefined || (loading.event.record.incarnation ?? 1) === 1) return [];
-  return [{ step: loading, distance: distance + 2, sought: 'ran', remark: 'after the restart' }];
 }
 
 /** Returns the reads through which the sought value reached a step unchanged. */
@@ -186,10 +126,7 @@ function triggerOf(
 }
 
 /** Returns the conditions, the caller and the message that let a step run. */
-function controlSources(graph: DependencyGraph, { step, distance: own, sought }: Lead): Lead[] {
-  // Code that only passes a value on is less likely to be wrong than the code that computed it.
-  const isCopy = typeof sought === 'object' && carriersOf(step, sought).length > 0;
-  const distance = own + (isCopy ? EVENT_COST : 0);
+function controlSources(graph: DependencyGraph, { step, distance }: Lead): Lead[] {
   const leads: Lead[] = [];
   const siblings = graph.siblingsOf(step);
   const end = siblings.lastIndexOf(step);
@@ -204,9 +141,7 @@ function controlSources(graph: DependencyGraph, { step, distance: own, sought }:
     const before = graph.steps[one.order - 1];
     const hasWaited = before?.event !== one.event || before.parent !== one.parent;
     if (one.site.kind === 'resume' && hasWaited) add(one, 1, 'ran');
-    // A test of the value itself could have replaced it, as a clerk does with an error.
-    const testsValue = isCopy && one.reads.some(({ value }) => value === sought.value);
-    if (one.site.kind === 'condition') add(one, testsValue ? 1 - EVENT_COST : 1);
+    if (one.site.kind === 'condition') add(one, 1);
   }
   const parent = graph.step(step.parent);
   if (parent !== undefined) add(parent, Number(step.site.kind === 'function'), 'ran');

@@ -1,28 +1,23 @@
 import { expect, test } from 'vitest';
-import { subjectEntries, subjectOfRecords } from './subject.ts';
+import { countMentions, partsOfSubject, subjectOfRecords } from './subject.ts';
 
-const nodes = new Set(['shop', 's1']);
+test('nodes, fields and events are set apart from the data of a subject', () => {
+  const subject = { index: 7, node: 's0', client: ['c1'], field: 'log', event: [3, 9], key: 'x' };
 
-test('a named subject does not depend on the message', () => {
-  const failure = { subject: { index: 7, node: ['s0', 's2'] }, reason: 's1 lost "x" in term 3' };
-
-  expect(subjectEntries(failure, nodes)).toEqual([
-    ['index', 7],
-    ['node', 's0'],
-    ['node', 's2'],
-  ]);
+  expect(partsOfSubject(subject, new Set(['s0', 'c1']))).toEqual({
+    nodes: ['s0', 'c1'],
+    fields: ['log'],
+    events: [3, 9],
+    data: [
+      ['index', 7],
+      ['key', 'x'],
+    ],
+  });
 });
 
-test('without a subject, the nodes and identifiers of the message are used', () => {
-  const reason = 'shop lost ann-14 in /orders: {"op":"put","key":"a\\nb","version":2}';
-
-  expect(subjectEntries({ reason }, nodes)).toEqual([
-    ['node', 'shop'],
-    ['value', 'ann-14'],
-    ['value', '/orders'],
-    ['value', 'a\nb'],
-    ['version', 2],
-  ]);
+test('a value is not found inside a longer word', () => {
+  expect(countMentions('c1-7 c1-70 ac1-7 "c1-7"', 'c1-7')).toBe(2);
+  expect(countMentions('[a][a]', '[a]')).toBe(2);
 });
 
 test('records give their data once, without tags and long values', () => {

@@ -9,18 +9,14 @@ export type SubjectEntry = readonly [name: string, value: string | number];
 /** These fields say what was done, but not to which data. */
 const TAGS: ReadonlySet<string> = new Set(['op', 'type', 'kind', 'err', 'status']);
 
+/** The names that have a fixed meaning in a subject. */
+const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event']);
+
 /** A subject is stored with each failed run of a sweep, so its size is limited. */
 const ENTRIES_MAX = 24;
 const ITEMS_MAX = 8;
 const LENGTH_MAX = 80;
 const DEPTH_MAX = 5;
-
-/** Only this many characters of a message are searched for identifiers. */
-const MESSAGE_MAX = 2000;
-
-/** Matches a quoted string, a word followed by a number, a word such as `ann-14`, or a path. */
-const IDENTIFIER =
-  /"((?:[^"\\]|\\.)+)"|\b([a-z]{3,}) (\d+)\b(?![.:]\d)|(\b[a-z][\w:/-]*\d\w*|(?<!\S)\/[\w/-]+)/gi;
 
 /** Returns the strings and numbers in records such as operations, by the names of their fields. */
 export function subjectOfRecords(records: readonly unknown[]): Subject {
@@ -38,24 +34,48 @@ export function subjectOfOperations(
   );
 }
 
-/**
- * Returns the subject that a check has named. If it has named none, returns the nodes and the
- * identifiers in its message, whatever the message's wording.
- */
-export function subjectEntries(
-  failure: { readonly subject?: Subject | undefined; readonly reason?: string | undefined },
-  nodes: ReadonlySet<string | undefined>,
-): SubjectEntry[] {
-  const subject =
-    failure.subject ??
-    fromEntries(identifiersIn(failure.reason?.slice(0, MESSAGE_MAX) ?? '', nodes));
-  return Object.entries(subject).flatMap(([name, values]) =>
+/** A subject, with the names that have a fixed meaning set apart from its data. */
+export interface SubjectParts {
+  readonly nodes: readonly string[];
+  readonly fields: readonly string[];
+  readonly events: readonly number[];
+  readonly data: readonly SubjectEntry[];
+}
+
+/** @param nodes the nodes of the run. A value that is one of them counts as a node, not as data */
+export function partsOfSubject(
+  subject: Subject | undefined,
+  nodes: ReadonlySet<unknown>,
+): SubjectParts {
+  const entries = Object.entries(subject ?? {}).flatMap(([name, values]) =>
     [values].flat().map((value): SubjectEntry => [name, value]),
   );
+  const named = (wanted: string): (string | number)[] =>
+    entries.filter(([name]) => name === wanted).map(([, value]) => value);
+  return {
+    nodes: entries.filter(([, value]) => nodes.has(value)).map(([, value]) => String(value)),
+    fields: named('field').map(String),
+    events: named('event').map(Number),
+    data: entries.filter(
+      ([name, value]) => !RESERVED.has(name) && !nodes.has(value) && value !== '',
+    ),
+  };
+}
+
+/** Counts the occurrences of a key or a value in a text, except inside a longer word. */
+export function countMentions(text: string, value: string): number {
+  const isWordAt = (i: number): boolean => /[\w-]/.test(text[i] ?? '') && text[i - 1] !== '\\';
+  const [isOpenLeft, isOpenRight] = [/^\w/.test(value), /\w$/.test(value)];
+  let count = 0;
+  for (let at = text.indexOf(value); at !== -1; at = text.indexOf(value, at + value.length)) {
+    if (!(isOpenLeft && isWordAt(at - 1)) && !(isOpenRight && isWordAt(at + value.length))) count++;
+  }
+  return count;
 }
 
 function leavesOf(name: string, value: unknown, depth: number): SubjectEntry[] {
-  if (TAGS.has(name) || value === '' || depth > DEPTH_MAX) return [];
+  if (TAGS.has(name) || name === 'event' || name === 'field') return [];
+  if (value === '' || depth > DEPTH_MAX) return [];
   if (typeof value === 'string') return value.length > LENGTH_MAX ? [] : [[name, value]];
   if (typeof value === 'number') return Number.isFinite(value) ? [[name, value]] : [];
   if (typeof value !== 'object' || value === null) return [];
@@ -67,27 +87,6 @@ function leavesOf(name: string, value: unknown, depth: number): SubjectEntry[] {
   return Object.keys(value)
     .slice(0, ITEMS_MAX)
     .flatMap((key) => leavesOf(key, Object.getOwnPropertyDescriptor(value, key)?.value, depth + 1));
-}
-
-function identifiersIn(message: string, nodes: ReadonlySet<string | undefined>): SubjectEntry[] {
-  const named = (message.match(/\w+(?:[.-]\w+)*/g) ?? []).filter((word) => nodes.has(word));
-  // In JSON, a key or the name of an operation identifies no data, but `"value":22` does.
-  const text = message.replace(/"(\w+)":("\w+")?/g, (_, key: string, word: string = '') =>
-    TAGS.has(key) ? '' : `${key} ${word}`,
-  );
-  const found = [...text.matchAll(IDENTIFIER)].map(
-    ([, quoted, word, number, bare]): SubjectEntry =>
-      word === undefined ? ['value', bare ?? unescaped(quoted!)] : [word, Number(number)],
-  );
-  return [...named.map((node): SubjectEntry => ['node', node]), ...found];
-}
-
-function unescaped(quoted: string): string {
-  try {
-    return JSON.parse(`"${quoted}"`) as string;
-  } catch {
-    return quoted;
-  }
 }
 
 function fromEntries(entries: readonly SubjectEntry[]): Subject {

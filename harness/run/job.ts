@@ -9,6 +9,7 @@ import {
 } from '../../sim/index.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { HistoryLine } from '../define/history.ts';
+import type { Pack } from '../define/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Explanation } from '../explain/explanation.ts';
@@ -164,6 +165,8 @@ export interface JobReport {
   /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
+  /** The pack's choice of what the timeline of a failure shows. */
+  readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields'> | undefined;
   /** The steps of the user's code. Set only if the job set `isRecorded`. */
   readonly recording?: Recording | undefined;
   /** With {@link Job.isExplained}, the explanation or the reason why there is none. */

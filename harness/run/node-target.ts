@@ -145,11 +145,13 @@ export class Target {
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
     warnings.push(...(report.result.warnings ?? []));
     const warned = warnings.length > 0 ? { warnings } : {};
+    const { lowerLayerNames, relatedFields } = this.pack ?? {};
     const decoders = job.isPictured === true ? this.code : [];
     return {
       ...report,
       trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
       result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned },
+      focus: job.isTraced ? { lowerLayerNames, relatedFields } : undefined,
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };
   }
@@ -178,7 +180,8 @@ export class Target {
     const diagnosis = isStall
       ? this.pack?.diagnoseStall?.(Trace.from(report.trace))
       : this.pack?.diagnoseViolation?.(Trace.from(report.trace), report.result.subject ?? {});
-    const recording = withDiagnosis(recorder.finish(this.pack?.lowerLayers), diagnosis);
+    const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
+    const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../explain/explain.ts');
     const explanation = tryToExplain({ ...report, trace: Trace.from(report.trace), recording });

@@ -74,7 +74,6 @@ export interface UserCode {
 /** The parts of a recording to which code in another language adds. */
 export interface RecordingSink {
   readonly files: SourceFile[];
-  readonly lowerFiles: number[];
   readonly sites: Site[];
   readonly log: StepLog;
   readonly findings: Map<string, { readonly text: string; readonly event: number }>;

@@ -1,13 +1,12 @@
-/** Converts the explanation of a failure to the form that a page stores. */
+/** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../harness/explain/explain.ts';
-import type { Excerpt, Moment } from '../../harness/explain/explanation.ts';
-import { isNodeStart } from '../../harness/explain/run-index.ts';
+import type { CallStack, Excerpt } from '../../harness/explain/explanation.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { describeThrown, Trace } from '../../sim/index.ts';
+import { failureTimeline, type TimelineLine, type TimelineState } from '../timeline/timeline.ts';
 import { namedValuesText } from '../trace/value-words.ts';
-import { momentWords } from '../trace/moment-words.ts';
 
-/** A line of code that the explanation quotes. */
+/** A statement that the explanation quotes. */
 export interface PageLine {
   readonly path: string;
   readonly line: number;
@@ -15,89 +14,58 @@ export interface PageLine {
   readonly values: string;
 }
 
-/** One event of a story. */
-export interface PageMoment {
-  /** The event's number in the trace. */
-  readonly event: number;
-  readonly node: string;
-  readonly words: string;
-  /** The ID of the most relevant step, and a fact about it. Undefined without recorded code. */
+/** A line of the timeline, or a statement of the user's code. */
+export interface PageMoment extends TimelineLine {
+  /** The ID of the statement's step. */
   readonly step?: number | undefined;
-  readonly remark?: string | undefined;
-  readonly code: readonly PageLine[];
+  readonly code?: PageLine | undefined;
 }
 
 export interface PageExplanation {
   readonly findings: readonly string[];
-  readonly stories: readonly { readonly title: string; readonly moments: readonly PageMoment[] }[];
+  readonly stacks: readonly CallStack[];
+  /** The timeline and the excerpts, in the order of time. */
+  readonly moments: readonly PageMoment[];
+  readonly states: readonly TimelineState[];
+  /** The other code on which the failure depends, the nearest first. */
+  readonly trail: readonly PageMoment[];
 }
 
-const NO_EXPLANATION: PageExplanation = { findings: [], stories: [] };
+const NONE: PageExplanation = { findings: [], stacks: [], moments: [], states: [], trail: [] };
 
 /** The maximum length of a quoted line, in characters. Generated code can have very long lines. */
 const MAX_LINE_LENGTH = 200;
 
-const EFFECT_ROOM = 70;
-const MAX_EXCERPTS = 5;
-const MAX_QUOTED_LINES = 3;
-
 /** Explains a failed run. Never throws, because the page is useful without an explanation. */
-export function pageExplanation({ result, trace, recording }: JobReport): PageExplanation {
-  if (result.verdict !== 'violation' && result.verdict !== 'crash') return NO_EXPLANATION;
+export function pageExplanation(report: JobReport): PageExplanation {
+  const { result, trace, recording } = report;
+  if (result.verdict !== 'violation' && result.verdict !== 'crash') return NONE;
   try {
-    const { findings, excerpts, causes } = explain({ result, trace: Trace.from(trace), recording });
-    const story =
-      excerpts.length > 0
-        ? {
-            title: 'The code that led to the failure, nearest first',
-            moments: excerpts.slice(0, MAX_EXCERPTS).map(excerptMoment),
-          }
-        : {
-            title: 'The events that led to the failure',
-            moments: causes.toReversed().map(pageMoment),
-          };
-    return { findings, stories: story.moments.length === 0 ? [] : [story] };
+    const { lines, states } = failureTimeline(report);
+    const { findings, stacks, excerpts, trail } = explain({
+      result,
+      trace: Trace.from(trace),
+      recording,
+    });
+    const moments = [...lines, ...excerpts.map(excerptMoment)].toSorted(
+      (a, b) => a.timeUs - b.timeUs || a.event - b.event,
+    );
+    return { findings, stacks, moments, states, trail: trail.map(excerptMoment) };
   } catch (error) {
     const finding = `No explanation: internal error: ${describeThrown(error).message}.`;
-    return { findings: [finding], stories: [] };
+    return { ...NONE, findings: [finding] };
   }
 }
 
-function codeOf({ path, lines, line: main }: Excerpt): PageLine[] {
-  return lines
-    .filter(({ line, values }) => line === main || values.length > 0)
-    .toSorted((a, b) => a.rank - b.rank)
-    .slice(0, MAX_QUOTED_LINES)
-    .toSorted((a, b) => a.line - b.line)
-    .map(({ line, text, values }) => ({
-      path,
-      line,
-      text: text.trim().slice(0, MAX_LINE_LENGTH),
-      values: namedValuesText(values, MAX_LINE_LENGTH),
-    }));
-}
-
-/** Names an excerpt after its function and its effect. A timer or a wake-up would say nothing. */
-function excerptMoment(excerpt: Excerpt): PageMoment {
-  const { step, remark, within, lines, line, event } = excerpt;
-  const { values, text } = lines.find((one) => one.line === line)!;
-  const change = values.find(({ old }) => old !== undefined);
-  const effect = change ?? values.find(({ isCondition }) => isCondition === true);
-  const what = effect === undefined ? text.trim() : namedValuesText([effect], EFFECT_ROOM);
-  const occasion =
-    event.from === undefined && !isNodeStart(event)
-      ? undefined
-      : momentWords({ event: { ...event, payload: undefined }, notes: [] });
+function excerptMoment({ event, step, remark, path, line, within, lines }: Excerpt): PageMoment {
+  const { text, values } = lines.find((one) => one.line === line)!;
+  const place = within === '' ? `line ${line}` : `${within}, line ${line}`;
   return {
-    ...pageMoment(excerpt),
-    words: `in ${within || `line ${line}`}: ${what.slice(0, MAX_LINE_LENGTH)}`,
-    step,
-    remark: remark ?? occasion,
-    code: codeOf(excerpt),
+    ...{ event: event.event, timeUs: event.timeUs, nodes: [event.node ?? ''], cause: '', step },
+    text: remark === undefined ? place : `${place}: ${remark}`,
+    code: {
+      ...{ path, line, text: text.trim().slice(0, MAX_LINE_LENGTH) },
+      values: namedValuesText(values, MAX_LINE_LENGTH),
+    },
   };
-}
-
-function pageMoment(moment: Moment): PageMoment {
-  const { event, node = '' } = moment.event;
-  return { event, node, words: momentWords(moment), code: [] };
 }

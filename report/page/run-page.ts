@@ -52,7 +52,7 @@ export function runPage(
   const cluster = clusterData(report, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const explanation = pageExplanation(report);
-  const story = explanation.stories.flatMap(({ moments }) => moments.map(({ event }) => event));
+  const story = [...explanation.moments, ...explanation.trail].map(({ event }) => event);
   const recording = pageRecording(report.recording ?? NO_RECORDING, new Set(story));
   const about: RunAbout = {
     result,

@@ -85,3 +85,8 @@ export function fold(text: string, width: number, maxLines: number = Infinity): 
   } while (rest !== '');
   return lines;
 }
+
+/** Like {@link cut}, but ends a text that was too long with `…`. */
+export function ellipsized(text: string, width: number): string {
+  return widthOf(text) <= width ? text : `${cut(text, Math.max(0, width - 1))}…`;
+}

@@ -17,34 +17,30 @@ function drop(event: number, from: string, n: number): TraceRecord {
   return { event, cause: event, timeUs: event * 1000, kind: 'lost', node: from, ...message };
 }
 
-function textOf(result: RunResult, maxFaultLines?: number): string {
+function textOf(result: RunResult): string {
   const trace = new Trace();
-  trace.record({ event: 1, cause: 1, timeUs: 1000, kind: 'fault', label: 'f1', text: 'crash s0' });
   for (const record of [drop(2, 'c1', 0), drop(3, 'c2', 0), drop(4, 'c2', 1), drop(6, 'c3', 0)]) {
     trace.record(record);
   }
   const report = { result, trace: trace.toColumns() };
-  return stripVTControlCharacters(outcomeText(report, { width: 100, maxFaultLines }));
+  return stripVTControlCharacters(outcomeText(report, { width: 100 }));
 }
 
-test('a failure lists the faults and drops that preceded it, but no later ones', () => {
-  expect(textOf(FAILURE).split('\n').slice(2, 8)).toEqual([
-    '       0.001 s  fault   crash s0 (f1)',
-    '       0.002 s  c1      put #0 to server was dropped',
-    '       0.003 s  c2      2 put messages to server were dropped, starting with #0',
-    '       0.005 s  c2      acquire  <- here',
+test('a failure starts with what happened, and ends with one command', () => {
+  expect(textOf(FAILURE).split('\n')).toEqual([
+    'VIOLATION  lock/chaos  seed 5',
+    '   two holders',
     '   failed check: "mutual exclusion"',
-    expect.stringContaining('event 5 of 9'),
+    '',
+    '   Timeline (seconds):',
+    '   0.002  fault  put from c1 to server is lost',
+    '   0.003  fault  put from c2 to server is lost',
+    '   0.004  fault  put from c2 to server is lost',
+    '   0.005  c2     acquire',
+    '',
+    '   at event 5 of 9, digest d',
+    '   rerun    again',
   ]);
-});
-
-test('a failure with too many faults to list counts them', () => {
-  const text = textOf(FAILURE, 2);
-
-  expect(text).toContain('1 fault and 3 dropped messages preceded the failure');
-  expect(text).not.toContain('crash s0');
-  // The run has no folder, like that of a Go test.
-  expect(text).not.toContain('Shrink');
 });
 
 test('an expected violation says that it was expected, and why it is a violation', () => {

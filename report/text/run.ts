@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
-import type { StoryLine, Verdict } from '../../harness/judge/verdict.ts';
+import type { Verdict } from '../../harness/judge/verdict.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
@@ -74,12 +74,10 @@ function bugLines(bug: string | undefined, indent: string): string[] {
   return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
 }
 
-/** Formats a failure: its reason, location and stack, the operations involved, and the check. */
+/** Formats a failure: its reason and stack, the operations involved, and the check. */
 export function reasonLines(result: RunResult, width: number, maxFrames: number = 6): string[] {
-  const { reason, where, stack, story = [], note } = result;
+  const { reason, stack, story = [], note } = result;
   const lines = reason === undefined ? [] : wrap(reason, '   ', width).map(pc.bold);
-  if (where !== undefined && reason?.includes(where) !== true)
-    lines.push(...wrap(locationText(where), '   ', width));
   if (stack !== undefined) lines.push(...stackLines(visible(stack)).slice(0, maxFrames));
   const whoWidth = Math.max(6, ...story.map(({ who }) => widthOf(clean(who))));
   for (const { timeUs, who, text, isCulprit } of story) {
@@ -124,72 +122,43 @@ export function failureBlock(
   width: number = WIDTH,
   notes: readonly string[] = [],
 ): string {
-  const { verdict, event } = result;
-  const at = event === undefined ? '' : `at event ${event} of ${result.events}`;
+  return [...failureHead(result, width), ...failureFoot(result, folder, width, notes)].join('\n');
+}
+
+/** Returns the first lines of a failure's report: the verdict, the reason and the failed check. */
+export function failureHead(result: RunResult, width: number = WIDTH): string[] {
   const lines = [
     failureTitle(result),
     ...reasonLines(result, width),
-    ...remarkLines(result, notes, width),
-    pc.dim(`   ${at.padEnd(28)} digest ${result.digest || '-'}`),
+    ...bugLines(result.bug, '   '),
+    ...warningLines(result.warnings, '   '),
+    ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
   ];
-  if (folder !== undefined) {
-    const isShrinkable = verdict !== 'pass' && !folder.endsWith('-shrunk');
-    for (const command of [...(isShrinkable ? ['shrink'] : []), 'view', 'replay']) {
-      lines.push(`   ${command.padEnd(8)} npx faultlab ${command} ${quoted(folder)}`);
-    }
-  }
-  lines.push(`   rerun    ${result.repro}`);
-  return lines.filter((line) => line.trim() !== '').join('\n');
+  return lines.filter((line) => line.trim() !== '');
 }
 
-/** A brief headline lists at most this many operations, and this many stack frames. */
-const BRIEF_ITEMS = 4;
-
-/** Formats a failure like {@link failureBlock}, in fewer lines, because an explanation follows. */
-export function briefFailureBlock(
+/** Returns the last lines of a failure's report: what identifies the run, and the next command. */
+export function failureFoot(
   result: RunResult,
   folder: string | undefined,
   width: number = WIDTH,
   notes: readonly string[] = [],
-): string {
-  const { story = [], where, reason, event, events, digest } = result;
-  const end = story.findLastIndex(({ isCulprit }) => isCulprit === true) + 1 || story.length;
-  const shown = story.length <= BRIEF_ITEMS + 1 ? story : story.slice(0, end).slice(-BRIEF_ITEMS);
+): string[] {
+  const { where, reason, event, events, digest, repro, verdict } = result;
   const facts = [
     where === undefined || reason?.includes(where) === true ? '' : locationText(where),
     event === undefined ? '' : `at event ${event} of ${events}`,
-    `digest ${digest}`,
-    shown === story ? '' : `replay lists ${story.length - shown.length} more steps`,
+    `digest ${digest || '-'}`,
   ];
-  const others = `# or: ${folder?.endsWith('-shrunk') === true ? '' : 'shrink, '}replay --more`;
-  const commands = [
-    ...(folder === undefined ? [] : [`   view     npx faultlab view ${quoted(folder)}  ${others}`]),
-    ...(result.repro === '' ? [] : [`   rerun    ${result.repro}`]),
-  ];
+  const isShrinkable = verdict !== 'pass' && folder?.endsWith('-shrunk') === false;
+  const view = `   view     npx faultlab view ${quoted(folder ?? '')}`;
+  const others = `  # or: ${isShrinkable ? 'shrink, ' : ''}replay --more`;
+  const rerun = repro === '' ? [] : [`   rerun    ${repro}`];
   return [
-    failureTitle(result),
-    ...reasonLines(
-      { ...result, where: undefined, story: shortened(shown, width) },
-      width,
-      BRIEF_ITEMS,
-    ),
-    ...remarkLines(result, notes, width),
+    ...notes.flatMap((note) => wrap(note, '   ', width)),
     ...wrap(facts.filter(Boolean).join(', '), '   ', width, AFTER_COMMA).map(pc.dim),
-    ...commands.map((line) => (widthOf(line) > width ? line.replace(/ {2}# [^#]*$/, '') : line)),
-  ].join('\n');
-}
-
-/** The columns of an operation's line that its time, its mark and the spaces take. */
-const STORY_MARGIN = 27;
-
-/** Leaves out the middle of each operation that does not fit on its line. */
-function shortened(story: readonly StoryLine[], width: number): StoryLine[] {
-  const room = width - STORY_MARGIN - Math.max(6, ...story.map(({ who }) => who.length));
-  const half = Math.max(10, Math.floor((room - 1) / 2));
-  return story.map(({ text, ...line }) => ({
-    ...line,
-    text: text.length <= 2 * half + 1 ? text : `${text.slice(0, half)}…${text.slice(-half)}`,
-  }));
+    ...(folder === undefined ? rerun : [widthOf(view + others) > width ? view : view + others]),
+  ];
 }
 
 function failureTitle(result: RunResult): string {
@@ -198,15 +167,6 @@ function failureTitle(result: RunResult): string {
   return verdict === 'pass'
     ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
     : `${verdictText(verdict)}  ${scenario}  seed ${seed}${nameSuffix(result)}${wanted}`;
-}
-
-function remarkLines(result: RunResult, notes: readonly string[], width: number): string[] {
-  return [
-    ...notes.flatMap((note) => wrap(note, '   ', width)),
-    ...bugLines(result.bug, '   '),
-    ...warningLines(result.warnings, '   '),
-    ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
-  ];
 }
 
 /** Rare activity counters, which a sweep prints only if their median is above zero. */
@@ -260,8 +220,8 @@ export function sweepBlock(
   if (summary.isInterrupted)
     lines.push(pc.yellow('  interrupted; to continue, run the same command with --resume'));
   for (const group of summary.groups) {
-    lines.push('', failureBlock(group.smallest, folders.get(group.smallest.seed), width));
-    lines.push(pc.dim(`   ${groupShare(group, seeds)}`));
+    const folder = folders.get(group.smallest.seed);
+    lines.push('', failureBlock(group.smallest, folder, width, [groupShare(group, seeds)]));
   }
   return lines.join('\n');
 }

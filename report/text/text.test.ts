@@ -117,12 +117,12 @@ describe('the printed result of a run', () => {
 
     expect(text).toContain('CRASH  kv/chaos  seed 7  uncaught error');
     expect(text).toContain('TypeError: no k');
-    expect(text).toContain('detected on server at 0.000405 s\n');
+    expect(text).toContain('detected on server at 0.000405 s,');
     expect(text).toContain('at put (mine.ts:5:38)');
     expect(text).not.toMatch(/kernel\.js|node:internal/);
-    expect(text).toMatch(/event 41 of 500 +digest 0123456789abcdef/);
-    expect(text).toContain('npx faultlab replay .faultlab/kv/chaos/7');
-    expect(text).toContain('npx faultlab run kv/chaos --seed 7');
+    expect(text).toMatch(/event 41 of 500, digest 0123456789abcdef/);
+    expect(text).toContain('npx faultlab view .faultlab/kv/chaos/7');
+    expect(failureBlock(FAILURE, undefined)).toContain('npx faultlab run kv/chaos --seed 7');
   });
 
   test('a warning appears if replies arrived after their RPCs timed out', () => {

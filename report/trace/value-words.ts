@@ -47,22 +47,22 @@ function valueText({ name, value, old, isCondition }: NamedValue, max: number): 
   return `${label}: ${shortened(old, max, same)} -> ${shortened(value, max, same)}`;
 }
 
-/** @param focus the position of the first character that differs from another value */
+/**
+ * Keeps one contiguous part of a text, so that parts of two values never read as one.
+ * @param focus the position of the first character that differs from another value
+ */
 function shortened(text: string, max: number, focus: number = 0): string {
   if (text.length <= max) return text;
   const half = Math.floor(max / 2);
-  if (focus < half - 2) return `${head(text, half + 4)}…${tail(text, half - 4)}`;
-  const rest = tail(text, Math.max(max, text.length - focus + half));
-  return `${rest === text ? '' : '…'}${rest.length > max ? `${head(rest, max)}…` : rest}`;
-}
-
-/** Returns the start of a text, without a partial word at its end if the word is short. */
-function head(text: string, length: number): string {
-  const start = text.slice(0, length);
-  return /\w/.test(text[length] ?? '') ? start.replace(/\b\w{1,12}$/, '') : start;
-}
-
-function tail(text: string, length: number): string {
-  const end = text.slice(-length);
-  return /\w/.test(text.at(-length - 1) ?? '') ? end.replace(/^\w{1,12}\b/, '') : end;
+  // A list that the recorder has shortened shows its end, where it changes.
+  const from =
+    focus > half || text.startsWith('[…')
+      ? Math.min(text.length - max, (focus || Infinity) - half)
+      : 0;
+  const start = Math.max(0, from);
+  // A number or a word that is cut off would read as another one.
+  let part = text.slice(start, start + max);
+  if (/\w/.test(text[start - 1] ?? '')) part = part.replace(/^\w{1,12}\b/, '');
+  if (/\w/.test(text[start + max] ?? '')) part = part.replace(/\b\w{1,12}$/, '');
+  return `${start > 0 ? '…' : ''}${part}${start + max < text.length ? '…' : ''}`;
 }

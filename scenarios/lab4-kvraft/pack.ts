@@ -1,5 +1,6 @@
 import { definePack } from '../../harness/define/define-pack.ts';
 import type { Pack } from '../../harness/define/pack.ts';
+import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
 import { kvRaftAnyVersion } from './scripted/any-version.ts';
 import { kvRaftChaos } from './chaos/chaos.ts';
@@ -117,6 +118,6 @@ export const lab4: Pack = definePack({
   },
   hints,
   diagnoseStall: diagnoseRaftStall,
-  lowerLayers: ['makeRaft'],
+  lowerLayerNames: RAFT_NAMES,
   lessons: [duplicateRequests, readsAreLogged],
 });

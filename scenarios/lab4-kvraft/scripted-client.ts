@@ -42,6 +42,7 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     const got = await this.get(key);
     this.judge.expect('a get returns the value that was put', got === value, () => ({
       kind: `${this.id} put "${value}" to "${key}", and get answered "${got}"`,
+      subject: { key, value: [value, got] },
       message: `${this.id}'s get of "${key}" returned "${got}", but the last put wrote "${value}"`,
     }));
   }

@@ -35,6 +35,7 @@ export class Acknowledged {
       const isKept = holders.some(({ entries }) => (entries!.get(key)?.version ?? 0) >= version);
       this.t.expect('acknowledged writes are not lost', isKept, () => ({
         kind: `${what()}: version ${version} of ${key} was acknowledged, and no group has it`,
+        subject: { key, shard },
         message:
           `no group stores version ${version} of ${key}, although that put was acknowledged ` +
           `(${what()})`,

@@ -1,5 +1,6 @@
 import { definePack } from '../../harness/define/define-pack.ts';
 import type { Pack } from '../../harness/define/pack.ts';
+import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import { shardChaos } from './chaos.ts';
 import { bugs } from './bugs/bugs.ts';
 import { courseFigures } from './course-figures.ts';
@@ -87,6 +88,7 @@ export const lab5: Pack = definePack({
   },
   hints,
   diagnoseStall: diagnoseRaftStall,
-  lowerLayers: ['makeRaft'],
+  lowerLayerNames: RAFT_NAMES,
+  relatedFields: ['shard'],
   lessons: [movingShard],
 });

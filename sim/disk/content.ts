@@ -17,6 +17,18 @@ export function copyOf(content: Content): Content {
   return new Uint8Array(content);
 }
 
+/** A trace has only the size of a write that is longer than this. */
+const MAX_TRACED_LENGTH = 4096;
+
+/** Returns content as text for a trace, or undefined if it is long or binary. */
+export function tracedText(content: Content): string | undefined {
+  if (content.length > MAX_TRACED_LENGTH) return undefined;
+  const text = typeof content === 'string' ? content : String.fromCharCode(...content);
+  // Bytes count as text only if they are ASCII, so that a file's size is the length of its text.
+  const binary = typeof content === 'string' ? /\0/ : /[^\t\n\r -~]/;
+  return binary.test(text) ? undefined : text;
+}
+
 export function isSameType(a: Content, b: Content): boolean {
   return typeof a === typeof b;
 }

@@ -1,4 +1,4 @@
-import { eventLabel } from '../kernel/event.ts';
+import { eventLabel, type EventDetail } from '../kernel/event.ts';
 import { DiskService } from './disk-service.ts';
 import type { Served } from '../hardware/service-queue.ts';
 import type { HardwareProfile } from '../hardware/hardware-profile.ts';
@@ -6,7 +6,7 @@ import type { Device, Meter } from '../metrics/meter.ts';
 import type { CrashListener, Incarnation } from '../node/incarnation.ts';
 import { scale } from '../random/bits.ts';
 import type { Streams } from '../random/streams.ts';
-import type { Content } from './content.ts';
+import { hashContent, tracedText, type Content } from './content.ts';
 import type { DiskAccess, DiskEffect } from './disk-effect.ts';
 import type { DiskErrorCode } from './disk-error.ts';
 import type { DiskProfile } from './disk-profile.ts';
@@ -173,12 +173,38 @@ export class DiskStore implements CrashListener {
     const written = all.filter((op) => op.writer !== id && op.version < until);
     for (const op of [...own, ...written]) this.unsynced.delete(op);
     this.flush([...survivors, ...written].toSorted((a, b) => a.version - b.version));
+    const before = kernel.isTraced ? new Map(this.files) : undefined;
     this.recover();
     let hash = own.length;
     for (const op of survivors) hash = Math.imul(hash ^ op.hash(), 0x9e3779b1);
     const files = [...this.files.keys()].toSorted();
     const payload = { unsynced: own.length, survived: survivors.length, files };
     kernel.note('save', id, incarnation, SETTLE, hash, { payload });
+    if (before === undefined) return;
+    for (const file of new Set([...before.keys(), ...files])) {
+      const [old, content] = [before.get(file)?.content, this.files.get(file)?.content];
+      if (old !== undefined && content !== undefined && hashContent(old) === hashContent(content))
+        continue;
+      const detail = this.detailOf(id, file, file, content);
+      kernel.tell({ kind: 'save', node: id, incarnation, label: 'revert', ...detail });
+    }
+  }
+
+  /**
+   * Describes a change of a file for the trace. The record's `to` names a disk that is not the
+   * node's own.
+   * @param newName differs from `file` only for a rename
+   * @param written the end of the file's content, if the change has written it
+   */
+  detailOf(node: string, file: string, newName: string, written?: Content): EventDetail {
+    const size = this.files.get(newName)?.content.length;
+    const text = written === undefined ? undefined : tracedText(written);
+    return {
+      payload: newName === file ? file : { file, to: newName },
+      ...(this.name !== node && { to: this.name }),
+      ...(size !== undefined && { n: size }),
+      ...(text !== undefined && { text }),
+    };
   }
 
   /** Deletes all files, as if the disk had been replaced. The node must be down. */

@@ -323,7 +323,11 @@ export class Disk {
     const op = new Operation(kind, file, content, to, store.version, owner.id, offset);
     if (call === 'save') store.save(op);
     else store.change(op);
-    this.note(CHANGES[call], op.hash(), to === file ? file : { file, to });
+    const { kernel, id, incarnation } = owner;
+    const detail = kernel.isTraced
+      ? store.detailOf(id, file, to, kind === 'write' || kind === 'append' ? content : undefined)
+      : undefined;
+    kernel.note('save', id, incarnation, CHANGES[call], op.hash(), detail);
   }
 
   /**

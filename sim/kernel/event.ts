@@ -153,4 +153,5 @@ export interface EventDetail {
   /** Sequence number of the message among those of its type on its link, starting at 0. */
   readonly n?: number;
   readonly payload?: unknown;
+  readonly text?: string;
 }

@@ -341,8 +341,8 @@ export class Kernel {
   ): void {
     this.digest.mix(Math.imul(name.labelHash, 0x9e3779b1) ^ hash);
     if (this.trace === undefined) return;
-    const { from, to, n, payload } = more ?? NO_DETAIL;
-    this.tell({ kind, node, incarnation, label: name.label, from, to, n, payload });
+    const { from, to, n, payload, text } = more ?? NO_DETAIL;
+    this.tell({ kind, node, incarnation, label: name.label, from, to, n, payload, text });
   }
 
   /** True if trace records are being collected. */
@@ -393,6 +393,7 @@ export class Kernel {
   ): void {
     this.stopped = true;
     if (this.failure !== undefined) return;
+    this.trace?.failed?.();
     const errorKind = kindOfError(reason);
     const uncaughtKind = errorKind === undefined ? undefined : messageOf(rule, reason, errorKind);
     this.failure = {

@@ -1,4 +1,4 @@
-import { InvariantViolation, type Problem } from '../kernel/failure.ts';
+import { InvariantViolation, type Problem, type Subject } from '../kernel/failure.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { usToMs } from '../kernel/time.ts';
 import { pack } from '../network/payload.ts';
@@ -125,8 +125,10 @@ export class StateBoard {
       const problem = invariant.check(this.shown, change);
       if (problem === undefined) continue;
       // Fail the run directly instead of throwing, because node code could catch the error.
-      const { name } = invariant;
-      this.kernel.fail('violation', name, new InvariantViolation(name, described(problem)));
+      const { name, watches } = invariant;
+      const field = Object.keys(change.fields).filter((one) => watches?.includes(one) !== false);
+      const named = withSubject(problem, { node: change.node, field });
+      this.kernel.fail('violation', name, new InvariantViolation(name, named));
     }
   }
 }
@@ -138,8 +140,11 @@ function isSame(before: unknown, value: unknown): boolean {
   return pack(before).hash === pack(value).hash;
 }
 
-/** Explains a boolean result, which the types forbid but JavaScript allows. */
-function described(problem: Problem | boolean): Problem {
-  if (typeof problem !== 'boolean') return problem;
-  return `the invariant returned ${problem}; return undefined if it holds, and otherwise a message`;
+/** Completes a problem's subject with the change that revealed it. */
+function withSubject(problem: Problem | boolean, change: Subject): Problem {
+  // The types forbid a boolean, but JavaScript allows it.
+  const advice = 'return undefined if it holds, and otherwise a message';
+  if (typeof problem === 'boolean') return `the invariant returned ${problem}; ${advice}`;
+  const named = typeof problem === 'string' ? { message: problem } : problem;
+  return { ...named, subject: { ...change, ...named.subject } };
 }

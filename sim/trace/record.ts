@@ -38,9 +38,13 @@ export interface TraceRecord {
   readonly label: string;
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** Sequence number of a message among those of its type on its link. */
+  /**
+   * For a message, its sequence number among those of its type on its link. For a write to a disk,
+   * the size of the file afterwards.
+   */
   readonly n?: number | undefined;
   readonly payload?: unknown;
+  /** A log line, the description of a fault, or the short text that was written to a disk. */
   readonly text?: string | undefined;
 }
 
@@ -55,6 +59,8 @@ export interface TraceSink {
   entered(incarnation: number): void;
   /** Called with true before a node's state is observed and checked, and with false afterwards. */
   observing?(isObserving: boolean): void;
+  /** Called at the moment of the run's failure, while the code that caused it is still running. */
+  failed?(): void;
   /** Discards all records, for when a run starts over. */
   restart?(): void;
 }

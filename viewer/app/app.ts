@@ -40,6 +40,8 @@ export interface AppState {
   /** The height of the scrollable area in which the diagram's rows are visible, in px. */
   readonly viewHeight: number;
   readonly open: 'none' | 'help' | 'filter';
+  /** True while the page shows only a failure's explanation, and hides its other controls. */
+  readonly isCalm?: boolean;
 }
 
 /** The initial state of a page. */

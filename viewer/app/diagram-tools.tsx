@@ -26,8 +26,10 @@ export function DiagramTools<A extends App>({ app, bindings, tools, Where }: Pro
     <div class="bar diagram-tools">
       <Where app={app} />
       <span class="spring" />
-      {app.violations.length > 0 && <Tools app={app} bindings={bindings} tools={VIOLATION} />}
-      <Tools app={app} bindings={bindings} tools={tools} />
+      <span class="extra-tools">
+        {app.violations.length > 0 && <Tools app={app} bindings={bindings} tools={VIOLATION} />}
+        <Tools app={app} bindings={bindings} tools={tools} />
+      </span>
       <Tools app={app} bindings={bindings} tools={ZOOM} />
     </div>
   );

@@ -12,13 +12,21 @@ interface HeaderProps<A> {
   readonly search: SearchWords;
   /** Buttons that toggle optional parts of the page. */
   readonly views: readonly Tool<A>[];
+  /** True if the controls are hidden, and a button offers them. */
+  readonly isCalm: boolean;
 }
 
 /**
  * The header of a timeline page. It shows the checker's verdict with its reason, the search box,
  * and the buttons that toggle optional parts of the page.
  */
-export function Header<A extends App>({ app, bindings, search, views }: HeaderProps<A>): VNode {
+export function Header<A extends App>({
+  app,
+  bindings,
+  search,
+  views,
+  isCalm,
+}: HeaderProps<A>): VNode {
   const { verdict, name, note, title = name, violation, undecided } = app.head;
   return (
     <header class="bar">
@@ -35,7 +43,13 @@ export function Header<A extends App>({ app, bindings, search, views }: HeaderPr
         {undecided !== undefined && <span class="odd">{undecided}. This is not a pass.</span>}
       </p>
       <Search app={app} words={search} />
-      <Tools app={app} bindings={bindings} tools={views} />
+      {isCalm ? (
+        <button type="button" onClick={() => app.store.set({ isCalm: false })}>
+          More controls
+        </button>
+      ) : (
+        <Tools app={app} bindings={bindings} tools={views} />
+      )}
       <ThemeButton />
       <Tools
         app={app}

@@ -39,7 +39,7 @@ export const COMMON_KEYS: readonly Binding<App>[] = [
   },
   { keys: ['0'], does: 'show everything', run: (app) => app.showAll() },
   { keys: ['z'], does: 'zoom to the selection', run: (app) => app.showSelection() },
-  { keys: ['/'], does: 'search', run: () => document.getElementById('search')?.focus() },
+  { keys: ['/'], does: 'search', run: focusSearch },
   { keys: ['?'], does: 'show this help', run: (app) => app.store.set({ open: 'help' }) },
   {
     keys: ['Esc'],
@@ -101,4 +101,11 @@ export function listenToKeys<A extends App>(app: A, bindings: readonly Binding<A
 export function isTyping({ target }: KeyboardEvent): boolean {
   if (target instanceof HTMLSelectElement) return true;
   return target instanceof HTMLInputElement && target.type !== 'checkbox';
+}
+
+function focusSearch({ store }: App): void {
+  // A hidden element cannot have the focus, and the next key must not wait for a render.
+  document.querySelector('.viewer')?.classList.remove('is-calm');
+  store.set({ isCalm: false });
+  document.getElementById('search')?.focus();
 }

@@ -61,14 +61,18 @@ export function Page<A extends App<R>, R extends PlacedRow, F extends Frame, H>(
   const names = Object.keys(tabs);
   const bindings = useMemo(() => [...keys, ...COMMON_KEYS, tabKeys(names)], [keys]);
   useEffect(() => listenToKeys(app, bindings), [app, bindings]);
-  const { open, tab } = useStore(app.store, 'open', 'tab', 'names');
+  const { open, tab, isCalm = false } = useStore(app.store, 'open', 'tab', 'names', 'isCalm');
+  // Another tab needs the bar that leads back.
+  useEffect(() => {
+    if (tab !== names[0]) app.store.set({ isCalm: false });
+  }, [tab]);
   // Render again when the header's content changes, which happens when another run is loaded.
   useValues(app.store, () => [app.head]);
   const Panel = tabs[tab];
   return (
     <>
-      <main class="viewer">
-        <Header app={app} bindings={bindings} search={search} views={views} />
+      <main class={isCalm ? 'viewer is-calm' : 'viewer'}>
+        <Header app={app} bindings={bindings} search={search} views={views} isCalm={isCalm} />
         <Stage<A, R, F, H> app={app} parts={parts} />
         <Tabs
           label="Details"

@@ -1,5 +1,5 @@
 import { groupBy } from '../../harness/group-by.ts';
-import { subjectEntries } from '../../harness/judge/subject.ts';
+import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { FaultSpan } from '../../report/trace/fault-spans.ts';
 import { slowFrom } from '../../report/trace/messages.ts';
 import { cutsOf } from './cuts.ts';
@@ -73,11 +73,9 @@ export function failureOf(violation: number, run: Run): Failure {
   const { data, operations } = run;
   const { story = [] } = data.about.result;
   const nodes = new Set(data.cluster.nodes.map(({ id }) => id));
-  const subject = new Set<unknown>(
-    subjectEntries(data.about.result, nodes)
-      .map(([, value]) => value)
-      .filter((value) => typeof value === 'string'),
-  );
+  const parts = partsOfSubject(data.about.result.subject, nodes);
+  const strings = parts.data.map(([, value]) => value).filter((value) => typeof value === 'string');
+  const subject = new Set<unknown>([...parts.nodes, ...strings]);
   const [blame] = operations.blames;
   const named = story.flatMap(({ who, timeUs }) =>
     operations.all

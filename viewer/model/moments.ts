@@ -3,13 +3,12 @@ import type { PageMoment } from '../../report/page/page-explanation.ts';
 import type { Flights } from './flights.ts';
 import type { RunData } from './run-data.ts';
 
-/** An event of the explanation. */
+/** A line of the failure's timeline, or a statement of its explanation. */
 export interface PlacedMoment extends PageMoment {
-  /** The number that marks the event in the list and in the diagram. Starts at 1. */
-  readonly number: number;
+  /** The number that marks the line in the list and in the diagram. A fault has none. */
+  readonly number: number | undefined;
   /** The index of the event's first trace record. */
   readonly record: number;
-  readonly timeUs: number;
 }
 
 /** The events and messages that stay visible while the rest of the diagram is dimmed. */
@@ -19,20 +18,14 @@ export interface Spotlight {
   readonly flights: ReadonlySet<number>;
 }
 
-export interface PlacedStory {
-  readonly title: string;
-  readonly moments: readonly PlacedMoment[];
-}
-
-export function placedStories(data: RunData): PlacedStory[] {
+/** Numbers moments from 1, in the order of their list. */
+export function placedMoments(data: RunData, moments: readonly PageMoment[]): PlacedMoment[] {
   let number = 0;
-  return data.about.explanation.stories.map(({ title, moments }) => ({
-    title,
-    moments: moments.map((moment): PlacedMoment => {
-      const record = data.firstOf(moment.event);
-      return { ...moment, number: ++number, record, timeUs: data.timeUs[record] ?? data.endUs };
-    }),
-  }));
+  return moments.map((moment): PlacedMoment => {
+    const record = moment.event > 0 ? data.firstOf(moment.event) : data.firstAt(moment.timeUs);
+    const event = data.event[record] ?? moment.event;
+    return { ...moment, event, record, number: moment.nodes.length > 0 ? ++number : undefined };
+  });
 }
 
 export function spotlightOn(events: Iterable<number>, data: RunData, all: Flights): Spotlight {

@@ -9,7 +9,7 @@ import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
-import { placedStories, type PlacedMoment, type PlacedStory } from './moments.ts';
+import { placedMoments, type PlacedMoment } from './moments.ts';
 import { RecordedCode } from './recorded-code.ts';
 import { NodeFacts } from './state-facts.ts';
 import { nodeHistories, type NodeHistory, type FieldInterval } from './states.ts';
@@ -62,9 +62,7 @@ export interface RunModel {
   readonly messageHues: readonly number[];
   /** The index of the trace record of the violation, or undefined if the run has none. */
   readonly violation: number | undefined;
-  /** The stories that explain the failure. */
-  readonly stories: readonly PlacedStory[];
-  /** The events of all {@link stories}. */
+  /** The failure's timeline and excerpts, in the order of time. */
   readonly moments: readonly PlacedMoment[];
   readonly code: RecordedCode;
   /** The operations and faults that take part in the violation. */
@@ -105,7 +103,6 @@ export function runModel(data: RunData): RunModel {
   const failure =
     failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });
   const story = withMessageFaults(notable, failure);
-  const stories = placedStories(data);
   return {
     data,
     lanes,
@@ -131,8 +128,7 @@ export function runModel(data: RunData): RunModel {
     ...typesOf(data),
     violation,
     failure,
-    stories,
-    moments: stories.flatMap(({ moments }) => moments),
+    moments: placedMoments(data, data.about.explanation.moments),
     code: new RecordedCode(data),
   };
 }

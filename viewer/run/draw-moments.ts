@@ -14,7 +14,7 @@ export function drawMoments(diagram: DiagramFrame): void {
   context.font = `600 11px ${palette.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
-  for (const [node, own] of groupBy(model.moments, (moment) => moment.node)) {
+  for (const [node, own] of groupBy(model.moments, ({ nodes }) => nodes[0])) {
     const lineY = laneY[model.lanes.findIndex(({ id }) => id === node)] ?? NaN;
     if (Number.isNaN(lineY)) continue;
     let free = -Infinity;

@@ -23,8 +23,8 @@ export function initialView(
   const { data, violation, operations } = model;
   const { bounds } = axes.short;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
-  // If the code was recorded, open on the statement that the explanation puts first.
-  const [first] = model.moments;
+  // If the code was recorded, open on the statement of the excerpt.
+  const first = model.moments.findLast(({ step }) => step !== undefined);
   const step = first && model.code.stepOf(first);
   const opening = step && first?.record;
   const shown = opening ?? violation;

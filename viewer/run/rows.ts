@@ -201,7 +201,7 @@ function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices
   const { lanes, strips, marks } = model;
   const shown = [...lanes.entries()].filter(([lane, { id, part }]) => {
     // By default, hide nodes without events, and the node that runs the scenario's own test code.
-    const isInStory = model.moments.some(({ node }) => node === id);
+    const isInStory = model.moments.some(({ nodes }) => nodes.includes(id));
     const isIdle = !isInStory && (part === 'tester' || marks[lane]!.length === 0);
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });

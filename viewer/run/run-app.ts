@@ -73,6 +73,7 @@ export class RunApp extends App<Row> {
     this.store = new Store<RunState>({
       ...FIRST_STATE,
       ...initialView(model, this.summary),
+      isCalm: model.moments.length > 0,
       hasCone: false,
       hasGraphs: false,
       hasSource: true,
@@ -258,7 +259,7 @@ export class RunApp extends App<Row> {
     const own = this.model.moments.filter(({ event }) => event === this.selectedEvent);
     const { code } = this.model;
     const isShown = (line: PageLine): boolean => isSamePlace(code.placeOf(line), this.state.place);
-    return own.find((moment) => moment.code.some(isShown)) ?? own[0];
+    return own.find((moment) => moment.code !== undefined && isShown(moment.code)) ?? own[0];
   }
 
   /** Returns the numbers of events in the causal past and future of the selected event. */

@@ -95,7 +95,7 @@ function SourceFile({ app, file, ran }: FileProps): VNode {
   const wanted = [...(ran?.keys() ?? []), ...(place?.file === file ? [place.line] : [])];
   const quoted = moments
     .filter(({ event }) => event === app.selectedEvent)
-    .flatMap((moment) => moment.code.map((line) => code.placeOf(line)));
+    .flatMap((moment) => (moment.code === undefined ? [] : [code.placeOf(moment.code)]));
   return (
     <div class="source-file">
       <h2>{code.pathOf(file)}</h2>

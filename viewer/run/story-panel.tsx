@@ -47,9 +47,17 @@ export function StoryPanel({ app }: { readonly app: RunApp }): VNode {
     at,
     hiddenKinds: hidden,
     unfolded,
-  } = useStore(app.store, 'at', 'hiddenKinds', 'unfolded');
+    isCalm,
+  } = useStore(app.store, 'at', 'hiddenKinds', 'unfolded', 'isCalm');
   const shown = useMemo(() => app.story, [story, hidden, unfolded]);
   const current = shown.findLastIndex(({ record }) => record <= at);
+  if (isCalm === true && data.about.result.reason !== undefined) {
+    return (
+      <div class="column story-column">
+        <ViolationCard app={app} />
+      </div>
+    );
+  }
   return (
     <div class="column story-column">
       <ViolationCard app={app} />

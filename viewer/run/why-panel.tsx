@@ -10,6 +10,8 @@ import type { RunApp } from './run-app.ts';
 /** The maximum length of a value next to a line or in a question, in characters. */
 const VALUE_ROOM = 70;
 
+const HINT = 'Click an underlined value in the code to see the statement that produced it.';
+
 interface StepProps {
   readonly app: RunApp;
   readonly step: GraphStep;
@@ -26,7 +28,7 @@ export function WhyPanel({ app }: { readonly app: RunApp }): VNode {
   }, [trail]);
   const last = trail.at(-1);
   if (last === undefined) {
-    return <p class="empty">Click a value in the code to go to the statement that produced it.</p>;
+    return <p class="empty">{HINT}</p>;
   }
   return (
     <div class="column scroll why" tabIndex={0}>
@@ -47,6 +49,7 @@ export function WhyPanel({ app }: { readonly app: RunApp }): VNode {
         ))}
       </ol>
       <Questions app={app} step={last.step} />
+      {trail.length === 1 && <p class="dim">{HINT}</p>}
     </div>
   );
 }

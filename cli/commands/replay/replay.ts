@@ -1,7 +1,14 @@
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
-import { counted } from '../../../report/text/run.ts';
+import { isAsExpected } from '../../../harness/judge/result.ts';
+import {
+  counted,
+  failureBlock,
+  failureFoot,
+  failureHead,
+  runLine,
+} from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
@@ -9,11 +16,10 @@ import { UsageError } from '../../terminal/errors.ts';
 import {
   explainedLines,
   explanationOf,
-  printExplanation,
+  printExplainedOutcome,
   recordRun,
 } from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { printOutcome } from '../../terminal/outcome.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
@@ -44,8 +50,8 @@ function printsOnlyExplanation(options: ReplayOptions): boolean {
   return options.explain === true || options.more === true || options.package !== undefined;
 }
 
-function maxLinesOf({ more }: ReplayOptions): number | undefined {
-  return more === true ? Infinity : undefined;
+function maxLinesOf({ more, package: packages }: ReplayOptions): number | undefined {
+  return more === true || packages !== undefined ? Infinity : undefined;
 }
 
 /** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
@@ -56,13 +62,19 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   if (test !== undefined) {
     if (options.metrics === true) throw new UsageError("the course's tests have no --metrics");
     if (options.package !== undefined) throw new UsageError('--package is only for JavaScript');
-    if (!printsOnlyExplanation(options)) printReplay(test.report, view, options);
-    const isWhole =
-      options.json !== true && hasPage(options) && (view.events ?? view.why) === undefined;
-    if (printsOnlyExplanation(options) || isWhole) {
-      const trace = Trace.from(test.report.trace);
-      for (const line of explainedLines({ ...test.report, trace }, maxLinesOf(options)))
-        print(line);
+    const { report } = test;
+    if (printsOnlyExplanation(options))
+      explainedLines(report, maxLinesOf(options)).forEach((line) => print(line));
+    else {
+      await printReplay(report, view, options, () => {
+        const [result, width] = [report.result, textWidth()];
+        const body = isWhole(view, options) ? ['', ...explainedLines(report), ''] : [];
+        print(
+          [...failureHead(result, width), ...body, ...failureFoot(result, undefined, width)].join(
+            '\n',
+          ),
+        );
+      });
     }
     for (const remark of test.remarks) process.stderr.write(`${pc.yellow(remark)}\n`);
     return exitCodeOf(test.report.result);
@@ -107,23 +119,43 @@ async function printRun(
   const recorded = hasCode
     ? await recordRun(runs, report, { recordsFrom: view.events[0] })
     : undefined;
-  printReplay(
+  await printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
     view,
     options,
+    () =>
+      isWhole(view, options) ? printExplainedOutcome(runs, report) : print(briefOutcome(report)),
   );
-  if (typeof recorded === 'string') print(pc.yellow(`The code is not shown: ${recorded}.`));
-  if (isText && (view.events ?? view.why) === undefined) await printExplanation(runs, report);
+  if (typeof recorded === 'string') print(pc.yellow(`The code is not shown, because ${recorded}.`));
 }
 
-function printReplay(report: JobReport, view: View, options: ReplayOptions): void {
+/** Returns true unless the user has asked only for some events, or for a file. */
+function isWhole(view: View, options: ReplayOptions): boolean {
+  return hasPage(options) && (view.events ?? view.why) === undefined;
+}
+
+function briefOutcome({ result }: JobReport): string {
+  return isAsExpected(result)
+    ? runLine(result, textWidth())
+    : failureBlock(result, undefined, textWidth());
+}
+
+async function printReplay(
+  report: JobReport,
+  view: View,
+  options: ReplayOptions,
+  printOutcome: () => Promise<void> | void,
+): Promise<void> {
   const trace = Trace.from(report.trace);
   if (trace.level !== 'off') validateView(view, trace, report.result.events);
   const isJson = options.json === true;
   const hasTrace = hasPage(options);
   if (isJson && hasTrace) for (const item of viewData(trace, view)) printJson(item);
-  else if (!isJson)
+  else if (!isJson) {
     printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
+    await printOutcome();
+    for (const text of unmatchedTexts(report)) print(pc.yellow(text));
+  }
   for (const written of writeExports(options, report)) {
     if (isJson) printJson(written);
     else print(`  ${written.kind}: ${written.file}`);
@@ -148,6 +180,4 @@ function printText(report: JobReport, lines: Iterable<string>): void {
   for (const line of lines) print(line);
   if (report.spans.length > 0) print(`\n${timelineText(report.spans, textWidth())}`);
   print('');
-  printOutcome(report);
-  for (const text of unmatchedTexts(report)) print(pc.yellow(text));
 }

@@ -13,8 +13,7 @@ import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { printExplanation } from '../../terminal/explanation.ts';
-import { printOutcome } from '../../terminal/outcome.ts';
+import { printExplainedOutcome } from '../../terminal/explanation.ts';
 import { print, printJson } from '../../terminal/output.ts';
 
 /** The options of `run` that apply to regressions. */
@@ -101,10 +100,9 @@ export async function reportNearby(
     printJson({ ...traced.result, folder, nearbyPlans: tried });
   } else {
     print(pc.yellow(`The saved plan passes, but ${summary}.`));
-    printOutcome(traced, { folder });
+    await printExplainedOutcome(runs, traced, { folder });
     const offer = `   To save this plan in its place: npx faultlab run ${quoted(file)} --update`;
     print(update === true ? `   saved in ${file}` : offer);
-    await printExplanation(runs, traced);
   }
   return { tried, exitCode: exitCodeOf(traced.result) };
 }

@@ -10,7 +10,7 @@ import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../terminal/errors.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { isExplainable, printExplainedOutcome } from '../../terminal/explanation.ts';
+import { printExplainedOutcome } from '../../terminal/explanation.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { regressionName, saveRegression } from '../../running/save-regression.ts';
 import { Runs } from '../../runs.ts';
@@ -58,11 +58,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
-    if (options.json !== true) {
-      // The faults are listed above, so a long list need not take the room of an explanation.
-      const maxFaultLines = isExplainable(runs, report.result) ? undefined : Infinity;
-      await printExplainedOutcome(runs, report, { folder, maxFaultLines });
-    }
+    if (options.json !== true) await printExplainedOutcome(runs, report, { folder });
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {
     await runs.close();

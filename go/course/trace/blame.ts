@@ -22,7 +22,7 @@ export interface Cause {
   /** True if nothing points to the statement, except that it was the server's latest change. */
   readonly isLatestChange?: boolean;
   /** True for a save whose result is also wrong if the state is loaded wrongly at a restart. */
-  readonly needsLoading?: boolean;
+  readonly isUncertain?: boolean;
 }
 
 /** A violation of a rule, and the statement that caused it. */

@@ -53,8 +53,6 @@ export interface ConvertedTrace extends Pick<TraceContext, 'module'> {
   readonly violations: readonly BrokenRule[];
   /** True if Raft's logs were checked until the end of the trace. */
   readonly hasCheckedLogs: boolean;
-  /** For each server, a low lastApplied at its last restart. */
-  readonly earlyApplied: RaftChecks['earlyApplied'];
   readonly applies: readonly Applied[];
   /** The last commit of each running server. */
   readonly commits: readonly Commit[];
@@ -98,7 +96,6 @@ export async function convertTrace(
   return {
     ...{ trace, revealed, violations, hasCheckedLogs, commits, applies, operations, rpcs },
     module: context.module,
-    earlyApplied: checks.earlyApplied,
     calls: [...calls.values()],
     recording: { files, sites, events, droppedUntil, problems },
   };

@@ -67,26 +67,17 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     expect(text).toMatch(shown('missing', '"" -> "ErrNoKey"'));
   });
 
-  test('shows the RPC that a stuck clerk repeats, and a step with an outdated number', () => {
+  test("shows the RPC that a stuck clerk repeats, and the moves of its key's shard", () => {
     const text = explanations.get('TestOutdatedDelete5A');
     expect(text).toMatch(
       /Clerk\.Get .* has not returned\. Its RPCs: \d+ x Get on g1\.s0: ErrWrongGroup/,
     );
-    expect(text).toMatch(/number 3\.\n.* in KVServer\.apply, .* after DeleteShard/);
-    expect(text).toContain('steps for shard 10 that replied OK: InstallShard number 3 on g1');
-    expect(text).toContain('DeleteShard number 2, after InstallShard with the higher number 3');
-    expect(text).toMatch(/kv\.isDeleted = true.*\n.*false -> true/);
-  });
-
-  test('does not point out an outdated step that the group has ignored', () => {
-    const text = explanations.get('TestIgnoredInstall5A');
-    expect(text).toContain('InstallShard number 2 on g1');
-    expect(text).not.toContain('higher number');
+    expect(text).toMatch(/InstallShard .*shard:10 num:3.*\n.*DeleteShard .*shard:10 num:2/);
   });
 
   test('shows the put that a restart has lost', () => {
     expect(explanations.get('TestRestart5A')).toMatch(
-      /g1\.s0 set kv\.data\[.*After the restart[^]*kv\.data\[args\.Key\] = args\.Value/,
+      /g1\.s0 set kv\.data\[.*After the restart.*\n.*that value comes from here/,
     );
   });
 
@@ -109,12 +100,14 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
   });
 
   test('starts at the line of a panic, with the values that it had read', () => {
-    expect(explanations.get('TestPanic5A')).toMatch(new RegExp(`^.*${at(SERVER, 'panics')} in`));
+    expect(explanations.get('TestPanic5A')).toMatch(
+      new RegExp(`${at(SERVER, 'panics')} in .*: fails here`),
+    );
     expect(explanations.get('TestPanic5A')).toMatch(shown('panics', 'Value\\) = 8'));
   });
 
   test('keeps a 64-bit number exact', () => {
-    expect(explanations.get('TestLargeNumber5A')).toMatch(/0 -> 4611686018427387905/);
+    expect(explanations.get('TestLargeNumber5A')).toMatch(/args\.Num = 4611686018427387905/);
   });
 
   test('is still traced, with a note, if the recording does not compile', async () => {

@@ -12,7 +12,7 @@ export interface FailureFacts extends Pick<RunResult, 'event' | 'subject'> {
   readonly findings: readonly string[];
   /** The events that the findings are about, apart from the failing event. */
   readonly related: readonly number[];
-  /** The statements that the findings are about. */
+  /** The statement that the findings are about, or one for each of two conflicting events. */
   readonly starts?: readonly Start[];
   /** True if the solution has panicked or exited. */
   readonly isCrash?: boolean;

@@ -96,10 +96,8 @@ describe('a Raft that has committed index 1', () => {
     );
   });
 
-  test('may restart with the entry in its snapshot, but a low lastApplied is noted', async () => {
-    const { violations, earlyApplied } = await run(...start(2, { base: 1 }));
-    expect(violations).toEqual([]);
-    expect(earlyApplied.get('s0')?.sentence).toContain('applied 0, although its base was 1');
+  test('may restart with the entry in its snapshot', async () => {
+    expect((await run(...start(2, { base: 1 }))).violations).toEqual([]);
   });
 });
 
@@ -128,7 +126,7 @@ describe('a wrong result of a clerk', () => {
     expect(explain('wanted: ab, got aab', [4, false], [5, true])).toBeUndefined();
   });
 
-  test('leads to a call that returned without any reply', () => {
-    expect(explain('wrong version', [4, false])).toContain('Append on s0: no reply.');
+  test('is found in either wording of the tester', () => {
+    expect(explain('Get(k): expected: ab received: abb', [4, true])).toMatch(/^"b" is duplicated/);
   });
 });

@@ -2,12 +2,11 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Pack } from '../../../harness/define/pack.ts';
-import { withDiagnosis, type Diagnosis } from '../../../harness/explain/diagnosis.ts';
+import { withDiagnosis } from '../../../harness/explain/diagnosis.ts';
 import { largestGroups } from '../../../harness/group-by.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
 import { NO_CODE, type RecordedCode } from '../../record/code-tables.ts';
-import { lowerFilesOf } from '../../record/lower-files.ts';
 import { inferFields } from '../../wasm/node-program.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import { readConfig } from '../../wasm/raft-fields/node-config.ts';
@@ -27,6 +26,7 @@ import {
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
 import { failureFacts } from './failure-facts.ts';
+import { describeLastRpcs, LAST_RPCS_NS } from './last-rpcs.ts';
 import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 import { shardCountIn } from './shards.ts';
@@ -37,6 +37,8 @@ import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 export interface TracedRun extends ConvertedTrace {
   /** True if Raft's invariants were checked on the whole run. */
   readonly isChecked: boolean;
+  /** True if the trace ends before the run does. */
+  readonly isTruncated: boolean;
   readonly facts: FailureFacts;
   /** Sentences that say what the trace or its checks leave out. */
   readonly remarks: readonly string[];
@@ -53,6 +55,13 @@ const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 const MAX_TRACING_S = 120;
 
 class TracingTimeout extends UserCodeError {}
+
+interface TracingSettings extends RunSettings {
+  readonly variant: Variant;
+  readonly window: CodeWindow;
+  /** If set, only the RPCs from this time on are recorded. */
+  readonly rpcsFromNs?: number;
+}
 
 type RawRun = RawTrace & { readonly outcome: TestOutcome; readonly code: RecordedCode };
 
@@ -103,6 +112,23 @@ export class RunTracer {
     return interrupted.aborted ? undefined : traced;
   }
 
+  /**
+   * Repeats a run that has no complete trace, records only its last RPCs, and describes them.
+   * Returns no lines if that fails too.
+   */
+  async lastRpcs(
+    settings: RunSettings,
+    untraced: TestOutcome | undefined,
+    interrupted: AbortSignal,
+  ): Promise<string[]> {
+    const rpcsFromNs = Math.max(0, (untraced?.virtualMs ?? 0) * 1e6 - LAST_RPCS_NS);
+    const light = { ...settings, variant: 'trace', window: endingOf(), rpcsFromNs } as const;
+    const run = await this.run(light, untraced, interrupted).catch(asUserCodeError);
+    if (run === undefined || run instanceof UserCodeError || run.isTruncated) return [];
+    const fromNs = rpcsFromNs || (run.records.at(-1)?.ns ?? 0) - LAST_RPCS_NS;
+    return describeLastRpcs(run.records.filter(({ ns }) => ns >= fromNs));
+  }
+
   /** The trace alone says when a run went wrong, which is where its code is needed. */
   private async timeOfFailure(
     settings: RunSettings,
@@ -149,11 +175,12 @@ export class RunTracer {
           findings: rejected === undefined ? facts.findings : [`${rejected}.`],
           related: facts.related,
           starts: facts.starts,
-          lowerFiles: lowerFilesOf(code, settings.test.folder),
+          hasLowerLayer: hasRaft && !isRaftTest,
         },
-        withFieldName(facts.diagnosis, fields),
+        facts.diagnosis,
       ),
       facts,
+      isTruncated,
       isChecked: converted.hasCheckedLogs && !isTruncated,
       remarks: [...(note === undefined ? [] : [note]), ...truncation],
       briefRemarks: [...(note === undefined ? [] : [UNCHECKED]), ...truncation],
@@ -165,7 +192,7 @@ export class RunTracer {
   }
 
   private async run(
-    { variant, window, ...settings }: RunSettings & { variant: Variant; window: CodeWindow },
+    { variant, window, rpcsFromNs, ...settings }: TracingSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<RawRun | undefined> {
@@ -180,6 +207,7 @@ export class RunTracer {
     const variables = {
       FAULTLAB_CODE_FROM_NS: String(window.fromNs),
       FAULTLAB_CODE_UNTIL_NS: String(window.untilNs),
+      FAULTLAB_RPCS_FROM_NS: String(rpcsFromNs ?? ''),
     };
     const run = { ...settings, ...built, suite: this.suite, folder, variables };
     const deadline = AbortSignal.timeout(MAX_TRACING_S * 1000);
@@ -239,17 +267,6 @@ export class RunTracer {
     });
     return this.inference;
   }
-}
-
-/** Replaces the paper's name of a diagnosis's suspect with the name in the solution. */
-function withFieldName(
-  diagnosis: Diagnosis | undefined,
-  fields: RaftFields | undefined,
-): Diagnosis | undefined {
-  const { suspect } = diagnosis ?? {};
-  if (suspect?.field !== 'commitIndex' && suspect?.field !== 'lastApplied') return diagnosis;
-  const field = fields?.[suspect.field]?.name ?? suspect.field;
-  return { ...diagnosis!, suspect: { ...suspect, field } };
 }
 
 function asUserCodeError(error: unknown): UserCodeError {

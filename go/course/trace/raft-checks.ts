@@ -14,7 +14,7 @@ import { TracedRaft } from './traced-raft.ts';
 import { RAFT_CHECKS } from '../../../raft/check-names.ts';
 import { paperMethod } from '../../../raft/rpc-names.ts';
 import { RpcChecks } from './rpc-checks.ts';
-import { earlyApplied, lostEntries, type EarlyApplied } from './restarts.ts';
+import { lostEntries } from './restarts.ts';
 
 /** Returns the statement to blame for a violation of a rule. */
 type Suspect = (rule: string) => Cause;
@@ -24,7 +24,6 @@ const MAX_VIOLATIONS_PER_RULE = 500;
 
 export class RaftChecks {
   readonly violations: BrokenRule[] = [];
-  readonly earlyApplied: Map<string | undefined, EarlyApplied | undefined> = new Map();
   /** True if the invariants have missed a vote, because its term was unknown or too high. */
   private hasUncountedVotes = false;
   private readonly counts = new Map<string, number>();
@@ -192,7 +191,6 @@ export class RaftChecks {
     this.watchOf(actor.node).began(actor.node, server.view);
     server.unchecked = [];
     if (former === undefined) return;
-    this.earlyApplied.set(actor.node, earlyApplied(server, mapping));
     const loss = lostEntries(former, server, mapping);
     if (loss === undefined) return;
     const { event, nowUs: timeUs } = this.builder;

@@ -9,7 +9,6 @@ import type { Applied, ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf, type RecordedResult } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';
 import { fieldOf, type Rpc } from './rpcs.ts';
-import { loadingStep } from './restarts.ts';
 
 export interface ComplaintFacts {
   readonly findings: readonly string[];
@@ -57,7 +56,7 @@ export function explainMissingApply(
   endUs: number,
   reason: string,
 ): ComplaintFacts | undefined {
-  for (const { node, index, command, timeUs, event, site } of traced.commits) {
+  for (const { node, index, command, timeUs } of traced.commits) {
     const last = traced.applies.findLast(({ actor }) => actor.node === node && actor.isUp);
     if (endUs - timeUs < 1e6 || (last?.index ?? 0) >= index) continue;
     // A Raft may hide its own entries from the tester, and number the others without them.
@@ -70,10 +69,7 @@ export function explainMissingApply(
     const finding =
       `${node} had committed index ${index} by ${(timeUs / 1e6).toFixed(3)} s, ` +
       `but ${applied}.`;
-    const commit = findStatement(traced, node, event, site);
-    const sent = last && findStatement(traced, node, last.event, last.site);
-    const starts = [sent, commit].flatMap((step) => (step ? [{ step: step.id }] : []));
-    return { findings: [finding], starts };
+    return { findings: [finding], starts: [] };
   }
   return undefined;
 }
@@ -118,12 +114,11 @@ function reportedStates({ recording, trace }: ConvertedTrace): ComplaintFacts | 
   const polled = all.filter((one) => timeOf(all.at(-1)!) - timeOf(one) < POLL_US);
   const latest = [...new Map(polled.map((result) => [result.node, result])).values()];
   if (latest.length === 0) return undefined;
-  const leaders = latest.filter(isOfLeader);
   return {
     findings: [
       `GetState last returned ${latest.map((x) => `${x.value} on ${x.node}`).join(', ')}.`,
     ],
-    starts: (leaders.length > 0 ? leaders : latest).map(({ id }) => ({ step: id })),
+    starts: [],
   };
 }
 
@@ -171,7 +166,7 @@ function appliedElsewhere(
   const finding =
     `On ${result.node}, Start(${command}) returned ${result.value}, but ${applied.actor.node} ` +
     `applied ${own.length > 0 ? 'that' : 'another'} command with CommandIndex ${applied.index}.`;
-  return { findings: [finding], starts: own.length > 0 ? starts : starts.toReversed() };
+  return { findings: [finding], starts };
 }
 
 function lastApplies(
@@ -193,13 +188,7 @@ function lastApplies(
         `${own.map(describeApplied).join(' and ')}.`;
   const step = findStatement(traced, actor.node, event, site);
   const starts = step ? [{ step: step.id }] : [];
-  if (own.length > 1 || actor.incarnation === 1) return { findings: [finding], starts, event };
-  const early = traced.earlyApplied.get(actor.node)?.sentence ?? [];
-  return {
-    findings: [finding, early].flat(),
-    starts: [...loadingStep(traced, actor.node), ...starts],
-    event,
-  };
+  return { findings: [finding], starts, event };
 }
 
 function describeApplied({ index, isSnapshot }: Applied): string {

@@ -2,12 +2,11 @@
 import { startAt } from '../../../harness/explain/diagnosis.ts';
 import type { Start } from '../../../harness/explain/recording.ts';
 import type { TestOutcome } from '../test-output.ts';
-import { SNAPSHOT_COVERAGE, type BrokenRule } from './blame.ts';
+import type { BrokenRule } from './blame.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
 import { findStatement } from './find-step.ts';
 import { explainComplaint, explainMissingApply } from './raft-complaints.ts';
-import { loadingStep } from './restarts.ts';
 import { describeViolation, findWrongStep, repeatedWrongStep } from './wrong-step.ts';
 import { RPC_RULES } from './rpc-rules.ts';
 
@@ -57,17 +56,12 @@ export function raftFacts(
   return { event, subject, findings, related: [], starts: startsOf(traced, broken), broken };
 }
 
-/** Returns the statement that broke a rule. After a restart, the engine finds what was lost. */
+/** Returns the statement that broke a rule, if there is evidence for one. */
 function startsOf(traced: ConvertedTrace, broken: BrokenRule): Start[] {
-  const { recording, trace } = traced;
-  if (broken.pointer !== undefined) return [startAt(recording, broken.pointer) ?? []].flat();
-  if (trace.of(broken.siteEvent)[0]?.kind === 'start') return [];
+  const remark = 'the wrong step';
+  if (broken.pointer !== undefined)
+    return [startAt(traced.recording, { remark, ...broken.pointer }) ?? []].flat();
+  if (broken.isLatestChange === true || broken.isUncertain === true) return [];
   const step = findStatement(traced, broken.node, broken.siteEvent, broken.site);
-  const isCertain = broken.isLatestChange !== true && broken.needsLoading !== true;
-  const starts = step ? [{ step: step.id, remark: isCertain ? 'the wrong step' : undefined }] : [];
-  if (broken.needsLoading === true)
-    return [...loadingStep(traced, broken.node, broken.event), ...starts];
-  // A server that saves no snapshot may not have loaded it when it restarted.
-  if (broken.rule !== SNAPSHOT_COVERAGE) return starts;
-  return [...loadingStep(traced, broken.node, broken.siteEvent), ...starts];
+  return step === undefined ? [] : [{ step: step.id, remark }];
 }

@@ -63,18 +63,5 @@ function longestWait({ trace, recording }: ConvertedTrace, call: ClerkCall): Slo
   const finding =
     `The call at ${(startUs / 1e6).toFixed(3)} s spent ${Math.round(longest.us / 1000)} of its ` +
     `${Math.round(durationMs(call))} ms until a wait in ${resumed.site.within} ended on ${node}.`;
-  // The request's last effect before the pause is the place that could have ended it sooner.
-  const arrival = call.rpcs.findLast(({ to }) => to === node)?.arrivalEvent;
-  const accepted = findLastStep(
-    recording,
-    (one) => one.event === arrival && one.event < resumed.event,
-    ({ kind }) => kind === 'assignment',
-  );
-  return {
-    findings: [finding],
-    starts: [
-      { step: resumed.id, remark: 'the wait ends' },
-      ...(accepted === undefined ? [] : [{ step: accepted.id, remark: 'the request arrives' }]),
-    ],
-  };
+  return { findings: [finding], starts: [{ step: resumed.id, remark: 'the wait ends' }] };
 }

@@ -1,18 +1,16 @@
 /** Finds an earlier call of a clerk that has spoiled the result which the tester rejects. */
-import { startAt } from '../../../harness/explain/diagnosis.ts';
 import type { Recording, Start } from '../../../harness/explain/recording.ts';
+import type { Subject } from '../../../sim/index.ts';
 import { describeCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findLastStep } from './find-step.ts';
 import { errOf, fieldOf } from './rpcs.ts';
-import { groupOf } from './raw-trace.ts';
 
 export interface SuspectCall {
   readonly findings: readonly string[];
   readonly starts: readonly Start[];
   readonly related: readonly number[];
-  /** The event up to which the code is needed, if that is before the rejected call. */
-  readonly event?: number;
+  readonly subject?: Subject;
 }
 
 /** @param rejected the call whose result the tester has rejected */
@@ -29,7 +27,6 @@ export function suspectCall(
   );
   return (
     wrongAppend(traced.recording, earlier, reason) ??
-    unansweredCall(traced.recording, earlier) ??
     rejectedError(traced.recording, rejected, reason)
   );
 }
@@ -42,16 +39,6 @@ export function returnOf(recording: Recording, { returned, method }: ClerkCall):
     ({ kind, within }) => kind === 'return' && within === method,
   );
   return step === undefined ? [] : [{ step: step.id, remark: 'returns to the tester' }];
-}
-
-function unansweredCall(
-  recording: Recording,
-  calls: readonly ClerkCall[],
-): SuspectCall | undefined {
-  const call = calls.findLast(
-    ({ rpcs }) => rpcs.length > 0 && rpcs.every(({ isAnswered }) => isAnswered === false),
-  );
-  return call && { findings: [describeCall(call)], starts: returnOf(recording, call), related: [] };
 }
 
 /** Describes a call that has passed an error to the tester which a clerk must handle itself. */
@@ -94,23 +81,32 @@ function wrongAppend(
   const name = Object.keys(first.args!).find(
     (one) => text(first.args, one) !== text(last.args, one),
   );
-  const { event } = call.returned!;
-  if (name === undefined) {
-    const applied = findLastStep(
-      recording,
-      (one) => one.node === last.to && one.event <= event,
-      ({ kind }, _, { reads }) =>
-        kind === 'assignment' && reads.some((read) => read.value === JSON.stringify(value)),
+  if (name !== undefined) {
+    findings.push(
+      `Its first request had ${name} ${text(first.args, name)}, ` +
+        `and its last ${text(last.args, name)}.`,
     );
-    return { findings, starts: applied ? [{ step: applied.id }] : [], related, event };
   }
-  const field = new RegExp(`\\b${name}$`, 'i');
-  const start = startAt(recording, { event: last.sendEvent ?? 0, role: 'write', field });
-  findings.push(
-    `Its first request had ${name} ${text(first.args, name)}, ` +
-      `and its last ${text(last.args, name)}.`,
+  const subject = { key: String(fieldOf(first.args, 'key')), value: String(value) };
+  return { findings, starts: repeatedAppend(recording, subject.value), related, subject };
+}
+
+/** Returns two executions of a statement that appends a value, if the second found it there. */
+function repeatedAppend({ events, sites }: Recording, value: string): Start[] {
+  const appends = events.flatMap(({ steps, dependencies = [] }) =>
+    dependencies
+      .map((step, i) => ({ ...step, site: sites[steps[i]![0]]! }))
+      .filter(({ reads }) => reads.some((read) => read.value === JSON.stringify(value))),
   );
-  return { findings, starts: start === undefined ? [] : [start], related, event };
+  const again = appends.find(({ writes }) =>
+    writes.some(
+      ({ old = '', value: now }) => old.includes(value) && now.length >= old.length && now !== old,
+    ),
+  );
+  const first = appends.find(({ site }) => site === again?.site);
+  if (again === undefined) return [];
+  const earlier = first === again ? [] : [{ step: first!.id, remark: 'appends the value' }];
+  return [...earlier, { step: again.id, remark: 'appends it again' }];
 }
 
 /** Says what the tester's message shows about an appended value, if anything is wrong with it. */
@@ -118,25 +114,9 @@ function miscount(value: unknown, reason: string): string | undefined {
   if (typeof value !== 'string' || value === '') return undefined;
   if (reason.includes(`duplicate element ${value} `)) return 'duplicated';
   if (reason.includes(`missing element ${value} `)) return 'missing';
-  const [, wanted, got] = /wanted:(.*), got(.*)/s.exec(reason) ?? [];
+  const [, wanted, got] = /(?:wanted|expected):(.*)(?:, got|received:)(.*)/s.exec(reason) ?? [];
   // If the whole value is gone, no single append is to blame.
   if (got === undefined || got.trim() === '' || !wanted!.includes(value)) return undefined;
   const surplus = got.split(value).length - wanted!.split(value).length;
   return surplus === 0 ? undefined : surplus > 0 ? 'duplicated' : 'missing';
-}
-
-/** Returns a group's refusal and the clerk's reaction, if a call is stuck on ErrWrongGroup. */
-export function wrongGroupSteps(recording: Recording, { rpcs }: ClerkCall): Start[] {
-  const recent = rpcs.slice(rpcs.length >> 1);
-  const refused = recent.findLast(
-    (rpc) => errOf(rpc) === 'ErrWrongGroup' && rpc.isAnswered === true,
-  );
-  if (refused === undefined) return [];
-  const starts = [
-    startAt(recording, { event: refused.handlerEvent!, role: 'write', field: /err$/i }) ?? [],
-    startAt(recording, { event: refused.callerEvent!, role: 'decision' }) ?? [],
-  ].flat();
-  // A clerk that asks only this group never learns the new configuration.
-  const isUninformed = recent.every(({ to }) => groupOf(to ?? '') === groupOf(refused.to ?? ''));
-  return isUninformed ? starts.toReversed() : starts;
 }

@@ -36,6 +36,15 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
     ]);
   });
 
+  test('can record only the last RPCs', async () => {
+    const suite = readTestSuite(findModule(tracedModule()));
+    const tracer = new RunTracer(suite, watchRaft);
+    onTestFinished(() => tracer.close());
+    const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
+    const lines = await tracer.lastRpcs(settings, undefined, new AbortController().signal);
+    expect(lines.join('\n')).toMatch(/^ {2}\d+ x Ping on s\d: ok=true$/im);
+  });
+
   test('names the part of labrpc that does not fit, and says when --tests helps', async () => {
     const module = edited(tracedModule(), LABRPC, 'interface{}) bool {', 'interface{}) any {');
     await expect(traceFirstTest(module)).rejects.toThrow(

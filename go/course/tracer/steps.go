@@ -35,7 +35,7 @@ var (
 func Step(fields ...string) bool {
 	steps++
 	if !isTraced {
-		return isStop() && awaitDebugger()
+		return rpcsFrom == "" && isStop() && awaitDebugger()
 	}
 	if len(fields) > 0 {
 		here := site{step: steps}

@@ -27,7 +27,10 @@ var (
 	lastOwner, calls int64
 	writtenBytes     int
 	record           []byte
-	isTraced         = os.Getenv("FAULTLAB_DEBUG") == ""
+	// If this is set, only the RPCs from that time on are recorded, which costs far less.
+	rpcsFrom      = os.Getenv("FAULTLAB_RPCS_FROM_NS")
+	rpcsFromNs, _ = strconv.ParseInt(rpcsFrom, 10, 64)
+	isTraced      = os.Getenv("FAULTLAB_DEBUG") == "" && rpcsFrom == ""
 )
 
 func init() {
@@ -47,9 +50,14 @@ func elapsedNs() int64 {
 	return time.Now().UnixNano() - runtime.FaultlabStartNs()
 }
 
+func isLastRPC(kind string) bool {
+	isRPC := kind == "call" || kind == "route" || kind == "reply" || kind == "return"
+	return rpcsFrom != "" && isRPC && elapsedNs() >= rpcsFromNs
+}
+
 // emit writes a record. The arguments after the kind are pairs of a key and a value.
 func emit(kind string, pairs ...interface{}) {
-	if !isTraced || writtenBytes > maxBytes {
+	if !(isTraced || isLastRPC(kind)) || writtenBytes > maxBytes {
 		return
 	}
 	open.goroutine = nil

@@ -86,8 +86,8 @@ func appendString(out []byte, text string) []byte {
 	if len(text) <= maxStringBytes {
 		return strconv.AppendQuote(out, text)
 	}
-	ends := text[:maxStringBytes/3] + "…" + text[len(text)-maxStringBytes/2:]
-	out = strconv.AppendQuote(out, strings.ToValidUTF8(ends, ""))
+	end := "…" + text[len(text)-maxStringBytes:]
+	out = strconv.AppendQuote(out, strings.ToValidUTF8(end, ""))
 	return append(out, " ("+strconv.Itoa(len(text))+" bytes)"...)
 }
 

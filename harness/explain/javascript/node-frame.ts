@@ -355,7 +355,8 @@ export class Frame {
     return call;
   }
 
-  private stepOfCall(call: Call<Frame>, writes?: readonly Write[]): number {
+  /** Returns the ID of a call's step, and records that step if the call has none yet. */
+  stepOfCall(call: Call<Frame>, writes?: readonly Write[]): number {
     if (call.step !== undefined) return call.step;
     const { recorder } = this;
     const { site, mark, args = [] } = call;

@@ -33,7 +33,8 @@ export class StepRecorder<Frame> {
   accessor: Frame | undefined = undefined;
   readonly log: StepLog;
   private readonly results: (readonly [step: number, promise: object])[] = [];
-  private lastId = 0;
+  /** The ID of the latest step. */
+  lastId = 0;
   private readonly runs: number[] = [];
   private readonly wanted: number[];
 

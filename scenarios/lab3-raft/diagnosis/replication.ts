@@ -126,11 +126,12 @@ function missingEntries(group: GroupHistory, link: Link): Diagnosis | undefined 
   const logs =
     `Since ${seconds(sinceUs)}, the log has ended at index ${ahead.lastIndex} on leader ` +
     `${leader} and at ${behind.lastIndex} on ${follower}.`;
-  const suspect = { node: leader, field: 'nextIndex' };
   const { sent, args } = later.at(-1)!;
-  if (args.entries?.length !== 0) return { finding: logs, suspect };
+  if (args.entries?.length !== 0) return { finding: logs };
   return {
     finding: `${logs} The ${sent.label} at ${seconds(sent.timeUs)} had no entries.`,
-    suspect,
+    pointers: [
+      { event: sent.event, role: 'write', field: /entries$/i, remark: 'sends no entries' },
+    ],
   };
 }

@@ -28,7 +28,7 @@ function diagnoseApply({ states, endUs }: GroupHistory): Diagnosis | undefined {
     const finding =
       `${node} had committed index ${commitIndex} by ${seconds(changedUs['commitIndex']!)}, ` +
       `but its lastApplied is still ${commitIndex - lastApplied} behind.`;
-    return { finding, suspect: { node, field: 'lastApplied' } };
+    return { finding };
   }
   return undefined;
 }
@@ -80,7 +80,7 @@ function leaderOf(group: GroupHistory): { leader: string; term: number } | undef
 }
 
 function diagnoseCommit(group: GroupHistory, leader: string): Diagnosis | undefined {
-  const { connected, states, size, endUs } = group;
+  const { connected, states, endUs } = group;
   if (!connected.every((name) => states.has(name))) return undefined;
   const { commitIndex, lastIndex, changedUs } = states.get(leader)!;
   const isOld = (field: string): boolean => endUs - changedUs[field]! >= STUCK_US;
@@ -103,12 +103,10 @@ function diagnoseCommit(group: GroupHistory, leader: string): Diagnosis | undefi
       endUs - sent.timeUs >= STUCK_US;
     if (!isOld('lastIndex') && !accepted.some(isOverdue)) return undefined;
     const ends = connected.map((name) => `${states.get(name)!.lastIndex} on ${name}`).join(', ');
-    const copies = connected.filter((name) => states.get(name)!.lastIndex === lastIndex);
     return {
       finding:
         `Leader ${leader} has not committed index ${commitIndex + 1}. ` +
         `The logs end at index ${ends}.`,
-      suspect: { node: leader, field: 2 * copies.length > size ? 'commitIndex' : 'nextIndex' },
       related: accepted.slice(-1).map(({ answered }) => answered!.event),
     };
   }
@@ -123,9 +121,5 @@ function diagnoseCommit(group: GroupHistory, leader: string): Diagnosis | undefi
       .filter(({ to }) => to === node)
       .slice(-1)
       .map(({ replied }) => replied!.event),
-    suspect:
-      behind.lastIndex === lastIndex
-        ? { node, field: 'commitIndex' }
-        : { node: leader, field: 'nextIndex' },
   };
 }

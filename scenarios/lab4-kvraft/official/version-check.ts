@@ -39,7 +39,7 @@ export async function checkVersions(
       const said = `${ok} puts said OK and ${maybe} ErrMaybe`;
       const rejected = appliedButRejected(t.history.lines, key);
       return {
-        ...(rejected && { subject: { key, returnedIn: rejected.event! } }),
+        subject: { key, ...(rejected && { event: rejected.event! }) },
         kind: `key "${key}" has version ${version}, and ${said}`,
         message:
           `key "${key}" has version ${version}, but ${ok} puts returned OK and ${maybe} ` +

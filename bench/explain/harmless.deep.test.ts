@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { packageFile } from '../../harness/files/node-package-file.ts';
+import { withTempFolder } from '../measure.ts';
+import { PROGRAMS } from './causes.ts';
+import { withHarmlessChanges, withOriginalName } from './harmless.ts';
+import { firstFinding, runPlanted } from './reports.ts';
+
+// The changes are written for the files of this repository, and not for a user's Go solution.
+const cases = PROGRAMS.filter(({ folder }) => /^(examples|go\/)/.test(folder)).flatMap((program) =>
+  program.bugs.map((bug) => [`${program.file} ${bug[0]}`, program, bug] as const),
+);
+
+test.each(cases)('a log, a counter and a rename change no finding: %s', async (_, program, bug) => {
+  const reportWith = (change?: (source: string) => string): Promise<string> =>
+    withTempFolder((cwd) => {
+      const { report } = runPlanted(packageFile('cli/faultlab.js'), program, bug, cwd, change);
+      expect(report).toBeDefined();
+      return withOriginalName(program.file, firstFinding(report!));
+    });
+
+  expect(await reportWith((source) => withHarmlessChanges(program.file, source))).toBe(
+    await reportWith(),
+  );
+});

@@ -1,0 +1,83 @@
+/** Finds the statement that destroyed a value which a failed check has named. */
+import { groupBy } from '../group-by.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { CitedStep } from './excerpts.ts';
+import { isChange, type DependencyGraph, type GraphStep } from './graph.ts';
+import type { Read, Write } from './recording.ts';
+import { timeOf } from './run-index.ts';
+import type { Lead } from './trail.ts';
+
+/** A recorded fact, and the statements that it is about. */
+export interface Damage {
+  readonly finding: string;
+  readonly steps: readonly CitedStep[];
+}
+
+interface Written {
+  readonly step: GraphStep;
+  readonly write: Write;
+}
+
+/** A sentence quotes a value of at most this many characters. */
+const QUOTE_MAX = 40;
+
+/**
+ * Finds the nearest read on the trail that found an entry of the subject back at an earlier value,
+ * because a restart or an assignment had replaced the collection.
+ */
+export function lostValue(
+  graph: DependencyGraph,
+  trail: readonly Lead[],
+  { subject = {} }: RunResult,
+): Damage | undefined {
+  const { node: _, ...data } = subject;
+  // An element is named with its key, as in `rows["x"]`.
+  const keys = Object.values(data)
+    .flat()
+    .filter((value) => typeof value === 'string')
+    .map((value) => JSON.stringify(value));
+  const isEntry = ({ name }: Read): boolean => keys.some((key) => name.includes(key));
+  const changes = groupBy(
+    graph.steps.flatMap((step) =>
+      step.writes.filter((one) => isChange(one) && isEntry(one)).map((write) => ({ step, write })),
+    ),
+    ({ step, write }) => `${step.event.node} ${write.name}`,
+  );
+  for (const { step, sought } of changes.size === 0 ? [] : trail) {
+    for (const read of sought === 'ran' ? [] : step.reads) {
+      const history = changes.get(`${step.event.node} ${read.name}`);
+      const damage = history && missedBy(graph, step, read, history);
+      if (damage !== undefined) return damage;
+    }
+  }
+  return undefined;
+}
+
+/** @param history the changes that the reading node has made to the entry */
+function missedBy(
+  graph: DependencyGraph,
+  reader: GraphStep,
+  read: Read,
+  history: readonly Written[],
+): Damage | undefined {
+  const source = graph.step(read.from);
+  const last = history.findLast(({ step }) => step.order < reader.order);
+  if (source === undefined || last === undefined || last.write.value === read.value) return;
+  // The recording has the write that the read has missed, so the source must have undone it.
+  if (last.step.order > source.order || source.site.kind === 'function') return;
+  if (!history.some(({ step, write }) => step.order < source.order && write.old === read.value))
+    return;
+  // A replicated service rebuilds its state from the log after a restart.
+  const isRebuilt = ({ step, write }: Written): boolean =>
+    step.order > source.order && write.value === last.write.value;
+  if (graph.recording.hasLowerLayer === true && history.some(isRebuilt)) return;
+  const start = graph.startOf(reader.event);
+  const isRestarted = start !== undefined && start !== graph.startOf(last.step.event);
+  const { name, value } = last.write;
+  const written = value.length > QUOTE_MAX || value.includes('…') ? name : `${name} to ${value}`;
+  const state = read.value.length > QUOTE_MAX ? 'has an earlier value' : `is ${read.value}`;
+  const when = isRestarted ? `After the restart at ${timeOf(start)}` : `At ${timeOf(reader.event)}`;
+  const change = `${reader.event.node} set ${written} at ${timeOf(last.step.event)}.`;
+  const finding = `${change} ${when}, ${name} ${state}.`;
+  return { finding, steps: [{ step: source, remark: 'that value comes from here' }] };
+}

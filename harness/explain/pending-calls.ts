@@ -1,0 +1,67 @@
+/** Finds the operations and requests that had not returned when a run ended, with their stacks. */
+import { groupBy } from '../group-by.ts';
+import type { DependencyGraph, GraphStep } from './graph.ts';
+import { hasNote, timeOf } from './run-index.ts';
+
+export interface PendingCall {
+  readonly title: string;
+  /** The wait, and then the calls that led to it. */
+  readonly steps: readonly GraphStep[];
+}
+
+const CALLS_MAX = 2;
+
+/** A call that is younger than this share of the run may still have returned in time. */
+const AGE_MIN = 0.1;
+
+/** Returns the oldest pending calls that wait in different places. */
+export function pendingCalls(graph: DependencyGraph): PendingCall[] {
+  const { index, recording } = graph;
+  const crashes = new Map(
+    index.events.flatMap(({ notes }) =>
+      notes.filter(({ kind }) => kind === 'crash').map(({ node, event }) => [node, event] as const),
+    ),
+  );
+  // The end of a wait may be missing from the part of a recording that was thinned out.
+  const isCertain = ({ event: { node, record } }: GraphStep): boolean =>
+    record.event > Math.max(crashes.get(node) ?? 0, recording.droppedUntil ?? 0);
+  const isWaiting = (step: GraphStep): boolean =>
+    graph.siblingsOf(step).at(-1)!.site.kind === 'wait';
+  const waits = graph.steps.filter(
+    (step) => step.site.kind === 'wait' && graph.siblingsOf(step).at(-1) === step,
+  );
+  const unsettled = (recording.unsettled ?? []).flatMap((id) => graph.step(id) ?? []);
+  const stacks = [...waits, ...unsettled].filter(isCertain).map((step) => {
+    const callers = graph.callersOf(step);
+    // A task outlives the call that has spawned it.
+    const end = callers.findIndex((caller) => !isWaiting(caller));
+    return [step, ...(end === -1 ? callers : callers.slice(0, end))];
+  });
+  const outer = new Set(stacks.flatMap((steps) => steps.slice(1).map(({ parent }) => parent)));
+  const endUs = graph.steps.at(-1)?.event.record.timeUs ?? 0;
+  const calls = stacks
+    .filter(([step]) => !outer.has(step!.parent))
+    .flatMap((steps) => {
+      const entry = steps.map(({ parent }) => graph.step(parent)).findLast(isEntry);
+      const isOld = entry !== undefined && entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
+      const isLast = entry !== undefined && steps[0]!.event === graph.steps.at(-1)!.event;
+      return isOld || isLast ? [{ entry, steps }] : [];
+    })
+    .toSorted((a, b) => a.entry.order - b.entry.order);
+  return [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
+    .slice(0, CALLS_MAX)
+    .map(([first]) => {
+      const { event, site } = first!.entry;
+      const name = site.within === '' ? 'a call' : site.within;
+      const call = `On ${event.node}, ${name} was called at ${timeOf(event)}`;
+      return { title: `${call} and has not returned:`, steps: first!.steps };
+    });
+}
+
+/** Returns true for a call that has started with a request, an operation or a call of the test. */
+function isEntry(step: GraphStep | undefined): boolean {
+  if (step === undefined) return false;
+  const { event, parent } = step;
+  const { kind } = event.record;
+  return hasNote(event, 'invocation') || (parent === undefined && /message|invoke/.test(kind));
+}

@@ -1,0 +1,62 @@
+/** Formats the timeline of a failure. */
+import pc from 'picocolors';
+import { describeThrown } from '../../sim/index.ts';
+import { timeText } from '../timeline/fact.ts';
+import { failureTimeline, nodesText, type TracedFailure } from '../timeline/timeline.ts';
+import { clean, ellipsized, padded, widthOf } from './fold.ts';
+import { counted } from './run.ts';
+
+const INDENT = '   ';
+
+/** The columns that the indentation, the time and the spaces take. */
+const MARGIN = 14;
+
+/** The number of lines of a whole timeline, with its headings and the nodes' state. */
+export const TIMELINE_LINES = 22;
+
+/**
+ * Returns the timeline and then the nodes' state as indented lines. Never throws, because the
+ * verdict stands without a timeline.
+ */
+export function failureTimelineLines(
+  failure: TracedFailure,
+  width: number,
+  maxLines: number = TIMELINE_LINES,
+): string[] {
+  try {
+    return formatted(failure, width, maxLines);
+  } catch (error) {
+    return [pc.yellow(`${INDENT}No timeline: internal error: ${describeThrown(error).message}.`)];
+  }
+}
+
+function formatted(failure: TracedFailure, width: number, maxLines: number): string[] {
+  const size = { lines: maxLines - 2, room: width - MARGIN };
+  if (size.lines < 1) return [];
+  const {
+    lines,
+    omittedFaults,
+    states: shown,
+    omittedNodes: others,
+  } = failureTimeline(failure, size);
+  const names = lines.map(({ nodes }) => clean(nodesText(nodes)) || 'fault');
+  const nameWidth = Math.max(0, ...names.map(widthOf));
+  const timeWidth = timeText(lines.at(-1)?.timeUs ?? 0).length;
+  const rows = lines.map(({ timeUs, nodes, text, cause }, i) => {
+    const cells = [timeText(timeUs).padStart(timeWidth), padded(names[i]!, nameWidth), clean(text)];
+    if (cause !== '') cells.push(`<- ${clean(cause)}`);
+    const row = ellipsized(INDENT + cells.join('  '), width);
+    return nodes.length === 0 ? pc.yellow(row) : row;
+  });
+  const omitted = omittedFaults > 0 ? `; ${counted(omittedFaults, 'more fault')} not shown` : '';
+  const stateNames = shown.map(({ nodes }) => clean(nodesText(nodes)));
+  const stateWidth = Math.max(0, ...stateNames.map(widthOf));
+  const unlisted = others > 0 ? ` (${counted(others, 'more node')} not shown)` : '';
+  return [
+    ...(rows.length === 0 ? [] : [pc.dim(`${INDENT}Timeline (seconds${omitted}):`), ...rows]),
+    ...(shown.length === 0 ? [] : [pc.dim(`${INDENT}State at the failure${unlisted}:`)]),
+    ...shown.map(({ text }, i) =>
+      ellipsized(`${INDENT}${padded(stateNames[i]!, stateWidth)}  ${clean(text)}`, width),
+    ),
+  ];
+}

@@ -1,0 +1,54 @@
+/** The facts from which the timeline of a failure is chosen. */
+import type { SubjectEntry, SubjectParts } from '../../harness/judge/subject.ts';
+import type { TraceRecord } from '../../sim/index.ts';
+
+export interface Fact {
+  readonly type: 'fault' | 'operation' | 'change' | 'request';
+  readonly event: number;
+  readonly timeUs: number;
+  /** The nodes to which the fact happened. Empty for a fault. */
+  readonly nodes: string[];
+  /** Facts of one kind differ only in their details, so the latest ones can stand for the rest. */
+  readonly kind: string;
+  /** For a change, the part of its kind that does not depend on the subject. */
+  readonly shape?: string;
+  /** True if the fact contains data of the failure's subject. */
+  readonly isAboutSubject?: boolean;
+  /** True if the failed check has named the fact itself. */
+  readonly isCited?: boolean;
+  /** True if a value was removed, replaced in a list, or lowered. */
+  readonly isLoss?: boolean;
+  /** Returns the fact in about `room` characters. */
+  text(room: number): string;
+  /** Returns the message or timer that led to the fact, if there is one. */
+  cause?(): string;
+}
+
+/** The part of a run that precedes its failure. */
+export interface Past {
+  readonly records: readonly TraceRecord[];
+  /** The records that are events, by their number. */
+  readonly events: ReadonlyMap<number, TraceRecord>;
+  readonly subject: SubjectParts;
+  /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
+  isHidden(name: string): boolean;
+}
+
+/** Returns the part of a fact's kind that says which data of the subject it contains. */
+export function kindOfMentions(mentions: readonly SubjectEntry[]): string {
+  return [...new Set(mentions.map((entry) => entry.join('=')))].toSorted().join();
+}
+
+/** Formats a time in µs as seconds, without the unit. */
+export function timeText(us: number): string {
+  return (us / 1e6).toFixed(3);
+}
+
+/** Returns the first of a few ever shorter descriptions that fits, or else the shortest. */
+export function fitting(room: number, describe: (valueRoom: number) => string): string {
+  let valueRoom = room;
+  while (valueRoom > VALUE_ROOM_MIN && describe(valueRoom).length > room) valueRoom -= 2;
+  return describe(valueRoom);
+}
+
+const VALUE_ROOM_MIN = 12;

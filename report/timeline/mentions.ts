@@ -1,0 +1,82 @@
+/** Finds the data of a failure's subject in changes, requests and operations. */
+import { countMentions, type SubjectEntry } from '../../harness/judge/subject.ts';
+import type { TraceRecord } from '../../sim/index.ts';
+import { isComposite, type Difference } from './values.ts';
+
+/** Only this many parts of one value are searched. */
+const PARTS_MAX = 500;
+
+/** A shorter string counts only as a whole value, because longer texts contain it by chance. */
+const EMBEDDED_MIN = 3;
+
+/**
+ * Returns the entries that a value contains.
+ * @param name the name of the field that has the value
+ */
+export function mentionsIn(
+  data: readonly SubjectEntry[],
+  value: unknown,
+  name: string = '',
+): SubjectEntry[] {
+  if (data.length === 0) return [];
+  const parts: [name: string, value: unknown][] = [[name, value]];
+  // The loop also visits the parts that it adds.
+  for (const [own, part] of parts) {
+    if (!isComposite(part) || parts.length > PARTS_MAX) continue;
+    const entries = Object.entries(part).slice(-PARTS_MAX);
+    for (const [key, item] of entries) parts.push([Array.isArray(part) ? own : key, item]);
+  }
+  return data.filter(([label, wanted]) =>
+    parts.some(([own, part]) =>
+      typeof wanted === 'number'
+        ? part === wanted && isNamed(own, label)
+        : own === wanted || contains(part, wanted),
+    ),
+  );
+}
+
+/** Returns the entries that a change has added, removed, or moved a counter past. */
+export function mentionsInChange(
+  data: readonly SubjectEntry[],
+  { path, old, value }: Difference,
+): SubjectEntry[] {
+  const name = path.findLast((step) => typeof step === 'string') ?? '';
+  const inValues = mentionsIn(data, [old, value], name);
+  return data.filter((entry) => {
+    const [label, wanted] = entry;
+    if (inValues.includes(entry)) return true;
+    if (typeof wanted === 'string') return path.some((step) => contains(step, wanted));
+    if (label === 'index' && path.at(-1) === wanted) return true;
+    if (typeof old !== 'number' || typeof value !== 'number') return false;
+    return isNamed(name, label) && old < wanted !== value < wanted;
+  });
+}
+
+/** Returns the given fields of the last message that has one of them, and contains the subject. */
+export function relatedData(
+  records: readonly TraceRecord[],
+  data: readonly SubjectEntry[],
+  fields: readonly string[],
+): SubjectEntry[] {
+  const strings = data.filter(([, value]) => typeof value === 'string');
+  const fieldsOf = ({ kind, payload }: TraceRecord): SubjectEntry[] =>
+    fields.flatMap((field): SubjectEntry[] => {
+      const value = kind === 'message' && isComposite(payload) ? payload[field] : undefined;
+      return typeof value === 'number' || typeof value === 'string' ? [[field, value]] : [];
+    });
+  const last = records.findLast(
+    (one) => fieldsOf(one).length > 0 && mentionsIn(strings, one.payload).length > 0,
+  );
+  return last === undefined ? [] : fieldsOf(last);
+}
+
+function contains(part: unknown, wanted: string): boolean {
+  if (typeof part !== 'string' || part === wanted) return part === wanted;
+  // A short key may be a part of a file's name, or a string in JSON.
+  if (wanted.length >= EMBEDDED_MIN) return countMentions(part, wanted) > 0;
+  return part.endsWith(`/${wanted}`) || part.includes(`"${wanted}"`);
+}
+
+function isNamed(field: string, label: string): boolean {
+  return field.toLowerCase().includes(label.toLowerCase());
+}

@@ -1,0 +1,114 @@
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { Trace, World, type Env, type Subject } from '../../sim/index.ts';
+import { failureTimelineLines } from '../text/failure-timeline.ts';
+import type { TracedFailure } from './timeline.ts';
+import { abbreviated, decoded, differences } from './values.ts';
+
+interface Setting extends Pick<TracedFailure, 'focus'> {
+  readonly disk?: string;
+  readonly subject?: Subject;
+  /** The time at which the server crashes and restarts, in ms. */
+  readonly crashMs?: number;
+}
+
+/** Sends a server `put` requests with these arguments, 10 ms apart, and returns the timeline. */
+async function timelineOf(
+  put: (env: Env, args: never) => unknown,
+  requests: readonly unknown[],
+  { subject, focus, crashMs, disk = 'perfect' }: Setting = {},
+): Promise<string[]> {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan', disk } });
+  world.addNode('s', (env) => env.serve({ put: (args: never) => put(env, args) }));
+  world.addNode('c', async (env) => {
+    for (const args of requests) {
+      await env.sleep(10);
+      await env.call('s', 'put', args);
+    }
+  });
+  if (crashMs !== undefined) {
+    await world.run({ untilMs: crashMs });
+    world.crash('s');
+    world.restart('s');
+  }
+  await world.run({ untilMs: 10_000 });
+  const result = { verdict: 'violation', subject } as RunResult;
+  const lines = failureTimelineLines({ result, focus, trace: trace.toColumns() }, 100);
+  return lines.map((line) =>
+    stripVTControlCharacters(line)
+      .replace(/^ +(\d\.\d{3} +)?/, '')
+      .replace(/ +/g, ' '),
+  );
+}
+
+const append = ({ disk }: Env, order: unknown): void =>
+  disk.append('log', `${JSON.stringify(order)}\n`);
+
+test('shows what was written, what a crash lost, and the final state', async () => {
+  const put = async (env: Env, order: { key: string }): Promise<void> => {
+    append(env, order);
+    if (order.key === 'one') await env.disk.fsync('log');
+  };
+
+  expect(
+    await timelineOf(put, [{ key: 'one' }, { key: 'two' }], { disk: 'lossy', crashMs: 100 }),
+  ).toEqual([
+    'Timeline (seconds):',
+    's disk log[0] = {key:one} <- put from c',
+    's disk log[1] = {key:two} <- put from c',
+    'fault crash s, restart at 0.023',
+    's disk log[1] loses {key:two} <- crash',
+    'State at the failure:',
+    's disk: log=[{key:one}]',
+  ]);
+});
+
+test('a subject selects its changes and its refused requests from many others', async () => {
+  const keys = ['early', ...Array.from({ length: 40 }, (_, i) => `k${i}`)];
+  const requests = [{ key: 'early', isRefused: true }, ...keys.map((key) => ({ key }))];
+  const put = (env: Env, args: { isRefused?: true }): unknown =>
+    args.isRefused ? 'no' : append(env, args);
+  const lines = await timelineOf(put, requests, { subject: { key: 'early' } });
+
+  expect(lines.slice(1, -2)).toEqual([
+    's put {key:early isRefused:true} -> no <- c',
+    's disk log[0] = {key:early} <- put from c',
+  ]);
+  expect((await timelineOf(put, requests)).join()).not.toContain('= {key:early}');
+});
+
+test('a lower layer is left out, unless the subject has one of its names', async () => {
+  const put = (env: Env, term: number): void => env.show({ term, rows: term });
+  const focus = { lowerLayerNames: /^term$/ };
+
+  expect((await timelineOf(put, [1], { focus })).join()).not.toContain('term');
+  expect((await timelineOf(put, [1], { focus, subject: { term: 1 } })).join()).toContain('term');
+});
+
+test.each([
+  ['binary', new Uint8Array(300), '<300 bytes>'],
+  ['huge', 'x'.repeat(1_000_000), '<1000000 bytes>'],
+])('a %s file is shown by its size', async (_, content, size) => {
+  const lines = await timelineOf((env) => env.disk.save('blob', content), [null]);
+
+  expect(lines[1]).toBe(`s disk blob = ${size} <- put from c`);
+});
+
+test('an abbreviation keeps whole items, and never joins parts of two', () => {
+  const log = [1, 2, 3, 4].map((term) => ({ term, command: `c1-${term}` }));
+
+  expect(abbreviated(log, 40)).toBe('[…3 more {term:4 command:c1-4}]');
+  expect(abbreviated(log, 24)).toBe('[…3 more {term:4 …}]');
+});
+
+test('checksummed records, JSON in strings and saved maps are compared as data', () => {
+  const saved = (value: string): unknown =>
+    decoded(`0badc0de ${JSON.stringify({ state: JSON.stringify([['k', value]]) })}`);
+
+  expect(differences(saved('a'), saved('b'), [])).toEqual([
+    { path: ['state', 'k'], old: 'a', value: 'b' },
+  ]);
+});

@@ -1,0 +1,190 @@
+/** Decodes, compares and abbreviates the values that a timeline shows. */
+
+/** A smallest part in which two values differ. A side that lacks the part is undefined. */
+export interface Difference {
+  /** Field names, and positions in lists. */
+  readonly path: readonly (string | number)[];
+  readonly old: unknown;
+  readonly value: unknown;
+}
+
+/** Stands for content that the trace has only by its size. */
+export class Sized {
+  readonly bytes: number;
+
+  constructor(bytes: number) {
+    this.bytes = bytes;
+  }
+}
+
+/** Matches the checksum with which a record on a disk may start. */
+const CHECKSUM = /^[\da-f]{8} (?=[[{])/;
+
+/** Matches a string that can be printed without quotes. */
+const WORD = /^(?!(true|false|null|none)$)[a-z/][\w./:@#+-]*$/i;
+
+/** Deeper parts of a value are not compared separately. */
+const DEPTH_MAX = 12;
+
+/** A list in which more elements than this were replaced is shown as a whole. */
+const REPLACED_MAX = 3;
+
+export function isComposite(value: unknown): value is Readonly<Record<string, unknown>> {
+  const isOpaque = value instanceof Sized || ArrayBuffer.isView(value);
+  return typeof value === 'object' && value !== null && !isOpaque;
+}
+
+/** Decodes the text of a file. Lines become a list, and JSON becomes data, also inside strings. */
+export function decoded(text: string): unknown {
+  if (text.endsWith('\n')) return text.slice(0, -1).split('\n').map(decoded);
+  try {
+    return JSON.parse(text.replace(CHECKSUM, ''), revived);
+  } catch {
+    // A file may start with an attachment, such as a snapshot, and the length of that attachment.
+    const [prefix, length] = /^(\d+) /.exec(text) ?? [];
+    const end = (prefix?.length ?? 0) + Number(length);
+    const rest = text[end] === '{' ? decoded(text.slice(end)) : undefined;
+    if (isComposite(rest)) return { ...rest, attachment: decoded(text.slice(prefix!.length, end)) };
+    return text.includes('\n') ? text.split('\n').map(decoded) : text;
+  }
+}
+
+function revived(_: string, part: unknown): unknown {
+  if (typeof part === 'string') return /^([\da-f]{8} )?[[{]/.test(part) ? decoded(part) : part;
+  // A Map is saved as a list of pairs.
+  const isPair = (one: unknown): boolean =>
+    Array.isArray(one) && one.length === 2 && typeof one[0] === 'string';
+  if (!Array.isArray(part) || part.length === 0 || !part.every(isPair)) return part;
+  const map = Object.fromEntries(part as [string, unknown][]);
+  return Object.keys(map).length === part.length ? map : part;
+}
+
+/**
+ * Returns the differences between two values. An element of a list is compared as a whole.
+ * @param isNew true within a field or file that did not exist, whose parts are listed one by one
+ */
+export function differences(
+  old: unknown,
+  value: unknown,
+  path: Difference['path'],
+  isNew: boolean = old === undefined,
+): Difference[] {
+  const whole = isEqual(old, value) ? [] : [{ path, old, value }];
+  if (whole.length === 0 || (isNew && isEmpty(value))) return [];
+  const [a, b] = [
+    isNew || isEmpty(old) ? emptyLike(value) : old,
+    isEmpty(value) ? emptyLike(old) : value,
+  ];
+  if (!isComposite(a) || !isComposite(b) || path.length > DEPTH_MAX) return whole;
+  if (Array.isArray(a) && Array.isArray(b)) return listDifferences(a, b, path);
+  if (Array.isArray(a) || Array.isArray(b)) return whole;
+  const keys = new Set([...Object.keys(a), ...Object.keys(b)]);
+  return [...keys].flatMap((key) => differences(a[key], b[key], [...path, key], isNew));
+}
+
+function listDifferences(old: unknown[], value: unknown[], path: Difference['path']): Difference[] {
+  const found: Difference[] = [];
+  for (let i = 0; i < Math.max(old.length, value.length); i++) {
+    if (!isEqual(old[i], value[i]))
+      found.push({ path: [...path, i], old: old[i], value: value[i] });
+  }
+  const replaced = found.filter((one) => one.old !== undefined && one.value !== undefined);
+  const isPlain = !old.some(isComposite) && !value.some(isComposite);
+  if (replaced.length <= (isPlain ? 1 : REPLACED_MAX)) return found;
+  // The elements have moved, so their positions say nothing.
+  const [before, after] = [new Set(old), new Set(value)];
+  const removed = old.filter((one) => !after.has(one));
+  const isSubset = isPlain && removed.length > 0 && value.every((one) => before.has(one));
+  return [isSubset ? { path, old: removed, value: undefined } : { path, old, value }];
+}
+
+/** Returns true for an empty file, list or object. */
+function isEmpty(value: unknown): boolean {
+  return value === '' || (isComposite(value) && Object.keys(value).length === 0);
+}
+
+function emptyLike(value: unknown): unknown {
+  if (!isComposite(value)) return undefined;
+  return Array.isArray(value) ? [] : {};
+}
+
+export function isEqual(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  // Two contents of the same size may differ.
+  if (!isComposite(a) || !isComposite(b)) return false;
+  const keys = Object.keys(a);
+  return keys.length === Object.keys(b).length && keys.every((key) => isEqual(a[key], b[key]));
+}
+
+/** Formats a path, such as `log[3].term`. */
+export function pathText(path: Difference['path']): string {
+  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`));
+  return steps.join('').replace(/^\./, '');
+}
+
+/**
+ * Formats a value in about `room` characters. It leaves out only whole items, and marks the place,
+ * so that parts of two items never look like one.
+ */
+export function abbreviated(value: unknown, room: number): string {
+  const whole = wholeText(value, Math.max(room, ROOM_MIN));
+  if (whole !== undefined) return whole;
+  // A value that grows changes at its end, and so does a list.
+  if (typeof value === 'string')
+    return `…${JSON.stringify(value.slice(3 - Math.max(room, ROOM_MIN)))}`;
+  if (!isComposite(value)) return '';
+  const isList = Array.isArray(value);
+  const all = isList ? itemsOf(value).toReversed() : itemsOf(value);
+  const items: string[] = [];
+  let left = room - (isList ? `[…${all.length} more ]` : '{ …}').length;
+  for (const [label, item] of left > 0 ? all : []) {
+    // Only the first element of a list is abbreviated. The others are shown whole or counted.
+    const text =
+      isList && items.length > 0
+        ? wholeText(item, left)
+        : label + abbreviated(item, left - label.length);
+    if (text === undefined || text.length > left) break;
+    items.push(text);
+    left -= text.length + 1;
+  }
+  const omitted = all.length - items.length;
+  if (!isList) return `{${[...items, ...(omitted > 0 ? ['…'] : [])].join(' ')}}`;
+  if (items.length === 0) return `[${omitted} ${omitted === 1 ? 'item' : 'items'}]`;
+  return `[${omitted > 0 ? `…${omitted} more ` : ''}${items.toReversed().join(' ')}]`;
+}
+
+/** A value of this length is never abbreviated. */
+const ROOM_MIN = 18;
+
+/** Returns undefined if the text of a string, list or object would be longer than `room`. */
+function wholeText(value: unknown, room: number): string | undefined {
+  if (value === undefined) return 'none';
+  if (value instanceof Sized) return `<${value.bytes} bytes>`;
+  if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`;
+  if (typeof value === 'string') {
+    if (value.includes('\0') || value.length > STRING_MAX) return `<${value.length} bytes>`;
+    if (value.length > room) return undefined;
+    return WORD.test(value) ? value : JSON.stringify(value);
+  }
+  if (!isComposite(value)) return String(value);
+  const texts: string[] = [];
+  let left = room - 1;
+  for (const [label, item] of itemsOf(value)) {
+    const text = left > label.length ? wholeText(item, left - label.length - 1) : undefined;
+    if (text === undefined) return undefined;
+    texts.push(label + text);
+    left -= label.length + text.length + 1;
+  }
+  if (left < 0) return undefined;
+  return Array.isArray(value) ? `[${texts.join(' ')}]` : `{${texts.join(' ')}}`;
+}
+
+/** A longer string is shown by its size. */
+const STRING_MAX = 2000;
+
+function itemsOf(value: object): [label: string, item: unknown][] {
+  if (Array.isArray(value)) return value.map((item) => ['', item]);
+  return Object.entries(value).flatMap(([key, item]) =>
+    item === undefined ? [] : [[`${key}:`, item]],
+  );
+}
