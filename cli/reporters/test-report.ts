@@ -23,6 +23,19 @@ export interface TestReport {
 }
 
 /**
+ * Returns a function that measures the wall time since its previous call, in ms. Tests may run in
+ * parallel, so a test's duration is the time since the previous result. The sum is then the total.
+ */
+export function startLaps(): () => number {
+  let lastMs = performance.now();
+  return () => {
+    const beforeMs = lastMs;
+    lastMs = performance.now();
+    return lastMs - beforeMs;
+  };
+}
+
+/**
  * Runs a command with the reporters that its options select. If the command ends early or does not
  * succeed, the reports have a failure too, because a CI system may read only them.
  * @throws UsageError or FileError before the command starts, if a reporter cannot be used

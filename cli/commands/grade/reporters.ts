@@ -6,7 +6,7 @@ import { roughly } from '../../terminal/estimate.ts';
 import { pageWidth, print, printJson, ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob, GradeListener } from './job.ts';
 import type { SavedGrade } from './class/kept.ts';
-import type { TestReport } from '../../reporters/test-report.ts';
+import { startLaps, type TestReport } from '../../reporters/test-report.ts';
 import { gradeCases, solutionCases } from '../../../report/export/test-case.ts';
 import { authorshipText } from '../../../report/grade/authorship.ts';
 
@@ -42,15 +42,8 @@ export function reportingTo(
 
 /** Returns a listener that passes on each row with the wall time since the previous row. */
 export function timingRows(onRow: (row: GradeRow, wallMs: number) => void): GradeListener {
-  let lastMs = performance.now();
-  return {
-    begin: () => void (lastMs = performance.now()),
-    row(row) {
-      const nowMs = performance.now();
-      onRow(row, nowMs - lastMs);
-      lastMs = nowMs;
-    },
-  };
+  const lapMs = startLaps();
+  return { begin: () => void lapMs(), row: (row) => onRow(row, lapMs()) };
 }
 
 /** Prints one line of JSON per test, and one per solution. */

@@ -42,7 +42,7 @@ import { LastFailures } from './last-failures.ts';
 import { selectTests, type Selection, type TestFilter } from '../../course-tests/select-tests.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import type { ReporterOptions } from '../../options/reporters.ts';
-import { withTestReport, type TestReport } from '../../reporters/test-report.ts';
+import { startLaps, withTestReport, type TestReport } from '../../reporters/test-report.ts';
 import { testCaseOf } from './test-case.ts';
 
 export interface TestOptions
@@ -233,6 +233,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
   };
   if (report.isText) print(heading(selection, version, options));
   const results: TestResult[] = [];
+  const lapMs = startLaps();
   status.start('building the tests');
   try {
     for await (const result of runCourseTests(session, ended)) {
@@ -245,7 +246,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       if (json) printJson({ format: 1, go: version, status: statusOf(result), ...result, details });
       if (report.isText && compileErrors === undefined)
         for (const line of describeResult(result)) print(line);
-      report.add([testCaseOf(result, details, invocation)]);
+      report.add([{ ...testCaseOf(result, details, invocation), wallMs: lapMs() }]);
       results.push(result);
       last.update(result);
     }
