@@ -76,7 +76,8 @@ export class RunApp extends App<Row> {
       isCalm: model.moments.length > 0,
       hasCone: false,
       hasGraphs: false,
-      hasSource: true,
+      // A failure without an excerpt opens the source pane only when an event is chosen.
+      hasSource: model.moments.length === 0 || model.moments.some(({ step }) => step !== undefined),
       isDimmed: true,
       inspected: 'why',
       tab: 'Story',

@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { failureTitle } from '../../report/failed-check.ts';
 import type { PageMoment } from '../../report/page/page-explanation.ts';
+import { timeText } from '../../report/timeline/fact.ts';
 import { useStore } from '../app/hooks.ts';
 import type { PlacedMoment } from '../model/moments.ts';
-import { clockText } from '../time/clock-text.ts';
 import type { RunApp } from './run-app.ts';
 
 /** The violation, its timeline and its excerpt, as the terminal shows them. */
@@ -96,7 +96,7 @@ function Moment({ app, moment, isCurrent }: MomentProps): VNode {
             </span>
           )}
           <span class="dim">
-            {clockText(timeUs)}
+            {timeText(timeUs)} s
             {cause !== '' && ` ← ${app.named(cause)}`}
           </span>
         </span>
