@@ -28,7 +28,7 @@ test.skipIf(!hasGo)('a run that does not finish names the line where a handler w
   )?.text;
   expect(line).toMatch(/at kvsrv1\/await\.go:7: the handler of KVServer\.Put has been waiting/);
   expect(line).toMatch(/ for \d+ s in KVServer\.await \(chan receive\)$/);
-  expect(await explained(target)).toMatch(/await\.go:7 in KVServer\.await.* waiting[^]*<-make/);
+  expect(await explained(target)).toMatch(/not returned:\n +at \S*await\.go:7 in KVServer\.await/);
   const untraced = await target.run({ from: { seed: '1' }, isTraced: false });
   expect(untraced.result.digest).toBe(report.result.digest);
 });

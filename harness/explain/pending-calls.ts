@@ -25,8 +25,12 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
   // The end of a wait may be missing from the part of a recording that was thinned out.
   const isCertain = ({ event: { node, record } }: GraphStep): boolean =>
     record.event > Math.max(crashes.get(node) ?? 0, recording.droppedUntil ?? 0);
-  const isWaiting = (step: GraphStep): boolean =>
-    graph.siblingsOf(step).at(-1)!.site.kind === 'wait';
+  const isWaiting = (call: GraphStep): boolean => {
+    const last = graph.siblingsOf(call).at(-1)!;
+    // A caller in Go blocks in the call itself, whereas one in JavaScript awaits the result.
+    const isGo = recording.files[call.site.file]!.path.endsWith('.go');
+    return isGo ? last === call && !call.site.text.startsWith('go ') : last.site.kind === 'wait';
+  };
   const waits = graph.steps.filter(
     (step) => step.site.kind === 'wait' && graph.siblingsOf(step).at(-1) === step,
   );
@@ -42,7 +46,9 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
   const calls = stacks
     .filter(([step]) => !outer.has(step!.parent))
     .flatMap((steps) => {
-      const entry = steps.map(({ parent }) => graph.step(parent)).findLast(isEntry);
+      const entry = steps
+        .map(({ parent }) => graph.step(parent))
+        .findLast((one) => isEntry(graph, one));
       const isOld = entry !== undefined && entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
       const isLast = entry !== undefined && steps[0]!.event === graph.steps.at(-1)!.event;
       return isOld || isLast ? [{ entry, steps }] : [];
@@ -59,9 +65,17 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
 }
 
 /** Returns true for a call that has started with a request, an operation or a call of the test. */
-function isEntry(step: GraphStep | undefined): boolean {
+function isEntry({ index }: DependencyGraph, step: GraphStep | undefined): boolean {
   if (step === undefined) return false;
   const { event, parent } = step;
-  const { kind } = event.record;
-  return hasNote(event, 'invocation') || (parent === undefined && /message|invoke/.test(kind));
+  // Go runs a handler on a goroutine of its own, which starts in the next event.
+  const isCalled = index
+    .causesOf(event, 2)
+    .some(
+      ({ record, node }) =>
+        node === event.node &&
+        record.timeUs === event.record.timeUs &&
+        /message|invoke/.test(record.kind),
+    );
+  return hasNote(event, 'invocation') || (parent === undefined && isCalled);
 }

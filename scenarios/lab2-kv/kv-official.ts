@@ -35,6 +35,7 @@ export const reliablePut: Scenario = defineScenario({
         const request = `a put of "${key}" with version ${version}`;
         t.expect('put returns the result that the contract specifies', err === expected, () => ({
           kind: `put at version ${version} answered "${err}", not "${expected}"`,
+          subject: { node: env.id, key },
           message: `${request} returned ${err}; expected ${expected}`,
         }));
       };
@@ -154,6 +155,7 @@ export const unreliableNet: Scenario = defineScenario({
             const situation = wasMaybe ? 'after ErrMaybe' : 'at the right version';
             return {
               kind: `a put ${situation} answered "${err}"`,
+              subject: { node: env.id, key: 'k' },
               message: wasMaybe
                 ? `a put was repeated after ErrMaybe and returned ${err}; expected ErrVersion`
                 : `a put with the key's current version returned ${err}; expected OK`,

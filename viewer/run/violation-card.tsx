@@ -96,8 +96,7 @@ function Moment({ app, moment, isCurrent }: MomentProps): VNode {
             </span>
           )}
           <span class="dim">
-            {timeText(timeUs)} s
-            {cause !== '' && ` ← ${app.named(cause)}`}
+            {timeText(timeUs)} s{cause !== '' && ` ← ${app.named(cause)}`}
           </span>
         </span>
       </button>

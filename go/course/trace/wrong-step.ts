@@ -54,9 +54,7 @@ export function findWrongStep(
     (one) => rules.includes(one.rule) && one.timeUs >= sinceUs && !isRepaired(one),
   );
   const server = /server (\d+) apply out of order/.exec(reason)?.[1];
-  const harm = fitting.find(
-    ({ message }) => server === undefined || message.startsWith(`s${server} `),
-  );
+  const harm = fitting.find(({ node }) => server === undefined || node === `s${server}`);
   if (harm === undefined) return undefined;
   const causes = violations.filter(
     (one) =>
