@@ -5,7 +5,7 @@ import { PlanError } from '../../sim/index.ts';
 const defaultKinds = ['crash', 'pause', 'partition', 'loss', 'delay', 'duplicate'] as const;
 
 /** The kinds of fault that a search adds only on request, because many protocols exclude them. */
-const optionalKinds = ['clock', 'drift', 'slow', 'disk', 'corruption', 'buggify'] as const;
+export const optionalKinds = ['clock', 'drift', 'slow', 'disk', 'corruption', 'buggify'] as const;
 
 export type AutoFaultKind = (typeof defaultKinds)[number] | (typeof optionalKinds)[number];
 

@@ -243,16 +243,24 @@ const WEIGHTS: Readonly<Record<AutoFaultKind, number>> = {
   buggify: 1,
 };
 
-/** Draws `count` conditions among the kinds that the stage allows, and adds their faults to it. */
-export function addConditions(stage: ConditionStage, count: number): void {
+/**
+ * Draws `count` conditions among the kinds that the stage allows, and adds their faults to it.
+ * @param preferred if the stage allows any of these kinds, the first condition usually has one
+ */
+export function addConditions(
+  stage: ConditionStage,
+  count: number,
+  preferred: readonly AutoFaultKind[] = [],
+): void {
   const { random } = stage;
-  const kinds = (Object.keys(WEIGHTS) as AutoFaultKind[])
+  let kinds = (Object.keys(WEIGHTS) as AutoFaultKind[])
     .filter((kind) => stage.targetsOf(kind).length > 0)
     .flatMap((kind) => Array.from({ length: WEIGHTS[kind] }, () => kind));
-  for (let left = count; left > 0 && kinds.length > 0; left--) {
-    const kind = random.pick(kinds);
+  const first = kinds.filter((kind) => preferred.includes(kind));
+  for (let i = 0; i < count && kinds.length > 0; i++) {
+    const kind = random.pick(i === 0 && first.length > 0 && random.chance(2, 3) ? first : kinds);
     random.pick(CONDITIONS[kind])(stage, stage.targetsOf(kind));
     // A second damaged disk could hold the only other copy.
-    if (kind === 'corruption') kinds.splice(kinds.indexOf(kind), WEIGHTS[kind]);
+    if (kind === 'corruption') kinds = kinds.filter((other) => other !== kind);
   }
 }

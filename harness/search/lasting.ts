@@ -1,4 +1,5 @@
 import type { Random } from '../../sim/index.ts';
+import { optionalKinds } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { nextFaultId, withFaults, type ObservedPlan } from './aim-fault.ts';
 import { addConditions, type ConditionStage } from './conditions.ts';
@@ -32,7 +33,8 @@ export function withConditions(observed: ObservedPlan, count: number, random: Ra
     types: [...new Set(seen.messages.map(({ type }) => type))],
     diskUsers: [...seen.diskUsers],
     canLimp: plan.hardware !== 'ideal' && maxMs === undefined,
-    targetsOf: (kind) => tolerance.targetsOf(kind),
+    targetsOf: (kind) =>
+      kind === 'buggify' && !seen.hasBuggifyPoints ? [] : tolerance.targetsOf(kind),
     add(fault, ms) {
       const atMs = random.chance(1, 2) ? 0 : random.between(0, latestStartMs);
       const action = { ...fault, id: nextFaultId(plan), ...lasting(1000 * atMs, ms) };
@@ -41,6 +43,7 @@ export function withConditions(observed: ObservedPlan, count: number, random: Ra
       return longer && action;
     },
   };
-  addConditions(stage, count);
+  // The other strategies already spend most runs on the kinds that are on by default.
+  addConditions(stage, count, optionalKinds);
   return plan;
 }

@@ -69,6 +69,8 @@ export class Observer implements TraceSink {
   endUs = 0;
   /** True if some event has written to the disk more than once. */
   hasLaterWrites = false;
+  /** True if some node has called `env.buggify`. */
+  hasBuggifyPoints = false;
   private world!: World;
   private listener: Listener | undefined;
   private eventLabel = '';
@@ -117,6 +119,7 @@ export class Observer implements TraceSink {
   }
 
   private onCall(node: string, life: number, type: string, call: number): void {
+    this.hasBuggifyPoints ||= type === 'buggify';
     const isWrite = WRITES.has(type);
     const isRecorded = this.listener === undefined && this.steps.length < MAX_OBSERVED;
     if (!(isWrite || (isRecorded && SENDS.has(type))) || !this.isOpen(node)) return;

@@ -413,7 +413,11 @@ test('a single crash point shrinks to one without a deadline', async () => {
 test('each optional kind is off by default, and "all" turns it on', async () => {
   const saving = defineScenario({
     ...scenario,
-    setup: (t) => t.addNode('a', (env) => void env.setTimer(5, () => env.disk.save('x', '1'))),
+    setup: (t) =>
+      t.addNode(
+        'a',
+        (env) => void env.setTimer(5, () => env.buggify('skip') || env.disk.save('x', '1')),
+      ),
     run: (t) => t.sleep(10),
   });
   const usedWith = async (autoFaults: AutoFaults): Promise<Set<string>> => {
