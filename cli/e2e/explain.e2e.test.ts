@@ -260,6 +260,17 @@ async function reportWith(
   return (await run(['run', scenario, '--impl', impl, '--seed', '1'], { cwd })).out;
 }
 
+test("a clerk's wrong result is shown at its return statement", async () => {
+  const out = await reportWith(
+    'kv-async.ts',
+    'kv/unreliable-net',
+    /return isRetry .*/,
+    'return err;',
+  );
+
+  expect(out).toMatch(/-> \{err:OK\} \(reply lost\)[^]*> +\d+ \| +return err;/);
+});
+
 test('a put that was applied but rejected leads to the clerk', async () => {
   const out = await reportWith(
     'kvraft-async.ts',

@@ -71,11 +71,12 @@ function changeOf(
 
 /** Returns the statement that produced the last result which the user's code gave the harness. */
 function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | undefined {
-  // The harness also calls functions that only inspect a node, but those do not start an event.
-  const isOutermost = ({ parent }: GraphStep): boolean => {
+  const isOutermost = ({ parent, event }: GraphStep): boolean => {
     const entry = graph.step(parent);
-    if (entry === undefined || isNodeStart(entry.event.record)) return false;
-    return entry.parent === undefined && graph.stepsOf(entry.event)[0] === entry;
+    if (entry === undefined || entry.parent !== undefined) return false;
+    // The harness also inspects nodes, with functions that neither wait nor start an event.
+    if (entry.event !== event) return true;
+    return graph.stepsOf(event)[0] === entry && !isNodeStart(event.record);
   };
   let step = graph
     .stepsOf(last.event)

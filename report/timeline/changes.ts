@@ -138,12 +138,15 @@ export class Changes {
       const isLabel = typeof value === 'string' && typeof path.at(-1) === 'string';
       return `${pathText(path)} ${isLabel ? value : ''}`.replace(/\d+/g, '');
     });
+    const own = weighed.filter((one) => one.mentions.length > 0).map(({ part }) => part);
     const isLoss = parts.some(isLost);
     const shape = [...new Set(shapes), isLoss].join();
     const hasFileNames = this.stateOf(record.to ?? node).hasSeveralFiles;
     return {
       ...{ type: 'change', event, timeUs, nodes: [node], isLoss },
-      shape,
+      places: (own.length > 0 ? own : parts).map(({ path }) =>
+        pathText(path).replace(/\[.*|\d+/g, ''),
+      ),
       kind: [shape, kindOfMentions(mentions), nodes.includes(node)].join(),
       isAboutSubject: mentions.length > 0 || parts.some(isField),
       isCited: events.includes(event),

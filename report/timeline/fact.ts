@@ -10,8 +10,8 @@ export interface Fact {
   readonly nodes: string[];
   /** Facts of one kind differ only in their details, so the latest ones can stand for the rest. */
   readonly kind: string;
-  /** For a change, the part of its kind that does not depend on the subject. */
-  readonly shape?: string;
+  /** The fields, lists and files that a change has touched, or only those that have the subject. */
+  readonly places?: readonly string[];
   /** True if the fact contains data of the failure's subject. */
   readonly isAboutSubject?: boolean;
   /** True if the failed check has named the fact itself. */

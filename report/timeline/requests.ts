@@ -175,7 +175,9 @@ export class Requests {
       .filter(isArrival)
       .map(({ from }) => from);
     const last = [...new Set(repliers.toReversed())].slice(0, REPLIERS_MAX).toReversed();
-    return `called at ${timeText(invokedUs)}${last.length > 0 ? `, via ${last.join(' ')}` : ''}`;
+    const servers = new Set([...this.requests.values()].map(({ arrival }) => arrival.to));
+    const isInformative = last.length > 0 && servers.size > 1;
+    return `called at ${timeText(invokedUs)}${isInformative ? `, via ${last.join(' ')}` : ''}`;
   }
 
   private remarksOn(arrival: TraceRecord): string {

@@ -146,14 +146,15 @@ function byTime(a: Fact, b: Fact): number {
  * @param isStall true if the run made no progress, in which case its last requests matter too
  */
 function byRelevance(facts: readonly Fact[], isStall: boolean): Fact[] {
-  const shapes = new Set(facts.filter((one) => one.isAboutSubject).map(({ shape }) => shape));
-  const hasSubject = shapes.size > 0;
+  const own = facts.filter(({ isAboutSubject }) => isAboutSubject);
+  const hasSubject = own.length > 0;
+  const ownPlaces = new Set(own.flatMap(({ places = [] }) => places));
+  const isOtherData = ({ places = [] }: Fact): boolean => places.every((one) => ownPlaces.has(one));
   const rankOf = (fact: Fact, later: number): number => {
     if (fact.isCited === true) return -1;
     if (fact.isAboutSubject === true) return later / 2;
-    // The same change of other data than the subject says nothing about it.
-    if (fact.type === 'change' && hasSubject && (shapes.has(fact.shape) || later > 1))
-      return Infinity;
+    // Other data in the subject's own lists and files says nothing about the subject.
+    if (fact.type === 'change' && hasSubject && (isOtherData(fact) || later > 1)) return Infinity;
     if (fact.type === 'change') return later + (fact.isLoss === true ? 1.25 : 1.75);
     if (fact.type === 'operation' && fact.isLoss === true) return isStall ? later : Infinity;
     if (isStall) return 1 + 2 * later;
