@@ -173,8 +173,8 @@ describe('testProperty', () => {
 
     expect(text).toMatch(/not finished after 600000 ms[^]*crash server/);
     expect(text).not.toContain('pause');
-    // A whole run polls 600 times. Only the first and the last run are whole.
-    expect(polls).toBeLessThan(3 * 600);
+    // A whole run polls 600 times. Only the first run, the last and that of the timeline are whole.
+    expect(polls).toBeLessThan(4 * 600);
   });
 
   test('fails if no operation ran', async () => {
