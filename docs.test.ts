@@ -86,9 +86,12 @@ test('ARCHITECTURE.md describes every folder', () => {
   expect(present.filter((folder) => !text.includes(`\n| \`${folder}/\` |`))).toEqual([]);
 });
 
-test('the README links to every page', () => {
-  const others = pages.filter((page) => /^(docs\/)?[^/]+$/.test(page) && page !== 'README.md');
-  expect(others.filter((page) => !read('README.md').includes(`](${page})`))).toEqual([]);
+test('the contents of the manual list every page', () => {
+  const listed = linksOf('docs/README.md').map(({ file }) => file);
+  const others = pages.filter(
+    (page) => /^(docs\/|[^/]+$)/.test(page) && !page.endsWith('README.md'),
+  );
+  expect(others.filter((page) => !listed.includes(page))).toEqual([]);
 });
 
 test('messages and comments mention only pages that exist', () => {

@@ -12,24 +12,20 @@ import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
 import { examplesOf } from './examples.ts';
 import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
+import { formatShortHelp, HELP_ALL } from './short-help.ts';
 import { exitCodeOfError, isUsage, UsageError } from './terminal/errors.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 
-/** The commands as `faultlab --help` shows them. The first groups are the README's three paths. */
+/** The commands, grouped as the help shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
-  'Test your lab solution:': [addTest, addGrade, addSuite],
-  'Learn or teach:': [addPlay, addInit, addList, addBugs, addFigure, addDemo],
-  'Find and debug a failure:': [addRun, addSweep, addShrink, addReplay, addView, addDiff],
-  'More ways to test:': [addCheck, addExplore, addVerify, addReport],
+  'Find and debug a failure:': [addRun, addSweep, addShrink, addView, addCheck, addReplay, addDiff],
+  'Do or teach the labs:': [addInit, addTest, addGrade, addPlay, addSuite],
+  'Browse the systems:': [addList, addBugs, addFigure, addDemo],
+  'More ways to test:': [addExplore, addVerify, addReport],
   'Setup:': [addDoctor, addCompletion],
 };
 
 const GETTING_STARTED = `
-Three commands run the course's tests:
-  test    the course's own Go test files, on a solution in Go
-  suite   Faultlab's ports of those tests, with the course's timings next to them
-  grade   the official tests and then injected faults, with a score and hints
-
 To find and debug a bug:    faultlab sweep lock/chaos --bug LK1
                             faultlab shrink .faultlab/latest
                             faultlab view
@@ -39,12 +35,12 @@ For options and examples:   faultlab help COMMAND`;
  * Builds the command-line parser. The files in `definitions/` declare only options and help. Each
  * imports its implementation when the command runs, so that small commands start quickly.
  */
-function program(): Command {
+function program(isHelpComplete: boolean): Command {
   const root = new Command('faultlab')
     .description('Test distributed systems in a deterministic simulator that injects faults.')
     .version(VERSION, '-V, --version', 'print the version number')
     .helpOption('-h, --help', 'show this help')
-    .configureHelp({ sortSubcommands: false })
+    .configureHelp(isHelpComplete ? {} : { formatHelp: formatShortHelp })
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run "faultlab help" for all commands, or add --help to a command)')
     .addHelpText('after', GETTING_STARTED);
@@ -82,9 +78,11 @@ export async function main(): Promise<void> {
   // If stderr is broken, the exit code still reports the failure.
   process.stderr.on('error', () => {});
   try {
-    const root = program();
-    rejectUnknownHelpTopic(root, process.argv.slice(2));
-    await root.parseAsync();
+    const given = process.argv.slice(2);
+    const root = program(given.includes(HELP_ALL));
+    const words = given.map((word) => (word === HELP_ALL ? '--help' : word));
+    rejectUnknownHelpTopic(root, words);
+    await root.parseAsync(words, { from: 'user' });
   } catch (error) {
     process.exitCode = await fail(error);
   }

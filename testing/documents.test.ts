@@ -1,7 +1,6 @@
 /** Checks the code and claims in the manual's pages about the API. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import * as testing from './index.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
 
@@ -11,11 +10,11 @@ test.each(['deposits.ts', 'deposits.scenario.ts', 'deposits.test.ts'])(
     expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${read(`examples/${name}`)}\`\`\``),
 );
 
-test.each([
-  ['Env', 'sim/machine/env.ts'],
-  ['Tester', 'harness/define/tester.ts'],
-])('docs/scenarios.md lists every member of %s', (name, file) => {
-  const body = read(file).split(new RegExp(`^export interface ${name}\\b`, 'm'))[1]!;
+test('README.md shows examples/deposits.test.ts', () =>
+  expect(read('README.md')).toContain(read('examples/deposits.test.ts')));
+
+test('docs/scenarios.md lists every member of Env', () => {
+  const body = read('sim/machine/env.ts').split(/^export interface Env\b/m)[1]!;
   const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)/gm), (match) => match[1]!);
   const text = read('docs/scenarios.md');
 
@@ -36,14 +35,6 @@ test('docs/testing.md quotes its checks from the gallery', () => {
   for (const code of samples) expect(unindented(sources)).toContain(unindented(code));
 });
 
-test('docs/testing.md mentions every exported function', () => {
-  const text = read('docs/testing.md');
-  const functions = Object.keys(testing).filter((name) => name !== 'SeedsFailed');
-
-  expect(functions.length).toBeGreaterThan(8);
-  expect(functions.filter((name) => !text.includes(name))).toEqual([]);
-});
-
 describe('docs/from-go.md', () => {
   const text = read('docs/from-go.md');
 
@@ -59,7 +50,6 @@ describe('docs/from-go.md', () => {
 });
 
 test.each([
-  ['docs/api.md', 'examples/api-tour.test.ts'],
   ['docs/defining-systems.md', 'examples/quorum-store.ts'],
   ['docs/faults.md', 'examples/crash-points.test.ts'],
 ])('the TypeScript in %s is quoted from %s', (page, file) => {

@@ -5,10 +5,11 @@ import {
   whyUnsupported,
 } from '../../go/course/node-test-suite.ts';
 import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
-import { editionName, labNumberIn } from '../../go/build/edition.ts';
+import { editionName, labNumberIn, type Edition } from '../../go/build/edition.ts';
 import { assignLabs } from '../../go/build/node-copies.ts';
 import { findModule, findModules, type LabModule } from '../../go/build/node-module.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { LAB_NAMES } from '../options/lab-names.ts';
 import { currentLabName, splitLabs } from '../options/labs.ts';
 import { quoted } from '../../report/shell-word.ts';
 
@@ -57,9 +58,12 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
     );
   }
   const isKnown = (lab: string): boolean => all.some((test) => namesOf(test).includes(lab));
+  const { edition } = modules[0]!;
   // The edition's own names take precedence over the current ones.
   const labs = splitLabs(filter.lab ?? []).map(
-    (lab) => [lab.toLowerCase(), currentLabName(lab)].find(isKnown) ?? lab.toLowerCase(),
+    (lab) =>
+      [lab.toLowerCase(), currentLabName(lab)].find(isKnown) ??
+      numberIn(edition, lab.toLowerCase()),
   );
   rejectUnknownLabs(labs, all, path);
   const isSelected = (test: CourseTest): boolean =>
@@ -102,6 +106,14 @@ export function suiteOf(module: LabModule, testsFolder: string | undefined): Tes
     );
   }
   return readTestSuite(module, clean);
+}
+
+/** Replaces a lab's name with its number in an edition, if the edition has that lab. */
+function numberIn(edition: Edition, name: string): string {
+  const lab = LAB_NAMES.indexOf(name) + 1;
+  const number = labNumberIn(edition, lab);
+  // In an edition without today's lab 2, its number belongs to the next lab.
+  return lab === 0 || number === labNumberIn(edition, lab + 1) ? name : String(number);
 }
 
 function rejectUnknownLabs(

@@ -1,5 +1,6 @@
 /** Options and help of `faultlab bugs`. */
 import type { Command } from 'commander';
+import { numberOfLab } from '../options/lab-names.ts';
 import { collect, withPacks } from '../options/target-options.ts';
 import { JOBS } from './shared.ts';
 
@@ -20,7 +21,7 @@ function addList(bugs: Command): void {
     .command('list', { isDefault: true })
     .description('list the known bugs (the default)')
     .argument('[filter]', 'list only the bugs of a system (raft), or those whose title matches')
-    .option('--lab <n>', 'list only the bugs of this lab')
+    .option('--lab <lab>', 'list only the bugs of this lab, such as raft', numberOfLab)
     .option('--json', 'print one line of JSON per bug');
   withPacks(command).action(async (filter, options) => {
     const { listBugs } = await import('../commands/bugs.ts');
@@ -45,7 +46,7 @@ function addMatrix(bugs: Command): void {
     .command('matrix')
     .description('measure which scenarios catch each bug, and how quickly')
     .argument('[id...]', 'IDs of bugs, such as KV1 or LK3 (default: all, or all of --pack)')
-    .option('--lab <n>', 'measure only the bugs of this lab')
+    .option('--lab <lab>', 'measure only the bugs of this lab, such as raft', numberOfLab)
     .option(
       '--scenario <name>',
       `try this scenario or pattern ('raft/*') instead of the bug's own scenarios (repeatable)`,

@@ -35,7 +35,7 @@ Levels, from the strongest (the default) to the weakest:
     and strong-session-LEVEL (each client's order)
 
 Exit codes: 0 the level holds, 1 it is violated, 2 inconclusive or empty history,
-64 bad input. docs/checker.md describes the file formats and the output.`;
+64 bad input. docs/formats.md describes the file formats.`;
 
 export function addCheck(root: Command): void {
   root

@@ -36,7 +36,7 @@ export function addReplay(root: Command): void {
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
     .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
     .option('--explain', 'print only the explanation of the failure')
-    .option('--more', 'like --explain, with more functions and more of their lines')
+    .option('--more', 'explain the failure in more detail, with more of your functions')
     .option(
       '--package <name>',
       'like --explain, and follow the cause into this npm package',

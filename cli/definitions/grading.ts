@@ -20,8 +20,8 @@ export function addGrade(root: Command): void {
     .addOption(referenceOption())
     .option(
       '--lab <lab>',
-      'grade only this lab (3), part (3C) or system (repeatable; default: every lab that the ' +
-        'solution implements)',
+      'grade only this lab (raft), part (3C) or system (repeatable; default: every lab that ' +
+        'the solution implements)',
       collect,
     );
   withSeedRange(command, '1..10')
@@ -66,7 +66,7 @@ export function addTest(root: Command): void {
     .argument('[folder]', 'your copy of the labs, from 2020 to 2026', '.')
     .option(
       '--lab <lab>',
-      'run only this lab (3), part (3C) or package (raft), as your edition names it (repeatable)',
+      'run only this lab (raft), or this part (3C) or package of your edition (repeatable)',
       collect,
     )
     .option('--run <regex>', 'run only the tests whose name matches')
@@ -101,7 +101,11 @@ export function addSuite(root: Command): void {
   const command = root
     .command('suite')
     .description("run the official tests and compare with the course's timings")
-    .option('--lab <lab>', 'run only the tests of this lab (3) or part (3C) (repeatable)', collect);
+    .option(
+      '--lab <lab>',
+      'run only the tests of this lab (raft) or part (3C) (repeatable)',
+      collect,
+    );
   withSeedRange(command, '1..1')
     .option('--set <key=value>', 'set a parameter of every test (repeatable)', collect)
     .option('--jobs <n>', JOBS);

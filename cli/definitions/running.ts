@@ -1,6 +1,7 @@
 /** Options and help of the commands that run and list scenarios. */
 import { Option, type Command } from 'commander';
 import { traceLevels } from '../../sim/trace/level.ts';
+import { numberOfLab } from '../options/lab-names.ts';
 import { collect, withPacks, withTargetOptions } from '../options/target-options.ts';
 import { JOBS, SCENARIO, withSeedRange, withResultOptions } from './shared.ts';
 
@@ -90,7 +91,7 @@ export function addList(root: Command): void {
     .description('list the labs and systems, or their scenarios')
     .argument('[filter]', 'list the scenarios of a system (raft), or those whose name matches')
     .option('--all', 'list every scenario')
-    .option('--lab <n>', 'list the scenarios of this lab')
+    .option('--lab <lab>', 'list the scenarios of this lab, such as raft', numberOfLab)
     .option('--params', 'also show the parameters that --set can change, and example operations')
     .option('--profiles', 'list the network, disk, clock and hardware profiles instead')
     .option('--json', 'print one line of JSON per scenario or profile');

@@ -81,7 +81,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
 });
 
 test('its help names every model and every format', async () => {
-  const { out } = await run('check --help', { cwd: folder });
+  const { out } = await run('check --help-all', { cwd: folder });
 
   for (const name of Object.keys(models)) expect(out).toMatch(new RegExp(`^  ${name} {2}`, 'm'));
   for (const name of Object.keys(historyFormats)) expect(out).toContain(`"${name}"`);

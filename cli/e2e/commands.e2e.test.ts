@@ -36,15 +36,25 @@ const jsonLines = ({ out }: Outcome): Json[] =>
     .map((line) => JSON.parse(line) as Json);
 
 describe('help', () => {
-  test('groups the commands, and exits with 0', async () => {
+  test('describes nine commands, names the others, and exits with 0', async () => {
     const { code, out } = await faultlab('--help');
 
     expect(code).toBe(0);
     const commands = [...out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
-    expect(commands.slice(0, 4)).toEqual(['test', 'grade', 'suite', 'play']);
-    expect(commands).toEqual(expect.arrayContaining(['list', 'bugs', 'replay', 'suite', 'check']));
+    expect(commands.join(' ')).toBe('run sweep shrink view check init test grade play');
+    expect(out).toMatch(/^More commands: replay, [^]* doctor, /m);
     expect(out).not.toContain('specimen');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
+  });
+
+  test('describes the common options, and all of them with --help-all', async () => {
+    const described = (help: string): string[] => help.match(/(?<=^ {2})--[a-z-]+/gm)!;
+    const short = (await faultlab('replay --help')).out;
+    const all = described((await faultlab('replay --help-all')).out);
+
+    expect(described(short).length).toBeLessThanOrEqual(10);
+    expect(all).toContain('--perfetto');
+    for (const option of all) expect(short).toContain(option);
   });
 
   test.each(['run', 'sweep', 'replay', 'shrink', 'verify'])(

@@ -140,6 +140,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     [{ 'raft/test_test.go': 'package raft' }, [], 'has no _test.go files'],
     [{ 'go.mod': 'module 6.824\ngo 1.999' }, [], 'Install Go 1.999 or newer'],
     [{}, ['--lab', '3C'], 'Choose from 2A, 2B, 2D, raft'],
+    [{}, ['--lab', 'kv'], 'Choose from 2A, 2B, 2D, raft'],
     [{}, ['--run', 'Nothing'], 'no test of the selected labs matches "Nothing"'],
   ])('bad input gets one message: %j %j', async (files, args, message) => {
     const { code, err } = await faultlab('test', withFiles(courseTests, files), ...args);

@@ -68,7 +68,7 @@ test.each(exampleCommands)(
   async (command) => {
     const env = { COLUMNS: '80' };
     const words = command === 'matrix' ? `bugs ${command}` : command;
-    const { out } = await run(`${words} --help`, { cwd: folder, env });
+    const { out } = await run(`${words} --help-all`, { cwd: folder, env });
     const [examples = '', help = ''] = out.split('Usage: ');
 
     expect(examples).toMatch(/^Examples:\n {2}faultlab /);

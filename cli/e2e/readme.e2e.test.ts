@@ -1,4 +1,4 @@
-/** Tests the output and commands in the README, and the example in docs/testing.md. */
+/** Tests the output and commands in the README, and the example in docs/scenarios.md. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,8 +29,27 @@ test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
   expect(code).toBe(130);
 });
 
-test('the hand-built world in docs/testing.md runs unchanged', () => {
-  const page = readFileSync(path.join(root, 'docs/testing.md'), 'utf8');
+test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
+  'the seeded failure prints the lines that %s shows',
+  async (page) => {
+    const text = readFileSync(path.join(root, page), 'utf8');
+    const [, file, seed, shown = ''] = /^\$ npx faultlab run (\S+) --seed (\d+)\n([^]*?)^```/m.exec(
+      text,
+    )!;
+    const { code, out } = await run(['run', path.join(root, file!), '--seed', seed!], {
+      cwd: folder,
+    });
+    // The example is outside the working directory, so the report gives a longer path.
+    const printed = out.replaceAll(/\S+\/(?=examples\/)/g, '').replaceAll(/\s+/g, ' ');
+
+    expect(code).toBe(1);
+    for (const part of shown.split(/^ +\.\.\.\n/m))
+      expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
+  },
+);
+
+test('the hand-built world in docs/scenarios.md runs unchanged', () => {
+  const page = readFileSync(path.join(root, 'docs/scenarios.md'), 'utf8');
   const section = page.split('\n## Using the simulator directly\n')[1] ?? '';
   const example = /```js\n([^]*?)\n```/.exec(section)?.[1] ?? '';
   // Write the file inside the package, so that it can import the package by name.
@@ -56,7 +75,7 @@ test('every command and option in the README and the docs exists', async () => {
   ];
   expect(lines.length).toBeGreaterThan(80);
   for (const [line, name = '', rest = ''] of lines) {
-    const { code, out } = await run(`${name} --help`, { cwd: folder });
+    const { code, out } = await run(`${name} --help-all`, { cwd: folder });
     const options = [...rest.matchAll(/--[a-z]+(?:-[a-z]+)*/g)].map(([option]) => option);
     const missing = options.filter((option) => !out.includes(option));
     expect({ line, code, missing }).toEqual({ line, code: 0, missing: [] });

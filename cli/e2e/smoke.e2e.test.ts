@@ -45,7 +45,7 @@ test.each(COMMANDS)('%s', async (line, exitCode, output) => {
 });
 
 test('the table above has every command', async () => {
-  const { out } = await run('--help', { cwd });
+  const { out } = await run('--help-all', { cwd });
   const listed = new Set(Array.from(out.matchAll(/^ {2}([a-z]+) /gm), ([, name]) => name));
 
   expect(new Set(COMMANDS.map(([line]) => line.split(' ')[0]))).toEqual(listed);

@@ -3,6 +3,7 @@ import type { Pack } from '../../harness/define/pack.ts';
 import { systemNamed } from '../../harness/grade/grading.ts';
 import { labsAndParts, suiteOf } from '../../harness/grade/suite.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { numberOfLab } from './lab-names.ts';
 
 /** Returns the distinct names in the values of `--lab`. */
 export function splitLabs(values: readonly string[]): string[] {
@@ -19,7 +20,9 @@ export function parseLabs(packs: readonly Pack[], values: readonly string[]): st
   const systems = packs.filter(({ lab }) => lab === undefined).map(({ name }) => name);
   const known = [...labsAndParts(suiteOf(packs)), ...systems];
   return splitLabs(values).map((name) => {
-    const lab = known.find((one) => one.toLowerCase() === systemNamed(packs, currentLabName(name)));
+    const wanted = systemNamed(packs, currentLabName(name));
+    const isNamed = (one: string): boolean => one.toLowerCase() === wanted;
+    const lab = known.find(isNamed) ?? known.find((one) => one === numberOfLab(name));
     if (lab !== undefined) return lab;
     throw new UsageError(`--lab: there is no lab ${name}; there are ${known.join(', ')}`);
   });

@@ -54,7 +54,7 @@ describe('a history with an initial state', () => {
 
   test('an invalid initial state is rejected', () => {
     expect(() => verdict('counter', 'many', { op: 'read' }, { value: 1 })).toThrow(
-      'input.delta: expected an integer between -2^53 and 2^53, got "many"',
+      'initial state: expected an integer between -2^53 and 2^53, got "many"',
     );
   });
 });

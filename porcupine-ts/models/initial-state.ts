@@ -77,7 +77,8 @@ export function startingFrom(
   });
   for (const [input] of steps) {
     const problem = model.validate?.(input, undefined);
-    if (problem !== undefined) throw new HistoryError(problem);
+    if (problem !== undefined)
+      throw new HistoryError(problem.replace(/^input\.\w+/, 'initial state'));
   }
   const first = history.reduce((least, { call }) => Math.min(least, call), Infinity);
   // Choose the time step between the added setup operations. It is normally 1, but must grow with

@@ -26,8 +26,8 @@ screen. To see the full report instead, add --reporter default.
 Some of Faultlab's own scenarios run several times as many seeds as you select with --count or
 --seeds. The scenarios for the systems of the reading list are among them.
 
---lab uses the course's current numbering, in which Raft is lab 3. The older names 2A to 2D also
-select the parts of Raft.
+The labs are mapreduce, kv, raft, kvraft and shardkv, or 1 to 5 in the course's current numbering.
+The older names 2A to 2D also select the parts of Raft.
 
 Exit codes: 0 all tests pass, 1 a test fails or a bug is found, 2 a result is inconclusive,
 64 a solution cannot be loaded or compiled (and nothing else fails), 130 interrupted.`;

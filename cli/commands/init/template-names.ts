@@ -1,4 +1,5 @@
 import { systemNames } from '../../../scenarios/node-system-names.ts';
+import { LAB_NAMES } from '../../options/lab-names.ts';
 
 /** The skeleton of one lab. */
 export interface LabTemplate {
@@ -9,13 +10,11 @@ export interface LabTemplate {
   readonly sources: readonly string[];
 }
 
-const LABS: readonly LabTemplate[] = [
-  { name: 'mapreduce', lab: 1, sources: ['mapreduce.ts'] },
-  { name: 'kv', lab: 2, sources: ['kv.ts'] },
-  { name: 'raft', lab: 3, sources: ['raft.ts'] },
-  { name: 'kvraft', lab: 4, sources: ['rsm.ts', 'kvraft.ts'] },
-  { name: 'shardkv', lab: 5, sources: ['shardkv.ts'] },
-];
+const LABS: readonly LabTemplate[] = LAB_NAMES.map((name, index) => ({
+  name,
+  lab: index + 1,
+  sources: name === 'kvraft' ? ['rsm.ts', 'kvraft.ts'] : [`${name}.ts`],
+}));
 
 /** The name of the template that contains all labs. */
 const ALL_LABS = 'labs';

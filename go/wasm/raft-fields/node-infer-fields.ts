@@ -33,7 +33,7 @@ export interface Inference {
 }
 
 const LOG_CHECKS = 'Log Matching, Leader Completeness, Leader Append-Only and the Commit Rule';
-const HOW_TO_FIX = ` You can name the fields in ${CONFIG_FILE} (see docs/go-simulator.md).`;
+const HOW_TO_FIX = ` You can name the fields in ${CONFIG_FILE} (see docs/go-reference.md).`;
 
 /** In a trial run, each server takes a snapshot at every log index that is a multiple of this. */
 const SNAPSHOT_EVERY = 9;

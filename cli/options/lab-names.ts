@@ -1,0 +1,8 @@
+/** The names of labs 1 to 5. Unlike their numbers, the names are the same in every edition. */
+export const LAB_NAMES: readonly string[] = ['mapreduce', 'kv', 'raft', 'kvraft', 'shardkv'];
+
+/** Replaces a lab's name with its current number. Returns any other value unchanged. */
+export function numberOfLab(value: string): string {
+  const index = LAB_NAMES.indexOf(value.toLowerCase());
+  return index < 0 ? value : String(index + 1);
+}
