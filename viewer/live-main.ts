@@ -3,6 +3,7 @@
  */
 import { CONFIG_ID, type PlaygroundConfig } from '../report/page/playground-config.ts';
 import { start, takeElementText } from './app/start.tsx';
+import { postToParent } from './live/channels.ts';
 import { DATA_ID, readData } from './load/read-data.ts';
 import { showPlayground } from './play/show-playground.tsx';
 
@@ -16,5 +17,6 @@ start(async (root) => {
     return showRun(root, await readData(data));
   }
   const config = JSON.parse(json) as PlaygroundConfig;
+  if (config.local?.isFramed === true) postToParent();
   await showPlayground(root, config, config.recorded && (await readData(data)));
 });

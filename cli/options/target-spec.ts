@@ -1,7 +1,8 @@
+import { parseSettings } from '../../harness/define/params.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FaultAction } from '../../sim/index.ts';
-import type { Json, JsonObject, PlanCode } from '../../harness/define/plan.ts';
+import type { JsonObject, PlanCode } from '../../harness/define/plan.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import { worldChoicesOf } from '../../harness/define/world-choices.ts';
 import { parseFaults } from '../../harness/files/plan-file.ts';
@@ -23,7 +24,9 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
     );
   }
   const files = input === undefined ? [] : [['input', inputFiles(input)] as const];
-  const params = Object.fromEntries([...set.map(parsePair), ...files]) as JsonObject;
+  const unpaired = set.find((pair) => pair.indexOf('=') < 1);
+  if (unpaired !== undefined) throw new UsageError(`--set: expected key=value, not "${unpaired}"`);
+  const params = { ...parseSettings(set), ...Object.fromEntries(files) } as JsonObject;
   return {
     scenario,
     packs: options.pack,
@@ -74,21 +77,6 @@ export function planCode(
 /** Returns a file's absolute path, or a package's name unchanged. */
 function fileOr(name: string): string {
   return existsSync(name) ? resolve(name) : name;
-}
-
-function parsePair(pair: string): [string, Json] {
-  const at = pair.indexOf('=');
-  if (at < 1) throw new UsageError(`--set: expected key=value, not "${pair}"`);
-  return [pair.slice(0, at), parseValue(pair.slice(at + 1))];
-}
-
-/** Parses a value as JSON, or returns it as a string if it is not JSON. */
-function parseValue(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return text;
-  }
 }
 
 function faultsOf(file: string): readonly FaultAction[] {

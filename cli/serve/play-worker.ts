@@ -5,15 +5,14 @@
 import { limitGoOutput } from '../../go/wasm/flood-watch.ts';
 import { isGoCode } from '../../go/wasm/node-loader.ts';
 import { bugsOf, type Pack } from '../../harness/define/pack.ts';
-import type { Plan } from '../../harness/define/plan.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import type { LoadedCode } from '../../harness/live/execute-spec.ts';
-import { MOVE_ID, withLateClients } from '../../harness/live/moves.ts';
+import { playedTarget } from '../../harness/live/played-target.ts';
 import { findStubs } from '../../harness/user-code/node-stubs.ts';
 import { partialPlaygroundSpec, playgroundSpec } from '../../harness/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../harness/live/run-spec.ts';
-import type { Job, JobReport } from '../../harness/run/job.ts';
-import { Target, type JobWatch } from '../../harness/run/node-target.ts';
+import { Target } from '../../harness/run/node-target.ts';
+import type { JobWatch } from '../../harness/run/target.ts';
 import { userFile } from '../../harness/user-code/node-user-code.ts';
 import { loadUserPack } from '../../harness/user-code/node-user-packs.ts';
 import type { WatchdogWriter } from '../../harness/workers/node-watchdog.ts';
@@ -21,9 +20,8 @@ import { handleRequest } from '../../report/live/handle-request.ts';
 import type { LocalRequest, WorkerReply } from '../../report/live/protocol.ts';
 import { systemEntry, type SystemEntry } from '../../report/page/playground-config.ts';
 import { loaders, packs, userModules } from '../../scenarios/node-catalogue.ts';
-import { recordRun, withoutRecording } from '../terminal/explanation.ts';
 import { withBundler } from './bundler-process.ts';
-import { offeredPacks, packForExports, type PlayedCode } from './played-code.ts';
+import { offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
 import { solutionExports } from '../../harness/grade/grading.ts';
 import { inspectCode } from '../../harness/user-code/node-inspect.ts';
@@ -114,7 +112,7 @@ class CodePlayer {
 
   async handle({ system, request }: LocalRequest): Promise<WorkerReply> {
     const whole = [...this.ownPacks, ...packs].find(({ name }) => name === system);
-    const pack = whole && packForExports(whole, this.exported);
+    const pack = whole && playablePart(whole, this.exported);
     if (pack === undefined || pack.scenarios.length === 0) {
       throw new RunSpecError(`Your code no longer fits "${system}". Start "faultlab play" again.`);
     }
@@ -157,48 +155,14 @@ class CodePlayer {
       monitor: isGo ? monitor : withRunLimit(monitor),
       judging,
     });
-    return {
-      scenario: target.scenario,
-      remarks: [],
-      draw: (seed, overrides) => target.draw(seed, overrides),
-      run: async (drawn, starts, wanted) => {
-        const plan = this.code.scenarioFile === undefined ? drawn : withFiniteMoves(drawn);
-        const run = (job: Job): Promise<JobReport> =>
-          target.run({ ...job, hasBudget: false }, watch(), (own) => withLateClients(own, starts));
-        const isSeen = wanted === 'picture';
-        const job = { from: { plan }, isTraced: isSeen, isPictured: isSeen, tracesConsole: true };
-        const report = await run(job);
-        const isRecorded = isSeen && report.result.verdict !== 'pass' && !this.code.hidesSource;
-        const recorded = isRecorded
-          ? await recordRun({ run }, { result: report.result, plan }, { isPictured: true })
-          : report;
-        const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
-        // The functions of a user's view run next, and they may hang too.
-        judging();
-        return {
-          ...shown!,
-          plan: { ...shown!.plan!, code: { impl: this.code.impl, specimen: bug } },
-        };
-      },
-    };
+    const { scenarioFile, hidesSource } = this.code;
+    const isScenarioFile = scenarioFile !== undefined;
+    return playedTarget(target, watch, {
+      isScenarioFile,
+      hidesSource,
+      code: { impl, specimen: bug },
+    });
   }
-}
-
-/** The longest time for which a move's fault lasts in a scenario without a fault phase, in ms. */
-const MAX_MOVE_MS = 3000;
-
-/**
- * Ends the faults that the user has left open. A user's scenario may heal the faults only after its
- * clients have finished, which they never do while their server is down.
- */
-function withFiniteMoves(plan: Plan): Plan {
-  if ('chaosMs' in plan.params) return plan;
-  const faults = plan.faults.map((fault) =>
-    fault.id.startsWith(MOVE_ID) && fault.untilMs === undefined
-      ? { ...fault, untilMs: fault.atMs + MAX_MOVE_MS }
-      : fault,
-  );
-  return { ...plan, faults };
 }
 
 /** @throws RunSpecError if the spec enables a bug that the pack does not offer */

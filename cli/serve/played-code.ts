@@ -3,7 +3,7 @@ import type { Pack } from '../../harness/define/pack.ts';
 import { nearest } from '../../harness/define/registry.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
 import { labsOf } from '../../harness/grade/grading.ts';
-import { isPlayable } from '../../harness/live/playground-spec.ts';
+import { isPlayable, packForExports } from '../../harness/live/playground-spec.ts';
 import type { TargetSpec } from '../../harness/run/job.ts';
 import { packs, scenarioPrefixes } from '../packs.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -41,7 +41,7 @@ export function offeredPacks(
     .filter(({ name, lab = name }) => labs.includes(String(lab)))
     .toSorted((a, b) => Number(b.lab === FIRST_LAB) - Number(a.lab === FIRST_LAB));
   const candidates = [...new Set([...named, ...ownPacks, ...implemented])];
-  const fitting = candidates.map((pack) => packForExports(pack, exported));
+  const fitting = candidates.map((pack) => playablePart(pack, exported));
   const offered = fitting.filter(isPlayable);
   const exports = `${impl} exports ${exported?.join(', ') || 'nothing'}`;
   const advice = '"faultlab init" writes a skeleton with the right exports';
@@ -77,38 +77,8 @@ export function packNamed(all: readonly Pack[], wanted: string): Pack {
   throw new UsageError(`the playground has no ${kind} "${wanted}". Similar names: ${names}`);
 }
 
-/**
- * Returns the part of a pack that runs an implementation with these exports. It has no lessons and
- * no known bugs, because they depend on the reference implementation. It has the scenarios of the
- * pack's stories instead.
- */
-export function packForExports(pack: Pack, exported: readonly string[] | undefined): Pack {
+/** Returns the part of a pack that runs these exports. Only built-in packs can play stories. */
+export function playablePart(pack: Pack, exported: readonly string[] | undefined): Pack {
   if (exported === undefined) return pack;
-  const stories = packs.includes(pack) ? (pack.stories ?? []) : [];
-  const scenarios = [...pack.scenarios, ...stories.map(({ scenario }) => scenario)].filter(
-    ({ layers, onlyOurs, contract }) =>
-      onlyOurs === undefined &&
-      contract?.isVariant !== true &&
-      exported.some((name) => name in layers),
-  );
-  const { name, title, topic, summary, lab, labParts, views = [] } = pack;
-  const fits = (scenario: string | undefined): boolean =>
-    scenarios.some((one) => one.name === scenario);
-  const fitting = views.map((view) =>
-    view.kind === 'cluster' && !fits(view.playground?.scenario)
-      ? { ...view, playground: undefined }
-      : view,
-  );
-  return {
-    name,
-    title,
-    topic,
-    summary,
-    lab,
-    labParts,
-    scenarios,
-    stories,
-    specimens: [],
-    views: fitting,
-  } as Pack;
+  return packForExports(pack, exported, packs.includes(pack) ? pack.stories : []);
 }

@@ -3,21 +3,17 @@ import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { tryToExplain } from '../../harness/explain/explain.ts';
 import type { Explanation } from '../../harness/explain/explanation.ts';
-import { NO_RECORDING } from '../../harness/explain/recording.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import { recordRun, type Repeatable } from '../../harness/explain/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
-import type { Job, JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/run/job.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
 import { failureTimelineLines, TIMELINE_LINES } from '../../report/text/failure-timeline.ts';
 import { failureFacts, outcomeText, type OutcomeOptions } from '../../report/text/outcome.ts';
 import { failureFoot, failureHead, wrap } from '../../report/text/run.ts';
 import type { TracedFailure } from '../../report/timeline/timeline.ts';
-import { describeThrown, Trace } from '../../sim/index.ts';
+import { Trace } from '../../sim/index.ts';
 import type { Runs } from '../runs.ts';
 import { print, textWidth } from './output.ts';
-
-/** Only this many events before the failure are recorded in full, because recording is slow. */
-const RECORDED_EVENTS = 20_000;
 
 /** A failure's whole report fits in this many lines. */
 const SCREEN_LINES = 40;
@@ -30,52 +26,6 @@ const FRAME_LINES = 5;
 
 /** A timeline gets this many lines even after a very long headline. */
 const TIMELINE_LINES_MIN = 8;
-
-/** A run that can be repeated, from its plan or else from its seed. */
-interface Repeatable {
-  readonly result: RunResult;
-  readonly plan?: Plan | undefined;
-}
-
-/**
- * Repeats a run with its code recorded. Never throws, because the run's verdict stands either way.
- * @returns the reason if the code cannot be recorded, or undefined if interrupted
- */
-export async function recordRun(
-  runs: Pick<Runs, 'run'>,
-  { result, plan }: Repeatable,
-  more: Pick<
-    Job,
-    'isPictured' | 'isExplained' | 'recordsFrom' | 'recordsSteps' | 'recordsPackages'
-  > = {},
-): Promise<JobReport | string | undefined> {
-  try {
-    const from = plan === undefined ? { seed: result.seed } : { plan };
-    const again = await runs.run({
-      from,
-      isTraced: true,
-      isRecorded: true,
-      tracesConsole: true,
-      recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
-      ...more,
-    });
-    if (again === undefined) return undefined;
-    if (again.result.digest === '') return 'the run exceeded a limit when its code was recorded';
-    // The message of a TypeError quotes the code, which the recording has rewritten.
-    const same = { ...again.result, reason: result.reason };
-    if (identityOf(same) !== identityOf(result))
-      return 'the run changed when its code was recorded';
-    return { ...again, result: same };
-  } catch (error) {
-    return `its recording failed: ${describeThrown(error).message}`;
-  }
-}
-
-/** Returns the report for a page that has no source code, with the reason from `recordRun`. */
-export function withoutRecording(report: JobReport, reason: string): JobReport {
-  const problems = [`this page has no source code, because ${reason}`];
-  return { ...report, recording: { ...NO_RECORDING, problems } };
-}
 
 /**
  * Prints a run's outcome. The timeline of a failure appears at once, and the excerpt follows when

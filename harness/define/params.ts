@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { JsonObject } from './plan.ts';
+import type { Json, JsonObject } from './plan.ts';
 import { describeField } from './schema-problem.ts';
 
 /** The schema of a scenario's parameters. Every field has a default and a description. */
@@ -101,3 +101,22 @@ export const viewField: z.ZodDefault<z.ZodBoolean> = z
   .boolean()
   .default(true)
   .describe("check the servers' internal state; false runs only black-box checks");
+
+/** Converts settings of the form `key=value`, as `--set` takes them, to parameters. */
+export function parseSettings(settings: readonly string[]): JsonObject {
+  return Object.fromEntries(
+    settings.map((pair) => {
+      const at = pair.indexOf('=');
+      return [pair.slice(0, at), parseValue(pair.slice(at + 1))];
+    }),
+  );
+}
+
+/** Parses a value as JSON, or returns it as a string if it is not JSON. */
+function parseValue(text: string): Json {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return text;
+  }
+}

@@ -1,6 +1,4 @@
 /** Records the TypeScript and JavaScript code that runs in one replay. */
-import { readFileSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
 import {
   setBundleRewriter,
   type BundleText,
@@ -23,6 +21,14 @@ const PACKAGE = /^(?:.*\/)?node_modules\/(?!faultlab\/examples\/)((?:@[^/]+\/)?[
 
 const FINDINGS_MAX = 2;
 
+/** The platform's access to the sources of a bundle. */
+export interface SourceFiles {
+  /** Returns the path that reports show for a source, whose name is relative to a folder. */
+  pathOf(folder: string, name: string): string;
+  /** Returns the text of such a path, or `''` if it cannot be read. */
+  read(path: string): string;
+}
+
 export class CodeRecorder {
   readonly log: StepLog;
   /** Why some code could not be recorded. */
@@ -31,6 +37,7 @@ export class CodeRecorder {
   readonly findings: Map<string, { readonly text: string; readonly event: number }> = new Map();
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
+  private readonly sources: SourceFiles;
   private readonly indexes = new Map<string, number | undefined>();
   private readonly recorder: StepRecorder<Frame>;
   private readonly recordedPackages: readonly string[];
@@ -38,7 +45,11 @@ export class CodeRecorder {
   private failure: Pick<Recording, 'failedStep' | 'isInCall'> = {};
   private readonly skippedPackages = new Set<string>();
 
-  constructor(job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages'> = {}) {
+  constructor(
+    job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages'>,
+    sources: SourceFiles,
+  ) {
+    this.sources = sources;
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
@@ -118,12 +129,12 @@ export class CodeRecorder {
     if (this.indexes.has(key)) return this.indexes.get(key);
     // Source maps store their sources as URLs.
     const name = decodeURIComponent(source);
-    const file = resolve(folder, name);
-    const path = relative(process.cwd(), file);
+    const path = this.sources.pathOf(folder, name);
     let index: number | undefined = this.files.findIndex((known) => known.path === path);
     if (GENERATED.test(name) || this.isSkippedPackage(name)) index = undefined;
     else if (index === -1) {
-      index = this.files.push({ path, text: bundledText(map, name) ?? readText(file) }) - 1;
+      index =
+        this.files.push({ path, text: bundledText(map, name) ?? this.sources.read(path) }) - 1;
     }
     this.indexes.set(key, index);
     return index;
@@ -135,13 +146,4 @@ function bundledText(map: string, name: string): string | undefined {
   const { sources, sourcesContent } = JSON.parse(map) as Record<string, (string | null)[]>;
   const index = sources!.findIndex((source) => decodeURIComponent(source ?? '') === name);
   return sourcesContent?.[index] ?? undefined;
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // The steps are still useful without the source around them.
-    return '';
-  }
 }

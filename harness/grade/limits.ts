@@ -1,4 +1,7 @@
-/** Rules that stop a grade from spending time on code that has clearly failed. */
+/** The number of runs of a grade, and the rules that stop it if the code has clearly failed. */
+
+/** The default number of seeds for an official test. */
+export const DEFAULT_SEEDS = 10;
 
 /**
  * After this many failed seeds, a test runs no more seeds. After this many failed tests in one part

@@ -114,7 +114,7 @@ export function unwrittenPart({ subject }: Pick<RunResult, 'subject'>): string |
 }
 
 /** Matches stack frames of Node, of Faultlab and of evaluated strings. */
-const FOREIGN = /^(?:file:|node:|evalmachine|eval at|native|<)/;
+const FOREIGN = /^(?:file:|https?:|node:|evalmachine|eval at|native|<)/;
 
 /** Returns the file, line and column of the first frame that belongs to the graded code. */
 export function placeIn(stack: string | undefined): string | undefined {

@@ -22,6 +22,44 @@ export function playgroundSpec({ views = [], lessons = [], scenarios }: Pack): R
   const [own] = views.flatMap((view) => (view.kind === 'cluster' ? (view.playground ?? []) : []));
   const playable = scenarios.filter(({ once }) => once !== true);
   const first =
-    playable.find(({ isBaseline }) => isBaseline === true) ?? playable[0] ?? scenarios[0]!;
+    playable.find(({ name }) => name.endsWith('/quiet')) ?? playable[0] ?? scenarios[0]!;
   return withCurrentNames(own ?? lessons[0]?.run ?? { scenario: first.name, seed: '1' });
+}
+
+/**
+ * Returns the part of a pack that runs an implementation with these exports. It has no lessons and
+ * no known bugs, because they depend on the reference implementation. It has the scenarios of
+ * `stories` instead.
+ */
+export function packForExports(
+  pack: Pack,
+  exported: readonly string[],
+  stories: Pack['stories'] = [],
+): Pack {
+  const scenarios = [...pack.scenarios, ...stories.map(({ scenario }) => scenario)].filter(
+    ({ layers, onlyOurs, contract }) =>
+      onlyOurs === undefined &&
+      contract?.isVariant !== true &&
+      exported.some((name) => name in layers),
+  );
+  const { name, title, topic, summary, lab, labParts, views = [] } = pack;
+  const fits = (scenario: string | undefined): boolean =>
+    scenarios.some((one) => one.name === scenario);
+  const fitting = views.map((view) =>
+    view.kind === 'cluster' && !fits(view.playground?.scenario)
+      ? { ...view, playground: undefined }
+      : view,
+  );
+  return {
+    name,
+    title,
+    topic,
+    summary,
+    lab,
+    labParts,
+    scenarios,
+    stories,
+    specimens: [],
+    views: fitting,
+  } as Pack;
 }

@@ -1,14 +1,14 @@
 /** Loads a scenario and the code under test, for the commands and the library alike. */
 import { existsSync } from 'node:fs';
-import { withBug, type Implementation } from '../define/implementation.ts';
+import { withBug } from '../define/implementation.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import type { Pack } from '../define/pack.ts';
 import { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { TargetSpec } from '../run/job.ts';
-import { bindLayers } from './bind-layers.ts';
-import { scenarioOf } from './node-exported-scenario.ts';
+import { bindTarget, wantedLayers, type LoadedTarget } from './bind-target.ts';
+import { scenarioOf } from './exported-scenario.ts';
 import {
   loadUserCode,
   loadUserFolder,
@@ -18,9 +18,7 @@ import {
   type UserModules,
 } from './node-user-code.ts';
 import { loadUserPack, type UserPack } from './node-user-packs.ts';
-import { componentsOf, layersOfComponents } from '../define/lab-component.ts';
 import { isFolder } from './node-source-folder.ts';
-import { UserCodeError } from './user-code-error.ts';
 
 /** Names what to load. A caller that already has the scenario or the bug passes it as a value. */
 export interface LoadSpec extends Pick<
@@ -29,24 +27,6 @@ export interface LoadSpec extends Pick<
 > {
   readonly scenario: string | Scenario;
   readonly bug?: string | KnownBug | undefined;
-}
-
-/** The result of {@link loadTarget}. */
-export interface LoadedTarget {
-  readonly scenario: Scenario;
-  readonly implementation: Implementation;
-  /** The bundle behind `implementation`. Undefined if that is not loaded from a file. */
-  readonly underTest: UserCode | undefined;
-  /** The layers for which the code under test was loaded. */
-  readonly layers: readonly string[];
-  /** All bundles: the packs, the scenario file and the code under test. */
-  readonly code: readonly UserCode[];
-  /** Notes about the code under test, to print for the user. */
-  readonly remarks: readonly string[];
-  /** The pack that contains the scenario, if any. */
-  readonly pack: Pack | undefined;
-  /** Evaluates the user's scenario again, so that a recording sees its code too. */
-  reloadScenario(): Scenario;
 }
 
 /**
@@ -73,43 +53,23 @@ export async function loadTarget(
   const named = file === undefined ? wanted : scenarioOf(file, scenarioName);
   const scenario = typeof named === 'string' ? registry.scenario(named) : named;
   const bug = typeof spec.bug === 'string' ? registry.bug(spec.bug) : spec.bug;
-  const replaced = layersOfComponents(componentsOf(registry.packs), spec.reference);
-  const layers = wantedLayers(scenario, replaced);
+  const layers = wantedLayers(registry, scenario, spec.reference);
   const underTest =
     impl === undefined
       ? bug?.edit && (await loadUserCode(packageFile(bug.edit.file), modules, bug.edit))
       : await loadImplementation(impl, modules, loaders, layers, isStrict);
-  const bound = underTest && bindLayers(underTest, scenario, registry, replaced);
+  const bound = bindTarget(registry, scenario, underTest, spec.reference);
   return {
-    scenario,
-    implementation: bound ?? withBug(bug),
-    underTest,
-    layers,
+    ...bound,
+    ...(underTest === undefined && { implementation: withBug(bug) }),
     code: [...packs.map(({ code }) => code), file, underTest].filter((code) => code !== undefined),
-    remarks: [
-      ...[underTest, bound].flatMap((part) => part?.remarks ?? []),
-      ...missingLayerRemarks(underTest, layers),
-    ],
-    pack: registry.packOfScenario(scenario.name),
+    remarks: [...bound.remarks, ...missingLayerRemarks(underTest, layers)],
     reloadScenario() {
       if (file !== undefined) return scenarioOf(file, scenarioName);
       const fresh = packs.flatMap(({ code }) => (code.load()['default'] as Pack).scenarios);
       return fresh.find(({ name }) => name === scenario.name) ?? scenario;
     },
   };
-}
-
-/**
- * Returns the layers to look for in a folder or a Go module. These are the scenario's factories if
- * it has any, because a table's name, such as `rules`, is also common among helper modules.
- * @throws UserCodeError if `--reference` leaves no layer to the user
- */
-function wantedLayers({ name, layers }: Scenario, replaced: readonly string[]): string[] {
-  const open = Object.entries(layers).filter(([layer]) => !replaced.includes(layer));
-  if (open.length === 0 && replaced.length > 0)
-    throw new UserCodeError(`--reference replaces all of your code in ${name}`);
-  const factories = open.filter(([, value]) => typeof value === 'function');
-  return (factories.length > 0 ? factories : open).map(([layer]) => layer);
 }
 
 /** Names the layers that a folder lacks. Unlike a file, a folder looks like a whole solution. */

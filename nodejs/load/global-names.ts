@@ -58,6 +58,11 @@ export const NODE_DEFINES: Readonly<Record<string, string>> = {
 /** Matches the methods that depend on the host's locale or time zone unless they are simulated. */
 const LOCAL_METHOD = /\.(localeCompare|toLocale\w+)\(/;
 
+/** Matches a use of Node.js in a bundle, and captures the name of the global or of the method. */
+export const NODE_USE: RegExp = new RegExp(
+  String.raw`(?:${GLOBALS}|${FILE_SCOPE})\.((?:Math\.)?\w+)|${LOCAL_METHOD.source}`,
+);
+
 /** Returns true if a bundle that was built with {@link NODE_DEFINES} uses Node.js. */
 export function usesNode(bundle: string): boolean {
   return bundle.includes(GLOBALS) || bundle.includes(FILE_SCOPE) || LOCAL_METHOD.test(bundle);

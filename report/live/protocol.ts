@@ -114,3 +114,9 @@ export const REQUEST_PATH = 'request';
  * the version of the code that the page knows. The reply is the next version, once there is one.
  */
 export const EDITS_PATH = 'edits';
+
+/** The message that a framed page sends instead of a POST. The reply goes to the message's port. */
+export interface FrameRequest {
+  readonly path: string;
+  readonly body: unknown;
+}

@@ -25,6 +25,8 @@ export interface LocalCode {
   readonly name: string;
   /** The number of edits that the process had seen when it served the page. */
   readonly version: number;
+  /** True if the page is in a frame of the course page, which then stands for the process. */
+  readonly isFramed?: boolean;
 }
 
 export interface PlaygroundConfig {

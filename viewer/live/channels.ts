@@ -1,6 +1,7 @@
 /** The two places where a page's simulations run: a web worker, or the process that serves it. */
 import {
   REQUEST_PATH,
+  type FrameRequest,
   type LocalRequest,
   type RunReply,
   type WorkerReply,
@@ -96,8 +97,11 @@ export class LocalChannel implements Channel {
     const body: LocalRequest = { system: this.system, request };
     try {
       const reply = (await post(REQUEST_PATH, body, this.current.signal)) as
-        Exclude<WorkerReply, RunReply> | (Omit<RunReply, 'page'> & { readonly page: string });
-      return reply.kind === 'run' ? { ...reply, page: fromBase64(reply.page) } : reply;
+        | Exclude<WorkerReply, RunReply>
+        | (Omit<RunReply, 'page'> & { readonly page: string | Uint8Array });
+      if (reply.kind !== 'run') return reply;
+      const { page } = reply;
+      return { ...reply, page: typeof page === 'string' ? fromBase64(page) : page };
     } catch {
       return failure(DISCONNECTED);
     }
@@ -108,12 +112,30 @@ export class LocalChannel implements Channel {
   }
 }
 
+let isFramed = false;
+
+/** Makes {@link post} send its requests to the page around this one. */
+export function postToParent(): void {
+  isFramed = true;
+}
+
+function askParent(request: FrameRequest): Promise<unknown> {
+  if (window.parent === window) return Promise.reject(new Error('the page is not in a frame'));
+  const { port1, port2 } = new MessageChannel();
+  window.parent.postMessage(request, location.origin, [port2]);
+  return new Promise((resolve) => {
+    port1.addEventListener('message', ({ data }) => resolve(data));
+    port1.start();
+  });
+}
+
 /** Sends JSON to the process that serves the page, and returns the JSON of its reply. */
 export async function post(
   path: string,
   body: unknown,
   signal: AbortSignal | null = null,
 ): Promise<unknown> {
+  if (isFramed) return await askParent({ path, body });
   // With the page's own referrer policy, a browser may hide the origin, which the process checks.
   const init = { method: 'POST', referrerPolicy: 'same-origin', signal } as const;
   return await (await fetch(path, { ...init, body: JSON.stringify(body) })).json();

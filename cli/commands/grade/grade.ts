@@ -4,6 +4,7 @@ import pc from 'picocolors';
 import { isGoCode } from '../../../go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../packs.ts';
 import { layersOf, solutionExports } from '../../../harness/grade/grading.ts';
+import { DEFAULT_SEEDS } from '../../../harness/grade/limits.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { gradesCsv } from '../../../report/grade/grade-csv.ts';
 import {
@@ -65,8 +66,7 @@ export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, Repo
   readonly timeout?: string;
 }
 
-/** The default number of seeds for an official test. */
-const DEFAULT_COUNT = '10';
+const DEFAULT_COUNT = String(DEFAULT_SEEDS);
 
 /** The maximum number of bytes of the graded code's own output that are shown. */
 const MAX_PRINTED_BYTES = 100_000;

@@ -1,3 +1,4 @@
+import { recordRun } from '../../../harness/explain/record-run.ts';
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
@@ -17,7 +18,6 @@ import {
   explainedLines,
   explanationOf,
   printExplainedOutcome,
-  recordRun,
 } from '../../terminal/explanation.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { pageWidth, print, printJson, textWidth } from '../../terminal/output.ts';

@@ -72,8 +72,10 @@ function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: 
   const words = [test.isOfficial ? test.name : test.scenario, '--seed', seed, ...options];
   // A run that has hung has no trace to view.
   const command = result.digest === '' ? 'run' : 'view';
+  // The timeline that follows has the operations of the story.
+  const reason = reasonLines({ ...result, story: undefined }, width);
   return {
-    body: [pc.bold(`${word}  ${test.name}  seed ${seed}`), ...reasonLines(result, width)],
+    body: [pc.bold(`${word}  ${test.name}  seed ${seed}`), ...reason],
     advice: [
       ...(hint === undefined ? [] : wrap(`Rule: ${hint.guarantee}`, '', width)),
       ...handoutLines(job, test.part, hint),

@@ -1,7 +1,7 @@
 import { partProblem } from '../define/needed.ts';
 import type { Pack } from '../define/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
-import type { UserCode } from './node-user-code.ts';
+import type { UserCode } from './user-code.ts';
 import { UserCodeError } from './user-code-error.ts';
 
 export function isScenario(value: unknown): value is Scenario {

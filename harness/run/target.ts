@@ -1,0 +1,243 @@
+import {
+  runJob,
+  type Job,
+  type JobReport,
+  type JobRun,
+  type Platform,
+  type TargetInfo,
+  type TargetSpec,
+} from './job.ts';
+import { describeThrown, PlanError, Trace, type Monitor } from '../../sim/index.ts';
+import { withDiagnosis } from '../explain/diagnosis.ts';
+import type { Implementation } from '../define/implementation.ts';
+import { ParamsError } from '../define/params.ts';
+import type { Plan } from '../define/plan.ts';
+import type { ProbeBound } from '../judge/check.ts';
+import { isAsExpected, type RunResult } from '../judge/result.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { VERSION } from '../define/version.ts';
+import { builtins } from '../user-code/builtins.ts';
+import { searchRuns, type Runner } from '../search/search.ts';
+import { runPlan } from './run-plan.ts';
+import { makePlan, type PlanOverrides } from './make-plan.ts';
+import type { Recording } from '../explain/recording.ts';
+import type { LoadedTarget } from '../user-code/bind-target.ts';
+import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
+
+/** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
+export interface JobWatch {
+  /** Called with the drawn plan before it runs. */
+  planned(plan: Plan): void;
+  readonly monitor: Monitor;
+  readonly judging: () => void;
+}
+
+/** Records the code that runs in one replay. */
+interface Recorder extends RecordingSink {
+  during<T>(work: () => Promise<T>): Promise<T>;
+  finish(): Recording;
+}
+
+/** The services that Node.js or a web worker provides to a target. */
+export interface TargetPlatform extends Omit<Platform, 'host'> {
+  /** Returns the host for one run. */
+  readonly host: () => Platform['host'];
+  readonly newRecorder: (job: Job) => Promise<Recorder>;
+}
+
+type Variation = (scenario: Scenario) => Scenario;
+
+/** A loaded scenario together with the code under test, ready to run seeds. */
+export class ScenarioTarget {
+  readonly scenario: Scenario;
+  readonly info: TargetInfo;
+  private readonly pack: LoadedTarget['pack'];
+  private readonly platform: TargetPlatform;
+  private readonly spec: TargetSpec;
+  private readonly implementation: Implementation;
+  private readonly code: readonly UserCode[];
+  private readonly reloadScenario: () => Scenario;
+
+  constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
+    this.platform = platform;
+    const { scenario, implementation, code, remarks } = loaded;
+    this.reloadScenario = loaded.reloadScenario;
+    this.pack = loaded.pack;
+    this.spec = spec;
+    this.scenario = scenario;
+    this.implementation = implementation;
+    this.code = code;
+    const { name, test, lab, once = false, expect, sizes = [] } = scenario;
+    const uncounted = new Set(code.flatMap(({ neverCounts = [] }) => neverCounts));
+    const atLeast = Object.fromEntries(
+      Object.entries(scenario.atLeast ?? {}).filter(([counter]) => !uncounted.has(counter)),
+    );
+    const isAwaited = ({ name: probe }: ProbeBound): boolean =>
+      !code.some(({ neverHits = [] }) => neverHits.includes(probe));
+    // A user's implementation of a system need not call `env.probe`, so do not expect it to reach
+    // the probes that depend on such calls.
+    const isOwnSystem = scenario.contract !== undefined && spec.impl !== undefined;
+    const probes = scenario.probes
+      .filter((probe) => isAwaited(probe) && !(isOwnSystem && probe.seen === undefined))
+      .map(({ name: probe, within }) => ({ name: probe, within }));
+    const codeHash =
+      code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');
+    const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
+    const identity = {
+      codeHash,
+      layers: loaded.layers,
+      lighterParams: scenario.lighterParams,
+      ...(runtime && { runtime }),
+    };
+    this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };
+  }
+
+  /**
+   * Runs a seed or a plan.
+   * @param vary returns the scenario to run in place of the target's own
+   */
+  async run(
+    job: Job,
+    watch?: JobWatch,
+    vary: Variation = (scenario) => scenario,
+  ): Promise<JobReport & { readonly plan: Plan }> {
+    const { from, sharesModules = false, seeksGlobals = false } = job;
+    watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
+    const warnings: string[] = [];
+    const warn = (text: string): void => void warnings.push(text);
+    const plan = 'plan' in from ? from.plan : await this.planOf(from.seed, watch, warn);
+    if (!('plan' in from)) watch?.planned(plan);
+    const { spec } = this;
+    const scenario = vary(this.scenario);
+    const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
+    const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
+    const report = await (job.isRecorded === true
+      ? this.record(run, plan, job, vary)
+      : this.runJob(run, plan, job));
+    for (const code of this.code) code.rejectUnsupported?.(report.result);
+    // Report faults that had no effect only if the user supplied the faults. It is normal for a
+    // randomly drawn fault to have no effect.
+    const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
+    const { idleFaults } = report;
+    const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
+    warnings.push(...(report.result.warnings ?? []));
+    const warned = warnings.length > 0 ? { warnings } : {};
+    const { lowerLayerNames, relatedFields } = this.pack ?? {};
+    const decoders = job.isPictured === true ? this.code : [];
+    return {
+      ...report,
+      trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
+      result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned },
+      focus: job.isTraced ? { lowerLayerNames, relatedFields } : undefined,
+      newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
+    };
+  }
+
+  private async record(
+    run: JobRun,
+    plan: Plan,
+    job: Job,
+    vary: Variation,
+  ): ReturnType<typeof runJob> {
+    const recorder = await this.platform.newRecorder(job);
+    const { log: steps } = recorder;
+    const judging = (): void => {
+      steps.pause();
+      run.judging?.();
+    };
+    const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
+    const report = await recorder
+      .during(() =>
+        this.runJob({ ...run, scenario: vary(this.reloadScenario()), steps, judging }, plan, job),
+      )
+      .finally(stop);
+    const isStall = report.result.class === 'liveness';
+    const diagnosis = isStall
+      ? this.pack?.diagnoseStall?.(Trace.from(report.trace))
+      : this.pack?.diagnoseViolation?.(Trace.from(report.trace), report.result.subject ?? {});
+    const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
+    const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
+    if (job.isExplained !== true) return { ...report, recording };
+    const { tryToExplain } = await import('../explain/explain.ts');
+    const explanation = tryToExplain({ ...report, trace: Trace.from(report.trace), recording });
+    return { ...report, trace: new Trace().toColumns(), explanation };
+  }
+
+  private async runJob(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+    try {
+      return await runJob(run, plan, job, this.platformOfRun());
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      throw new UserCodeError(this.mapStack(error.message), { cause: error });
+    } finally {
+      this.checkBuiltins();
+    }
+  }
+
+  /**
+   * Returns a seed's plan. With aimed faults, that is the first that fails, or else the last that
+   * had a fault. Some strategies add none, for example if there is only one server.
+   */
+  private async planOf(
+    seed: string,
+    watch: JobWatch | undefined,
+    warn: Runner['warn'],
+  ): Promise<Plan> {
+    const { scenario, implementation, spec } = this;
+    let last = this.draw(seed);
+    if (spec.hasAutoFaults !== true) return last;
+    const options = { ...watch, implementation, isStrict: spec.isStrict };
+    const planned = (plan: Plan): void => watch?.planned(plan);
+    const run: Runner['run'] = (plan, how) => {
+      planned(plan);
+      return runPlan(scenario, plan, { ...this.platformOfRun(), ...options, ...how });
+    };
+    const runs = searchRuns(last, { run, planned, warn });
+    for await (const { plan, run: tried } of runs) {
+      if (tried.result.isFaultless !== true || !isAsExpected(tried.result)) last = plan;
+    }
+    return last;
+  }
+
+  /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
+  draw(seed: string, more: PlanOverrides = {}): Plan {
+    const { overrides } = this.spec;
+    const params = { ...overrides.params, ...more.params };
+    try {
+      return makePlan(this.scenario, seed, { ...overrides, ...more, params });
+    } catch (error) {
+      if (error instanceof ParamsError || error instanceof PlanError) throw error;
+      const { stack, message } = describeThrown(error);
+      const own = this.mapStack(stack ?? message);
+      const text = `${this.spec.scenario}: plan() threw an error for seed ${seed}\n${own}`;
+      throw new UserCodeError(text, { cause: error });
+    }
+  }
+
+  private platformOfRun(): Platform {
+    const { host, newRecorder: _, ...services } = this.platform;
+    return { ...services, host: host() };
+  }
+
+  /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
+  private checkBuiltins(): void {
+    for (const code of this.code) code.checkBuiltins();
+  }
+
+  private mapStack(stack: string): string {
+    return this.code.reduce((text, code) => code.mapStack(text), stack);
+  }
+
+  private mapped({ stack, note }: RunResult): { stack?: string; note?: string } {
+    return {
+      ...(stack !== undefined && { stack: this.mapStack(stack) }),
+      ...(note !== undefined && { note: this.mapStack(note) }),
+    };
+  }
+}
+
+function evaluatedOnce(implementation: Implementation): Implementation {
+  const layers = implementation.evaluate();
+  return { ...implementation, evaluate: () => layers };
+}

@@ -1,0 +1,69 @@
+/** Combines a scenario with the code under test, on any platform. */
+import { withBug, type Implementation } from '../define/implementation.ts';
+import { componentsOf, layersOfComponents } from '../define/lab-component.ts';
+import type { Pack } from '../define/pack.ts';
+import type { Registry } from '../define/registry.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { bindLayers } from './bind-layers.ts';
+import { UserCodeError } from './user-code-error.ts';
+import type { UserCode } from './user-code.ts';
+
+/** A scenario and the code that runs in it. */
+export interface LoadedTarget {
+  readonly scenario: Scenario;
+  readonly implementation: Implementation;
+  /** The bundle behind `implementation`. Undefined if that is not loaded from a file. */
+  readonly underTest: UserCode | undefined;
+  /** The layers for which the code under test was loaded. */
+  readonly layers: readonly string[];
+  /** All bundles: the packs, the scenario file and the code under test. */
+  readonly code: readonly UserCode[];
+  /** Notes about the code under test, to print for the user. */
+  readonly remarks: readonly string[];
+  /** The pack that contains the scenario, if any. */
+  readonly pack: Pack | undefined;
+  /** Evaluates the user's scenario again, so that a recording sees its code too. */
+  reloadScenario(): Scenario;
+}
+
+/**
+ * Checks that code fits a scenario.
+ * @param underTest undefined to run the reference implementation
+ * @param reference the lab components in which the reference runs instead of the code
+ * @throws UserCodeError if the scenario cannot run the code
+ */
+export function bindTarget(
+  registry: Registry,
+  scenario: Scenario,
+  underTest: UserCode | undefined,
+  reference: readonly string[] | undefined,
+): Omit<LoadedTarget, 'code' | 'reloadScenario'> {
+  const replaced = layersOfComponents(componentsOf(registry.packs), reference);
+  const bound = underTest && bindLayers(underTest, scenario, registry, replaced);
+  return {
+    scenario,
+    implementation: bound ?? withBug(undefined),
+    underTest,
+    layers: wantedLayers(registry, scenario, reference),
+    remarks: [underTest, bound].flatMap((part) => part?.remarks ?? []),
+    pack: registry.packOfScenario(scenario.name),
+  };
+}
+
+/**
+ * Returns the layers to look for in a folder or a Go module. These are the scenario's factories if
+ * it has any, because a table's name, such as `rules`, is also common among helper modules.
+ * @throws UserCodeError if `--reference` leaves no layer to the user
+ */
+export function wantedLayers(
+  registry: Registry,
+  { name, layers }: Scenario,
+  reference: readonly string[] | undefined,
+): string[] {
+  const replaced = layersOfComponents(componentsOf(registry.packs), reference);
+  const open = Object.entries(layers).filter(([layer]) => !replaced.includes(layer));
+  if (open.length === 0 && replaced.length > 0)
+    throw new UserCodeError(`--reference replaces all of your code in ${name}`);
+  const factories = open.filter(([, value]) => typeof value === 'function');
+  return (factories.length > 0 ? factories : open).map(([layer]) => layer);
+}
