@@ -57,8 +57,10 @@ const folders: Readonly<Record<string, Folder>> = {
     tests: ['testing'],
   },
   cli: { imports: [...labs, 'harness', 'report', 'go', 'scenarios'], tests: ['testing'] },
-  site: { imports: ['sim', 'harness', 'report', 'scenarios'] },
-  bench: { imports: [...labs, 'nodejs', 'harness', 'report', 'testing', 'systems', 'scenarios'] },
+  site: { imports: [...labs, 'nodejs', 'harness', 'report', 'scenarios', 'viewer'] },
+  bench: {
+    imports: [...labs, 'nodejs', 'harness', 'report', 'testing', 'systems', 'scenarios', 'site'],
+  },
   // Examples import the package by name, as a user's code would.
   examples: { imports: [] },
 };

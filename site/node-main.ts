@@ -2,6 +2,7 @@
  * Writes the site as static files that work from a disk or any web server, and load nothing from
  * other hosts. Usage: `npm run site [FOLDER]`. The default folder is `.faultlab/site`.
  * `--no-api` leaves out the API reference, which needs the packages in `.typedoc/`.
+ * `--no-course` leaves out the page on which students can do the labs.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,6 +10,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { checkerPage, playgroundFiles } from '../report/page/node-html-page.ts';
+import { writeCourse } from './course/node-build.ts';
 import { API, CHECK, FIRST_SYSTEM, PLAY, SEARCH } from './layout.ts';
 import { images, pages } from './node-pages.ts';
 import { searchPage, sectionsOf } from './node-search-page.ts';
@@ -21,7 +23,7 @@ function writeApiReference(folder: string): SearchEntry[] {
 }
 
 const { values, positionals } = parseArgs({
-  options: { 'no-api': { type: 'boolean' } },
+  options: { 'no-api': { type: 'boolean' }, 'no-course': { type: 'boolean' } },
   allowPositionals: true,
 });
 const [out = path.join('.faultlab', 'site')] = positionals;
@@ -41,4 +43,5 @@ for (const [name, content] of files) {
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, content);
 }
+if (values['no-course'] !== true) await writeCourse(out);
 process.stdout.write(`${path.join(out, 'index.html')}\n`);

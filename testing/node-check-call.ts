@@ -4,7 +4,7 @@ import { intendedName } from '../harness/define/misspelled.ts';
 import { partProblem } from '../harness/define/needed.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { worldChoices } from '../harness/define/world-choices.ts';
-import { isScenario } from '../harness/user-code/node-exported-scenario.ts';
+import { isScenario } from '../harness/user-code/exported-scenario.ts';
 import type { CodeUnderTest } from './node-run-plan.ts';
 import { warnOnce } from './node-warning.ts';
 

@@ -3,7 +3,7 @@ import { ours, type Implementation } from '../harness/define/implementation.ts';
 import type { PlanCode } from '../harness/define/plan.ts';
 import { Registry } from '../harness/define/registry.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
-import { scenarioOf } from '../harness/user-code/node-exported-scenario.ts';
+import { scenarioOf } from '../harness/user-code/exported-scenario.ts';
 import { isPath, loadTarget, type LoadSpec } from '../harness/user-code/node-load-target.ts';
 import {
   loadUserCode,

@@ -13,7 +13,12 @@ describePages('the site', (pages) => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'faultlab-site-'));
-    execFileSync(process.execPath, [packageFile('dist/site/node-main.js'), folder, '--no-api']);
+    execFileSync(process.execPath, [
+      packageFile('dist/site/node-main.js'),
+      folder,
+      '--no-api',
+      '--no-course',
+    ]);
   }, TIMEOUT_MS);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

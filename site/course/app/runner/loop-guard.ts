@@ -1,0 +1,58 @@
+/** Stops endless loops. A page cannot interrupt a worker to ask at which line it hangs. */
+import { parse, type AnyNode } from 'acorn';
+
+/** The most iterations of all loops in one event. It is a count, so that it is deterministic. */
+const MAX_TURNS = 5_000_000;
+
+/** The longest time for the loops of one event, in ms. It stops loops whose iterations are slow. */
+const MAX_MS = 10_000;
+
+const TURNS_PER_CLOCK = 1024;
+
+const GUARD = '__loopTurn';
+
+/** The start of the message with which a loop is stopped. */
+export const ENDLESS_LOOP = 'this loop does not end';
+
+// Capture this global now, because the simulator replaces it during a run.
+const now = performance.now.bind(performance);
+
+let turns = 0;
+let startedMs = 0;
+
+/** Starts to count from zero. Call it before each event. */
+export function resetLoopGuard(): void {
+  turns = 0;
+}
+
+function guard(): void {
+  if (++turns % TURNS_PER_CLOCK !== 0 && turns < MAX_TURNS) return;
+  if (turns === TURNS_PER_CLOCK) startedMs = now();
+  if (turns < MAX_TURNS && now() - startedMs < MAX_MS) return;
+  // Throw at every further turn, in case the code catches the error.
+  turns = MAX_TURNS;
+  throw new RangeError(`${ENDLESS_LOOP}: it keeps running without waiting for the env`);
+}
+
+/** Evaluates an expression whose loops are guarded. Its line numbers do not change. */
+export function evaluateGuarded(source: string, filename: string): unknown {
+  const insertions: [at: number, text: string][] = [];
+  const visit = (node: AnyNode): void => {
+    if (/^(While|DoWhile|For|ForOf|ForIn)Statement$/.test(node.type)) {
+      const { type, start, end } = (node as { body: AnyNode }).body;
+      if (type === 'BlockStatement') insertions.push([start + 1, `${GUARD}();`]);
+      else insertions.push([start, `{${GUARD}();`], [end, '}']);
+    }
+    for (const child of Object.values(node).flat() as (AnyNode | null)[])
+      if (typeof child?.type === 'string') visit(child);
+  };
+  visit(parse(source, { ecmaVersion: 'latest' }));
+  const sorted = insertions.toSorted(([a], [b]) => a - b);
+  const pieces = sorted.map(([at, text], i) => source.slice(sorted[i - 1]?.[0] ?? 0, at) + text);
+  const guarded = pieces.join('') + source.slice(sorted.at(-1)?.[0] ?? 0);
+  // oxlint-disable-next-line no-eval -- this worker exists to run the student's code
+  const bind = globalThis.eval(`(${GUARD}) => ${guarded}\n//# sourceURL=${filename}`) as (
+    turn: () => void,
+  ) => unknown;
+  return bind(guard);
+}

@@ -1,0 +1,46 @@
+/** Keeps a copy of the page and all of its files, so that the course works offline. */
+
+/** The files of this build, relative to the page. The build defines it. */
+declare const FILES: readonly string[];
+/** A hash of {@link FILES}. */
+declare const BUILD: string;
+
+interface LifeEvent extends Event {
+  waitUntil(work: Promise<unknown>): void;
+}
+
+interface RequestEvent extends Event {
+  readonly request: Request;
+  respondWith(response: Promise<Response>): void;
+}
+
+/** One origin can have several sites, so a cache's name includes the page's folder. */
+const PREFIX = `faultlab-course ${new URL('.', location.href).pathname} `;
+
+addEventListener('install', (event) => {
+  (event as LifeEvent).waitUntil(caches.open(PREFIX + BUILD).then((cache) => cache.addAll(FILES)));
+});
+
+// A new build becomes active only after all tabs of the old one are closed.
+addEventListener('activate', (event) => {
+  const removeOld = async (): Promise<void> => {
+    for (const name of await caches.keys())
+      if (name.startsWith(PREFIX) && name !== PREFIX + BUILD) await caches.delete(name);
+    await (globalThis as unknown as { clients: { claim(): Promise<void> } }).clients.claim();
+  };
+  (event as LifeEvent).waitUntil(removeOld());
+});
+
+async function respond(request: Request): Promise<Response> {
+  const isPage = /\/(index\.html)?$/.test(new URL(request.url).pathname);
+  // The names of all other files contain their hash, so a copy is never outdated.
+  if (!isPage) return (await caches.match(request)) ?? (await fetch(request));
+  const copy = (): Promise<Response | undefined> =>
+    caches.match('index.html', { cacheName: PREFIX + BUILD });
+  return await fetch(request).catch(async () => (await copy()) ?? Response.error());
+}
+
+addEventListener('fetch', (event) => {
+  const { request } = event as RequestEvent;
+  if (request.method === 'GET') (event as RequestEvent).respondWith(respond(request));
+});

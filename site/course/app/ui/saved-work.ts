@@ -1,0 +1,210 @@
+/**
+ * Keeps the student's work in the browser's local storage, which is written synchronously, so that
+ * closing a tab loses nothing.
+ *
+ * Later versions of the page must read this format. Every key starts with `faultlab.course.`:
+ * - `format` is `1`.
+ * - `file.PATH` is the text of a file. A skeleton that was never edited has no key.
+ * - `history` is a {@link StoredHistory} in JSON.
+ * - `progress` is a {@link Progress} in JSON. It is only a cache.
+ */
+import type { Files } from '../../course-data.ts';
+import type { LabReport } from '../reports.ts';
+
+const PREFIX = 'faultlab.course.';
+const FILE = 'file.';
+const FORMAT = 1;
+
+/** The number of versions in the history. It has fewer if the storage is full. */
+const MAX_VERSIONS = 60;
+
+/** The student's files at one time. */
+export interface Version {
+  /** The time in ms since 1970. */
+  readonly time: number;
+  /** Says why the version was kept, or what its test found. */
+  readonly label: string;
+  readonly files: Files;
+}
+
+/** The versions, newest first. A file is an index into `texts`, which has each text once. */
+interface StoredHistory {
+  readonly texts: readonly string[];
+  readonly versions: readonly (Omit<Version, 'files'> & {
+    readonly files: Record<string, number>;
+  })[];
+}
+
+export interface Progress {
+  /** The result of each lab's last test. */
+  readonly labs: Readonly<Record<number, Pick<LabReport, 'parts' | 'passed'>>>;
+  /** The labs that run on the reference implementation of the earlier labs. */
+  readonly onReference: readonly number[];
+  /** The address of the part that was open last. */
+  readonly place: string;
+}
+
+export interface WorkListener {
+  /** Called when another tab has changed or removed a file. */
+  changed(path: string, text: string | undefined): void;
+  /** Called with a sentence if the work cannot be saved, and with undefined once it can again. */
+  problem(text: string | undefined): void;
+}
+
+export class SavedWork {
+  private readonly storage: () => Storage;
+  private readonly listener: WorkListener;
+  /** The stored text of each file, as this tab has last seen it. */
+  private readonly seen = new Map<string, string>();
+  /** The edits that could not be stored yet. Undefined removes a file. */
+  private readonly unsaved = new Map<string, string | undefined>();
+
+  /** @param storage returns the storage, or throws if it is blocked */
+  constructor(storage: () => Storage, listener: WorkListener) {
+    this.storage = storage;
+    this.listener = listener;
+  }
+
+  /** Returns the stored files, and reports it if there will be no way to save. */
+  open(): Files {
+    this.flush();
+    try {
+      for (const key of Object.keys(this.storage()).toSorted()) {
+        const path = pathOf(key);
+        if (path !== undefined) this.seen.set(path, this.read(FILE + path)!);
+      }
+    } catch {
+      // `flush` has reported it.
+    }
+    return Object.fromEntries(this.seen);
+  }
+
+  /** Follows a change that another tab has made. */
+  onStorage(key: string | null): void {
+    const path = pathOf(key ?? '');
+    if (path === undefined || this.unsaved.has(path)) return;
+    const text = this.read(FILE + path);
+    if (text === this.seen.get(path)) return;
+    this.see(path, text);
+    this.listener.changed(path, text);
+  }
+
+  /**
+   * Saves or removes a file.
+   * @returns the text that this replaces, if another tab has written it and this tab never saw it
+   */
+  saveFile(path: string, text: string | undefined): string | undefined {
+    const stored = this.read(FILE + path);
+    const isForeign = stored !== this.seen.get(path) && stored !== text;
+    this.see(path, stored);
+    this.unsaved.set(path, text);
+    this.flush();
+    return isForeign ? stored : undefined;
+  }
+
+  history(): Version[] {
+    try {
+      const { texts, versions } = JSON.parse(this.read('history')!) as StoredHistory;
+      return versions.map(({ time, label, files }) => ({
+        time,
+        label,
+        files: Object.fromEntries(Object.entries(files).map(([path, i]) => [path, texts[i]!])),
+      }));
+    } catch {
+      return [];
+    }
+  }
+
+  /**
+   * Adds a version to the history. It replaces the newest one if that has the same files.
+   * @returns false if it could not be stored
+   */
+  addVersion(version: Version): boolean {
+    const all = this.history();
+    const isSame = JSON.stringify(all[0]?.files) === JSON.stringify(version.files);
+    const versions = [version, ...all.slice(Number(isSame), MAX_VERSIONS - 1)];
+    for (let count = versions.length; count > 0; count = Math.floor(count / 2))
+      if (this.write('history', packed(versions.slice(0, count)))) return true;
+    return false;
+  }
+
+  progress(): Progress {
+    const empty: Progress = { labs: {}, onReference: [], place: '' };
+    try {
+      return { ...empty, ...(JSON.parse(this.read('progress')!) as Progress) };
+    } catch {
+      return empty;
+    }
+  }
+
+  saveProgress(change: Partial<Progress>): void {
+    const stored = this.progress();
+    this.write(
+      'progress',
+      JSON.stringify({ ...stored, ...change, labs: { ...stored.labs, ...change.labs } }),
+    );
+  }
+
+  private flush(): void {
+    const isWritable = this.write('format', String(FORMAT));
+    for (const [path, text] of this.unsaved) {
+      let isStored = this.write(FILE + path, text);
+      // The current files matter more than the oldest versions.
+      for (let old = this.history(); !isStored && old.length > 1;) {
+        old = old.slice(0, Math.floor(old.length / 2));
+        isStored = this.write('history', packed(old)) && this.write(FILE + path, text);
+      }
+      if (!isStored) continue;
+      this.see(path, text);
+      this.unsaved.delete(path);
+    }
+    const cause = this.isNewer()
+      ? 'a newer version of this page has stored it. Reload the page'
+      : "this browser's storage is full or blocked";
+    const isSaved = isWritable && this.unsaved.size === 0;
+    this.listener.problem(isSaved ? undefined : `Your work is not being saved, because ${cause}.`);
+  }
+
+  private see(path: string, text: string | undefined): void {
+    if (text === undefined) this.seen.delete(path);
+    else this.seen.set(path, text);
+  }
+
+  private isNewer(): boolean {
+    return Number(this.read('format')) > FORMAT;
+  }
+
+  private read(key: string): string | undefined {
+    try {
+      return this.storage().getItem(PREFIX + key) ?? undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  private write(key: string, value: string | undefined): boolean {
+    if (this.isNewer()) return false;
+    try {
+      if (value === undefined) this.storage().removeItem(PREFIX + key);
+      else this.storage().setItem(PREFIX + key, value);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
+
+function pathOf(key: string): string | undefined {
+  return key.startsWith(PREFIX + FILE) ? key.slice((PREFIX + FILE).length) : undefined;
+}
+
+function packed(versions: readonly Version[]): string {
+  const texts = [...new Set(versions.flatMap(({ files }) => Object.values(files)))];
+  const indexesOf = (files: Files): Record<string, number> =>
+    Object.fromEntries(Object.entries(files).map(([path, text]) => [path, texts.indexOf(text)]));
+  const stored: StoredHistory = {
+    texts,
+    versions: versions.map((one) => ({ ...one, files: indexesOf(one.files) })),
+  };
+  return JSON.stringify(stored);
+}
