@@ -42,6 +42,8 @@ export class DiskStore implements CrashListener {
   fencedBelow = 0;
   /** Number of changes that nodes have requested so far. */
   version = 0;
+  /** Number of times that changes have become durable. */
+  flushes = 0;
   /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
   private hasFailedFsync = false;
 
@@ -129,6 +131,12 @@ export class DiskStore implements CrashListener {
    */
   unsyncedOf(file: string): readonly Operation[] {
     return this.unsynced.of(file);
+  }
+
+  /** Returns true if a crash of the node `writer` could undo one of its changes. */
+  hasUnsynced(writer: string): boolean {
+    for (const op of this.unsynced) if (op.writer === writer) return true;
+    return false;
   }
 
   /** Makes the given operations durable, skipping those that already are. */
@@ -239,6 +247,7 @@ export class DiskStore implements CrashListener {
 
   private flush(ops: readonly Operation[]): void {
     if (ops.length === 0) return;
+    this.flushes++;
     for (const effect of this.effects) effect.flushes?.(ops);
     // Faults keep earlier content, in order to return it to a reader.
     for (const op of ops) apply(this.durableFiles, op, this.effects.length === 0);
