@@ -6,7 +6,7 @@
 import type { RunResult } from '../harness/judge/result.ts';
 
 /** The fields of a result that describe its failure. */
-export type FailedCheck = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'reason'>;
+export type FailedCheck = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | 'rule' | 'reason'>;
 
 /**
  * The values of a result's `check` field that name a failure that the simulator itself detected,
@@ -30,13 +30,15 @@ export function failureName({ check = '' }: FailedCheck): string | undefined {
 }
 
 /**
- * Labels the check of a failure, as in `failed check: "a leader is elected within 5 s"`. Returns
- * undefined if no check failed, which includes the failures that have a {@link failureName}.
+ * Labels the check of a failure, as in `failed check: "a leader is elected within 5 s"`, followed
+ * by the rule of a handout that the check enforces. Returns undefined if no check failed, which
+ * includes the failures that have a {@link failureName}.
  */
 export function checkLabel(failure: FailedCheck): string | undefined {
-  const { verdict, check = '', checkTitle = check } = failure;
+  const { verdict, check = '', checkTitle = check, rule } = failure;
   if (check === '' || failureName(failure) !== undefined) return undefined;
-  return `${verdict === 'unknown' ? 'inconclusive' : 'failed'} check: "${checkTitle}"`;
+  const label = `${verdict === 'unknown' ? 'inconclusive' : 'failed'} check: "${checkTitle}"`;
+  return rule === undefined ? label : `${label}, ${rule.title}`;
 }
 
 /** Identifies a failure in a few words, for a heading that has no room for the reason. */

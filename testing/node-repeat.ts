@@ -132,7 +132,14 @@ async function watchingResources(
 }
 
 function asLeak(result: RunResult, reason: string, stack: string | undefined): RunResult {
-  const { class: _class, checkTitle: _title, story: _story, note: _note, ...rest } = result;
+  const {
+    class: _class,
+    checkTitle: _title,
+    rule: _rule,
+    story: _story,
+    note: _note,
+    ...rest
+  } = result;
   const finding = { verdict: 'crash', check: 'leak', message: 'the seed does not repeat' } as const;
   const signature = signatureOf(finding);
   const place = { event: undefined, where: undefined, stack };

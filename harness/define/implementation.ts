@@ -13,6 +13,8 @@ export interface Implementation {
    * after fewer events.
    */
   readonly isSlow?: boolean | undefined;
+  /** True if the code is the reference implementation with a known bug. */
+  readonly isKnownBug?: boolean | undefined;
   /** Evaluates the code with fresh module state. Called once per incarnation of each node. */
   evaluate(): Layers;
 }
@@ -24,7 +26,7 @@ export const ours: Implementation = { name: 'ours', evaluate: () => ({}) };
 export function withBug(bug: KnownBug | undefined): Implementation {
   if (bug === undefined) return ours;
   const { id, layers = {} } = bug;
-  return { name: id, evaluate: () => layers };
+  return { name: id, isKnownBug: true, evaluate: () => layers };
 }
 
 /** A run with more events than this is assumed never to end. */

@@ -8,6 +8,8 @@ export interface Edit {
   /** The text to replace. It must occur exactly once. */
   readonly find: string;
   readonly replace: string;
+  /** Further replacements in the same file, which are made afterwards. Default: none. */
+  readonly further?: readonly Pick<Edit, 'find' | 'replace'>[];
 }
 
 /**

@@ -6,9 +6,11 @@ import type {
   Random,
   ShownState,
   StateChange,
+  Subject,
 } from '../../sim/index.ts';
 import type { Check, Probe } from '../judge/check.ts';
 import type { AutoFaults } from './auto-faults.ts';
+import type { HandoutRule } from './handout-rule.ts';
 import { recordOrigin } from './origin.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
 import type { ClientPlan, Decisions, JsonObject, Plan } from './plan.ts';
@@ -103,6 +105,13 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    * turns them off. Default: none.
    */
   readonly stricter?: readonly string[] | undefined;
+  /**
+   * Names of the checks that stop a run at a broken rule, before that has done any harm. They are
+   * off in a run with a known bug, which exists to show the harm. Default: none.
+   */
+  readonly observers?: readonly string[] | undefined;
+  /** Returns the rule of a handout that a failed check cites. Default: no check cites a rule. */
+  ruleOf?(check: string, subject?: Subject): HandoutRule | undefined;
   /**
    * For each activity counter, the minimum that its median over a sweep's runs must reach. If a
    * sweep with the default settings stays further below a minimum than chance can explain, its

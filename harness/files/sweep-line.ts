@@ -43,6 +43,14 @@ const otherFields = z.object({
   class: z.enum(['safety', 'liveness', 'performance']).optional(),
   check: z.string().optional(),
   checkTitle: z.string().optional(),
+  rule: z
+    .object({
+      title: z.string(),
+      part: z.string(),
+      handout: z.string(),
+      number: z.int().optional(),
+    })
+    .optional(),
   signature: z.string().optional(),
   reason: z.string().optional(),
   event: z.number().optional(),

@@ -10,7 +10,16 @@ import { sum } from '../sum.ts';
 /** A run that did not end as expected. */
 export type SuiteFailure = Pick<
   RunResult,
-  'seed' | 'verdict' | 'class' | 'check' | 'checkTitle' | 'reason' | 'signature' | 'event' | 'repro'
+  | 'seed'
+  | 'verdict'
+  | 'class'
+  | 'check'
+  | 'checkTitle'
+  | 'rule'
+  | 'reason'
+  | 'signature'
+  | 'event'
+  | 'repro'
 >;
 
 /** The measurements of a simulated run. */
@@ -108,8 +117,19 @@ export function besideStricter(ofCourse: SuiteRow, stricter: SuiteRow): SuiteRow
 }
 
 export function failureOf(result: RunResult): SuiteFailure {
-  const { seed, verdict, class: kind, check, checkTitle, reason, signature, event, repro } = result;
-  return { seed, verdict, class: kind, check, checkTitle, reason, signature, event, repro };
+  const {
+    seed,
+    verdict,
+    class: kind,
+    check,
+    checkTitle,
+    rule,
+    reason,
+    signature,
+    event,
+    repro,
+  } = result;
+  return { seed, verdict, class: kind, check, checkTitle, rule, reason, signature, event, repro };
 }
 
 function warningsFor({ failures, tooLow, probes, drift }: SweepSummary): string[] {

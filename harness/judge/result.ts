@@ -1,5 +1,6 @@
 import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
+import type { HandoutRule } from '../define/handout-rule.ts';
 import type { Latencies } from '../define/latency.ts';
 import { signatureOf, type StoryLine, type Verdict, type ViolationClass } from './verdict.ts';
 
@@ -26,6 +27,8 @@ export interface RunResult {
   readonly check?: string | undefined;
   /** The current name of the check that failed, as reports print it. */
   readonly checkTitle?: string | undefined;
+  /** The rule of a lab's handout that the failed check enforces, if there is exactly one. */
+  readonly rule?: HandoutRule | undefined;
   readonly signature?: string | undefined;
   readonly reason?: string | undefined;
   /** The data that the failure is about, if the check has named it. */

@@ -384,11 +384,13 @@ function appliesTo(probe: Probe, plan: Plan): boolean {
   }
 }
 
-function failureFields(finding: Finding, { checkTitles }: Scenario): Partial<RunResult> {
+function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult> {
+  const rule = scenario.ruleOf?.(finding.check, finding.subject);
   return {
     class: finding.class,
     check: storedCheckName(finding.check),
-    checkTitle: titleOfCheck(finding.check, checkTitles),
+    checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
+    ...(rule !== undefined && { rule }),
     signature: signatureOf(finding),
     reason: finding.message,
     event: finding.event,

@@ -127,7 +127,8 @@ export class ScenarioTester implements Tester<unknown, Layers> {
     this.plan = plan;
     this.params = plan.params;
     const stricter = hasCourseRules(plan.params) ? scenario.stricter : [];
-    this.uncounted = new Set([...(stricter ?? [])].map(storedCheckName));
+    const observers = implementation.isKnownBug === true ? scenario.observers : [];
+    this.uncounted = new Set([...(stricter ?? []), ...(observers ?? [])].map(storedCheckName));
     const essential = (scenario.essentialChecks ?? []).map(storedCheckName);
     this.essential =
       plan.params[ESSENTIAL_ONLY] === true

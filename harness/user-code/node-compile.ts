@@ -153,20 +153,24 @@ function ownFileTest(entry: string): (path: string) => boolean {
   };
 }
 
-function editing(file: string, { find, replace }: Edit): Plugin {
+function editing(file: string, edit: Edit): Plugin {
   return {
     name: 'edit',
     setup({ onLoad }) {
       onLoad({ filter: /\.[cm]?[jt]s$/ }, ({ path }) => {
         if (path !== file) return undefined;
-        const parts = readFileSync(path, 'utf8').split(find);
-        if (parts.length !== 2) {
-          throw new UserCodeError(
-            `${file}: cannot apply the bug's edit: "${find.trim()}" occurs ` +
-              `${parts.length - 1} times instead of once`,
-          );
+        let contents = readFileSync(path, 'utf8');
+        for (const { find, replace } of [edit, ...(edit.further ?? [])]) {
+          const parts = contents.split(find);
+          if (parts.length !== 2) {
+            throw new UserCodeError(
+              `${file}: cannot apply the bug's edit: "${find.trim()}" occurs ` +
+                `${parts.length - 1} times instead of once`,
+            );
+          }
+          contents = parts.join(replace);
         }
-        return { contents: parts.join(replace), loader: 'ts' };
+        return { contents, loader: 'ts' };
       });
     },
   };
