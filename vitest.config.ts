@@ -29,7 +29,7 @@ const slow = [
   'testing/*.e2e.test.ts',
   'examples/gallery/*.test.ts',
   'scenarios/{lab*,regressions}/**/*.test.ts',
-  'scenarios/{lessons,planted-bugs,questions,system-examples}.test.ts',
+  'scenarios/{handout-rules,lessons,planted-bugs,questions,system-examples}.test.ts',
   'systems/!(parts)/*.test.ts',
   'sim/node/memory.test.ts',
   'viewer/{play/spec-changes,model/message-labels}.test.ts',

@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { observers } from './stricter.ts';
 import { CAUGHT, expectCaught, open, registry, rows, bugs } from './testing/caught.ts';
 
-const INVARIANTS: readonly string[] = Object.values(RAFT_CHECKS);
+// The observers are off for known bugs, so handout-rules.test.ts makes those invariants fail.
+const INVARIANTS = Object.values(RAFT_CHECKS).filter((name) => !observers.includes(name));
 
 /**
  * Some Raft invariants are never the first check to fail for any known bug. This table maps each of

@@ -83,7 +83,7 @@ const impatient: MakeReplicatedKvClerk = (env, peers) => {
 };
 
 test.each<[scenario: string, check: string, layers: object]>([
-  ['raft/basic-agree', 'entries are applied in index order, without gaps', { makeRaft: twice }],
+  ['raft/basic-agree', 'Raft delivers each index once, and in order', { makeRaft: twice }],
   [
     'shardkv/join-leave',
     'the current configuration is the one that was requested',

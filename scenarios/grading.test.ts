@@ -49,8 +49,11 @@ describe('selecting the tests to grade', () => {
       'TestManyElections3A',
       'raft/many-terms',
       'raft/old-requests',
+      'raft/useless-requests',
       'raft/election-chaos',
+      'raft/election-chaos servers=4',
       'raft/failovers',
+      'raft/idle',
       'raft/endless-elections',
     ]);
   });
@@ -75,7 +78,8 @@ function checksIn(folder: string): string[] {
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /(?<!\.test)\.ts$/.test(name),
   );
-  const named = /\b(?:expect(?:InTime|Within|Done)?|presume)\(\s*(?:(['"])(.+?)\1|(\w+),)/g;
+  const call = '(?:expect(?:InTime|Within|Done|Return|Ok|BoundedGrowth)?|presume|compare)';
+  const named = new RegExp(String.raw`\b${call}\(\s*(?:t,\s+)?(?:(['"])(.+?)\1|(\w+),)`, 'g');
   return files.flatMap((file) => {
     const source = readFileSync(new URL(file, root), 'utf8');
     // The name is either a literal or a string constant of the same file.
@@ -114,7 +118,16 @@ describe('hints', () => {
     const checks = [...new Set(checksIn(folder))].filter((check) => !NOT_GRADED.includes(check));
 
     expect(checks.length).toBeGreaterThan(3);
-    expect(checks.filter((check) => hintOn(packs, lab, check) === undefined)).toEqual([]);
+    // The hint of a main idea is limited to the scenario that measures it.
+    const runs = [
+      '',
+      ...packs.find(({ name }) => name === folder)!.scenarios.map(({ name }) => name),
+    ];
+    const hasHint = (check: string): boolean =>
+      runs.some(
+        (name) => hintOn(packs, lab, check, { scenario: name, activity: {} }) !== undefined,
+      );
+    expect(checks.filter((check) => !hasHint(check))).toEqual([]);
   });
 
   test('exist for every check of a graded run', () => {

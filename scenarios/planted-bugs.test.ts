@@ -63,17 +63,6 @@ const planted: readonly Planted[] = [
     ],
   },
   {
-    bug: 'a leader does not persist a new command',
-    file: raft,
-    find: '    log.replaceFrom(index, [{ term, command }]);\n    this.persist();',
-    replace: '    log.replaceFrom(index, [{ term, command }]);',
-    shows: [
-      'raft/chaos-3',
-      25,
-      "a leader's log contains all committed entries (Leader Completeness)",
-    ],
-  },
-  {
     bug: 'granting a vote does not reset the election timer',
     file: raft,
     find: '      this.persist();\n      this.restartElectionTimer();\n',
@@ -107,41 +96,6 @@ const planted: readonly Planted[] = [
     find: "for (const i of this.others) this.env.spawn('sender', () => this.send(i, term));",
     replace: 'await Promise.all(this.others.map((i) => this.send(i, term)));',
     shows: ['raft/steady', 1, 'the leader and the term do not change while nothing fails'],
-  },
-  {
-    bug: 'a candidate of an earlier term gets a vote',
-    file: raft,
-    find: 'term === currentTerm && isFree',
-    replace: 'isFree',
-    shows: ['raft/old-requests', 1, 'requests from earlier terms are rejected'],
-    params: { view: false },
-  },
-  {
-    bug: 'the heartbeat task of a term keeps running in later terms',
-    file: raft,
-    find: 'while (this.isLeading(term)) {\n      await this.env.sleep',
-    replace: 'for (;;) {\n      await this.env.sleep',
-    shows: ['raft/many-terms', 1, 'a leader stops its background work when its term ends'],
-    params: { view: false },
-  },
-  {
-    bug: 'a candidate does not step down when the winner contacts it',
-    file: raft,
-    find: "return false;\n    this.role = 'follower';",
-    replace: 'return false;',
-    shows: [
-      'raft/failovers',
-      1,
-      'a candidate becomes a follower when another server wins its term',
-    ],
-  },
-  {
-    bug: 'installing a snapshot does not wake the applier',
-    file: raft,
-    find: 'snapshot: data };\n      this.applicable.signal();',
-    replace: 'snapshot: data };',
-    shows: ['raft/only-snapshot', 1, 'a follower catches up without a new command'],
-    params: { view: false },
   },
   {
     bug: 'requests have 256 entries at most, and followers commit beyond them',
@@ -213,13 +167,6 @@ const planted: readonly Planted[] = [
     shows: ['raft/busy-service', 1, 'the leader and the term do not change while nothing fails'],
   },
   {
-    bug: 'a falsy command is not applied',
-    file: raft,
-    find: '      await this.apply(message);',
-    replace: "      if (message.kind === 'snapshot' || message.command) await this.apply(message);",
-    shows: ['raft/any-command', 1, 'a command is committed within 10 s'],
-  },
-  {
     bug: 'a deposed leader keeps the mutex',
     file: raft,
     find: 'await this.sendable.wait();\n    }\n    this.mutex.unlock();',
@@ -231,7 +178,7 @@ const planted: readonly Planted[] = [
     file: kv,
     find: 'row.version !== version',
     replace: 'row.version > version',
-    shows: ['kv/any-version', 1, 'the history is linearizable'],
+    shows: ['kv/any-request', 1, 'the history is linearizable'],
   },
   {
     bug: 'a server looks keys up in an object',
@@ -240,15 +187,7 @@ const planted: readonly Planted[] = [
     this.mutex.unlock();`,
     replace: `const row = (Object.fromEntries(this.table) as Record<string, Row>)[key];
     this.mutex.unlock();`,
-    shows: ['kv/any-version', 1, 'the history is linearizable'],
-  },
-  {
-    bug: 'a get gives up after a hundred attempts',
-    file: kv,
-    find: '    while (reply === undefined) {',
-    replace: `    for (let n = 0; reply === undefined; n++) {
-      if (n === 100) return { value: '', version: 0, err: 'ErrNoKey' };`,
-    shows: ['kv/each-rpc', 1, 'the history is linearizable'],
+    shows: ['kv/any-request', 1, 'the history is linearizable'],
   },
   {
     bug: 'a put is acknowledged before it is saved',
@@ -269,7 +208,7 @@ const planted: readonly Planted[] = [
     file: kv,
     find: "isRetry && err !== 'OK'",
     replace: "err !== 'OK'",
-    shows: ['kv/any-version', 1, 'a clerk returns the result that the server sent'],
+    shows: ['kv/any-request', 1, 'a clerk returns the result that the server sent'],
   },
   {
     bug: 'a clerk returns OK when its retry is rejected',
@@ -283,24 +222,7 @@ const planted: readonly Planted[] = [
     file: kv,
     find: 'if (value !== this.ticket) return;',
     replace: "if (value === '') return;",
-    shows: ['lock/lost-puts', 1, 'at most one client holds a lock at a time'],
-  },
-  {
-    bug: 'a release that got ErrMaybe waits until it sees the lock free',
-    file: kv,
-    find: "await this.clerk.put(this.key, '', version);",
-    replace: `if ((await this.clerk.put(this.key, '', version)) === 'OK') return;
-      while (!['', this.ticket].includes((await this.clerk.get(this.key)).value)) {
-        await this.env.sleep(10);
-      }`,
-    shows: ['lock/lost-puts', 1, 'all clients finish after the faults have ended'],
-  },
-  {
-    bug: 'a release is tried once',
-    file: kv,
-    find: `await this.clerk.put(this.key, '', version);`,
-    replace: `await this.clerk.put(this.key, '', version);\n      return;`,
-    shows: ['lock/lost-puts', 1, 'all clients finish after the faults have ended'],
+    shows: ['lock/any-outcome', 1, 'at most one client holds a lock at a time'],
   },
   {
     bug: 'two attempts write to one temporary file',
@@ -310,11 +232,11 @@ const planted: readonly Planted[] = [
     shows: ['mapreduce/chaos-shared', 1, 'outputs are written once'],
   },
   {
-    bug: 'map output is not synced before the task is reported',
+    bug: 'a map task reports its output before fsync has returned',
     file: mapreduce,
-    find: '      await env.disk.fsync(file);\n',
-    replace: '',
-    shows: ['mapreduce/power-cuts', 5, 'uncaught error'],
+    find: 'await env.disk.fsync(file);',
+    replace: 'void env.disk.fsync(file);',
+    shows: ['mapreduce/unsynced-local', 1, 'uncaught error'],
   },
   {
     bug: 'a worker that has lost its disk serves empty files',
@@ -322,14 +244,6 @@ const planted: readonly Planted[] = [
     find: 'return reply.text;',
     replace: "return reply.text ?? '';",
     shows: ['mapreduce/moved-outputs', 1, 'the output equals the output of a sequential run'],
-  },
-  {
-    bug: 'keys end at their first space',
-    file: mapreduce,
-    find: 'const { key, value } = JSON.parse(line) as KeyValue;',
-    replace: `const { key: whole, value } = JSON.parse(line) as KeyValue;
-        const key = whole.split(' ')[0]!;`,
-    shows: ['mapreduce/any-pairs', 1, 'the output equals the output of a sequential run'],
   },
   {
     bug: 'a fetch from a dead worker is retried forever',
@@ -346,21 +260,11 @@ const planted: readonly Planted[] = [
     shows: ['mapreduce/dead-worker', 1, 'a worker pauses before it asks for a task again'],
   },
   {
-    bug: 'a get gives up after a hundred rejections',
-    file: kvraft,
-    find: `    for (;;) {
-      const attempt = await this.attempt<ReplicatedGetReply>('get', { key });`,
-    replace: `    for (let refused = 0; ; refused++) {
-      if (refused === 100) return { value: '', version: 0, err: 'ErrNoKey' };
-      const attempt = await this.attempt<ReplicatedGetReply>('get', { key });`,
-    shows: ['kvraft/long-outage', 2, 'a clerk retries until it gets a reply'],
-  },
-  {
     bug: 'a lab 4 clerk returns ErrMaybe for every rejection',
     file: kvraft,
     find: "isMaybe && err !== 'OK'",
     replace: "err !== 'OK'",
-    shows: ['kvraft/any-version', 1, 'a clerk returns the result that the server sent'],
+    shows: ['kvraft/any-request', 1, 'a clerk returns the result that the server sent'],
   },
   {
     bug: 'a server that believes it is the leader serves gets locally',
@@ -370,27 +274,6 @@ const planted: readonly Planted[] = [
         ? new Promise((done) => rsm.readAt(0, key, done))
         : this.answer(['get', key]),`,
     shows: ['kvraft/old-leader', 1, 'the history is linearizable'],
-  },
-  {
-    bug: 'a leader trusts its table for the rest of a term in which a get went through the log',
-    file: kvraft,
-    find: GET,
-    replace: `get: async ({ key }) => {
-        const { term } = rsm.getState();
-        if (term === this.trusted) return new Promise((done) => rsm.readAt(0, key, done));
-        const reply = await this.answer(['get', key]);
-        if (reply.err === 'OK') this.trusted = term;
-        return reply;
-      },`,
-    shows: ['kvraft/old-leader', 1, 'the history is linearizable'],
-  },
-  {
-    bug: 'the mutex is briefly released between start and registration',
-    file: kvraft,
-    find: '    // committed commands could apply this one first, and this task would never wake.\n',
-    replace: '    this.mu.unlock();\n    await this.env.sleep(0);\n    await this.mu.lock();\n',
-    shows: ['kvraft/chaos-3', 1, 'all clients finish after the faults have ended'],
-    schedule: 'late-wakes',
   },
   {
     bug: 'a woken handler returns the result of the last applied request',
@@ -405,8 +288,7 @@ const planted: readonly Planted[] = [
     file: kvraft,
     find: "if (typeof end === 'string') {",
     replace: "if (typeof end === 'string' || !this.raft.getState().isLeader) {",
-    shows: ['kvraft/chaos-3', 7, 'the history is linearizable'],
-    schedule: 'late-wakes',
+    shows: ['rsm/any-raft', 1, 'a request that was reported as rejected is never applied'],
   },
   {
     bug: 'the leader of a group serves gets locally',
@@ -424,11 +306,7 @@ const planted: readonly Planted[] = [
     replace: `if (num < own.num && own.status !== 'frozen') return { err: 'OK' };
     num = Math.max(num, own.num);
     if (num > own.num ||`,
-    shows: [
-      'shardkv/late-while-frozen',
-      1,
-      'delayed requests from an old change do not block clients',
-    ],
+    shows: ['shardkv/any-move-request', 1, 'a group accepts the next step of a move'],
     params: { view: false },
   },
   {
@@ -473,14 +351,6 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/chaos-3', 4, 'the cluster converges after the faults have ended'],
   },
   {
-    bug: 'recovery publishes the next configuration without moving its shards',
-    file: shardkv,
-    find: '    await this.finish(current, next.config);\n    return true;',
-    replace: `    await this.store.put(CURRENT, configText(next.config), current.version);
-    return true;`,
-    shows: ['shardkv/ctrler-crash', 2, 'the group that owns a shard serves it'],
-  },
-  {
     bug: 'shards are moved before the controller has claimed the number',
     file: shardkv,
     find: '      if (isThere || (await',
@@ -506,13 +376,6 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/slow-ctrler', 1, 'uncaught error'],
   },
   {
-    bug: 'a change may skip a number',
-    file: shardkv,
-    find: '      if (num < config.num && current.config.num + 1 < config.num) return taken;\n',
-    replace: '',
-    shows: ['shardkv/skipped-number', 1, 'a change that skips a configuration number is rejected'],
-  },
-  {
     bug: 'initConfig overwrites an existing configuration',
     file: shardkv,
     find: '    await this.store.put(CURRENT, configText(config), 0);\n',
@@ -524,38 +387,11 @@ const planted: readonly Planted[] = [
     shows: ['shardkv/slow-ctrler', 1, 'the current configuration is the one that was requested'],
   },
   {
-    bug: 'a duplicate install overwrites newer writes',
-    file: shardkv,
-    find: "    if (num === own.num && own.pieces === undefined) return { err: 'OK' };\n",
-    replace: `    if (num === own.num && own.pieces === undefined) {
-      const entries = new Map(JSON.parse(state) as [string, Row][]);
-      this.setShard(shard, { status: 'serving', num, entries });
-      return { err: 'OK' };
-    }\n`,
-    shows: ['shardkv/chaos-3', 2, 'acknowledged writes are not lost'],
-  },
-  {
-    bug: 'a clerk counts only the failed attempts at the last group that it tried',
-    file: shardkv,
-    find: 'failed += tried.failed;',
-    replace: 'failed = tried.failed;',
-    shows: ['shardkv/lost-reply', 1, 'a put that was applied is not reported as rejected'],
-  },
-  {
     bug: 'a group clerk ignores requests that a deposed leader may have started',
     file: shardkv,
     find: 'if (rejection === undefined || rejection.isMaybe === true) failed++;',
     replace: 'if (rejection === undefined) failed++;',
     shows: ['shardkv/chaos-5', 22, 'the history is linearizable'],
-  },
-  {
-    bug: 'a restored snapshot loses the numbers of shards that have moved away',
-    file: shardkv,
-    find: 'this.shards = shards.map((own) => ({ ...own, entries: new Map(own.entries) }));',
-    replace: `this.shards = shards.map(({ status, num, entries }) => {
-      return { status, num: status === 'absent' ? 0 : num, entries: new Map(entries) };
-    });`,
-    shows: ['shardkv/chaos-3', 9, "a shard's configuration number never decreases"],
   },
   {
     bug: 'group clerks are cached by gid alone',

@@ -1,12 +1,39 @@
 import type { Tester } from '../harness/define/tester.ts';
 import { hasCourseRules } from '../harness/define/params.ts';
+import { RAFT_CHECKS } from '../raft/check-names.ts';
 import type { NetworkSettings } from '../sim/index.ts';
+
+/**
+ * Names of the checks that stop a run at the call that breaks a rule; see `Scenario.observers`.
+ * The course's tests have none of them.
+ */
+export const observers: readonly string[] = [
+  'an output file appears only through commit',
+  'a write is durable before the server reveals it',
+  'a clerk returns only after a server has sent a result',
+  'a clerk returns a definite result only if its replies prove it',
+  'a saved snapshot is replaced only by another snapshot',
+  'a server persists its state before others depend on it',
+  'Raft delivers each index once, and in order',
+  RAFT_CHECKS.conflictsOnly,
+  RAFT_CHECKS.snapshotKeepsSuffix,
+  'equal requests get separate results',
+  'doOp modifies neither its request nor an earlier result',
+  'the state machine is restored from every snapshot',
+  'restore recreates the state of the snapshot',
+  'a controller deletes a shard only after its install has succeeded',
+  'a configuration becomes current only after its shards have moved',
+  'the current configuration never goes back',
+  'a configuration number is used for only one configuration',
+  'shards move only for the configuration that becomes current',
+];
 
 /**
  * Names of the checks that Faultlab adds to the course's tests. They are ignored with
  * `rules=course`.
  */
 export const stricter: readonly string[] = [
+  ...observers,
   // Lab 1.
   'outputs are written once',
   'no process exits before the job has finished',

@@ -72,13 +72,21 @@ export function runReference(
   return result;
 }
 
-/** Runs seeds with the broken code until one fails, and then runs that plan with correct code. */
+/**
+ * Runs seeds with the broken code until one fails, and then runs that plan with correct code. In a
+ * lab, the code counts as a known bug, so that no observer stops it before it has done its harm.
+ */
 export async function firstFailure(scenario: Scenario, code: BrokenCode): Promise<FirstFailure> {
-  const { layers, implementation, params = {}, schedule, seeds = 1, from = 1 } = code;
+  const { layers = {}, implementation, params = {}, schedule, seeds = 1, from = 1 } = code;
+  const evaluate = (): object => implementation?.evaluate() ?? layers;
+  const broken =
+    scenario.observers === undefined
+      ? { layers: code.layers, implementation }
+      : { implementation: { name: 'broken code', isKnownBug: true, evaluate } };
   const list =
     typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => from + i) : seeds;
   for (const seed of list) {
-    const run = await runScenario(scenario, seed, { layers, implementation, params, schedule });
+    const run = await runScenario(scenario, seed, { ...broken, params, schedule });
     if (run.result.verdict === 'pass') continue;
     return { broken: run.result, correct: await runReference(scenario, run.plan, code.correct) };
   }

@@ -153,7 +153,9 @@ test('grading one file prints a table, a score, the violation and the next comma
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/election-chaos {2}.*FAIL \d+\/\d+ seeds: /m);
-  expect(out).toMatch(/^ score \d\d?: \d of 8 tests pass \(\d of 3 official, [0-2] of 5 extra\)$/m);
+  expect(out).toMatch(
+    /^ score \d\d?: \d of 11 tests pass \(\d of 3 official, [0-5] of 8 extra\)$/m,
+  );
   expect(out).not.toContain('clean runs');
   expect(out).toMatch(/must hold +a server votes once per term/);
   expect(out.match(/must hold/g)).toHaveLength(1);

@@ -25,9 +25,9 @@ test('a missing lab lowers the score, and every report says why', async () => {
   const { code, out } = await run(command(RAFT, options), { cwd });
   const [csv, xml] = ['g.csv', 'g.xml'].map((name) => readFileSync(join(cwd, name), 'utf8'));
 
-  expect(out).toContain('score 32: 8 of 25 tests count (3 of 14 official, 5 of 11 extra); 17 ');
+  expect(out).toContain('score 37: 11 of 29 tests count (3 of 14 official, 8 of 15 extra); 18 ');
   expect(out).toContain(`No points for 8 tests, ${NO_LOCK}.`);
-  expect(csv).toContain(',32,8,25,0 of 17,8 of 8,');
+  expect(csv).toContain(',37,11,29,0 of 18,11 of 11,');
   expect(csv).toContain(NO_LOCK);
   expect(xml).toContain(`not run and no points, ${NO_LOCK}`);
   expect(code).toBe(0);
@@ -37,7 +37,7 @@ test('a missing system, and a lab that --reference replaces, earn no points', as
   const result = await grade(RAFT, '--lab 1,3A,paxos --reference mapreduce');
 
   expect(result.unearned).toMatchObject([
-    { reason: '--reference replaces mapreduce', tests: 15 },
+    { reason: '--reference replaces mapreduce', tests: 18 },
     { reason: 'the solution has no code for paxos' },
   ]);
   expect(result.official).toEqual({ counted: 3, tests: 10 });
@@ -51,7 +51,7 @@ test('the watch screen does not say that all tests pass', async () => {
   child.stdout!.on('data', (text: string) => (output += text));
   try {
     await expect.poll(() => output, { timeout: 120_000 }).toContain('tests pass.');
-    expect(output).toContain('8 of 25 tests pass.');
+    expect(output).toContain('11 of 29 tests pass.');
     expect(output).toContain(NO_LOCK);
   } finally {
     child.kill('SIGINT');
@@ -80,7 +80,7 @@ describe.skipIf(!hasGo)('in Go', () => {
 
     expect(unearned).toMatchObject([
       { reason: 'the package kvsrv1/lock is missing or not started' },
-      { reason: 'the package raft1 is missing or not started', tests: 8 },
+      { reason: 'the package raft1 is missing or not started', tests: 11 },
     ]);
     expect(withoutCode).toContain('TestInitialElection3A');
   });

@@ -123,3 +123,24 @@ export async function putAtAnyVersion(
     await clerk.put(key, i % 3 === 0 ? '' : `${i}`, Math.max(0, version + random.between(-2, 2)));
   }
 }
+
+/** Values that break a careless encoding on a disk or in a snapshot. */
+const VALUES = ['', ' ', 'a b', 'a\nb', '"', '\\', 'a,b:c=d|e', 'é✓', '__proto__', '0', 'null'];
+
+/**
+ * Sends every kind of request that the lab's table of results has: gets and puts of unusual keys
+ * and values, of keys that exist and that do not, and with current, past and future versions.
+ */
+export async function sendAnyRequests(
+  clerk: VersionedClerk,
+  random: Random,
+  puts: number,
+): Promise<void> {
+  for (let i = 0; i < puts; i++) {
+    const isNew = random.chance(1, 3);
+    const key = isNew ? `new/${random.below(puts)}` : random.pick([...KEYS, 'a\nb']);
+    const { version } = await clerk.get(key);
+    const offset = random.pick(isNew ? [0, 1, 1, 1] : [-1, 0, 0, 1]);
+    await clerk.put(key, random.pick(VALUES), Math.max(0, version + offset));
+  }
+}

@@ -17,6 +17,7 @@ import {
 import { intermediateName } from '../../mapreduce/names.ts';
 import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
+import { lab1Edits } from '../testing/broken-rules/lab1.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import {
   firstFailure,
@@ -148,6 +149,12 @@ const cases: BrokenCase[] = [
     check: 'each map task is run once',
     class: 'performance',
     says: /ran 7 times, but the job has 8 map tasks/,
+  },
+  {
+    broken: 'a worker that drops pairs',
+    scenario: 'mapreduce/unsynced-local',
+    layers: forgetful,
+    check: OUTPUT,
   },
   { broken: 'empty outputs', scenario: 'mapreduce/indexer', layers: hollow, check: OUTPUT },
   { broken: 'empty outputs', scenario: 'mapreduce/any-pairs', layers: hollow, check: OUTPUT },
@@ -320,8 +327,11 @@ test('a worker does not use map output that a crash has torn', async () => {
   expect(correct).toMatchObject({ verdict: 'pass' });
 });
 
-test('every scenario of lab 1 has a failing case here', () => {
-  const guarded = new Set(cases.map(({ scenario }) => scenario));
+test('every scenario of lab 1 has a failing case, here or for a rule', () => {
+  const guarded = new Set([
+    ...cases.map(({ scenario }) => scenario),
+    ...lab1Edits.edits.map(({ shows }) => shows[0]),
+  ]);
   const lab1 = registry.scenarios.filter(({ lab }) => lab === 1).map(({ name }) => name);
 
   expect(lab1.filter((name) => !guarded.has(name))).toEqual([]);

@@ -39,6 +39,8 @@ export function workerIds(workers: number): string[] {
 
 /** The job and the machines that run it. */
 export interface ClusterOptions {
+  /** A prefix for the names of the nodes, in a run with several jobs. Default: none. */
+  readonly prefix?: string;
   readonly workers: number;
   readonly splits: readonly Split[];
   readonly read: (split: Split) => string;
@@ -97,12 +99,19 @@ export class Cluster {
   private readonly renamedOutputs = new Set<string>();
   /** Describes the first worker process that failed before the job was done. */
   private firstFailure: string | undefined = undefined;
+  private readonly coordinatorId: string;
+  private readonly filesId: string;
+  private readonly workers: readonly string[];
   private readonly timeline: Timeline;
   private readonly outputNames: ReadonlySet<string>;
 
   constructor(t: Run, options: ClusterOptions) {
     this.t = t;
     this.options = options;
+    const { prefix = '' } = options;
+    this.coordinatorId = prefix + COORDINATOR;
+    this.filesId = prefix + FILES;
+    this.workers = workerIds(options.workers).map((id) => prefix + id);
     this.timeline = new Timeline(t);
     this.outputNames = new Set(Array.from({ length: options.reduces }, (_, i) => outputName(i)));
     const { intermediate, filesHardware: hardware, readsAllOutputs = false } = options;
@@ -110,10 +119,10 @@ export class Cluster {
     this.direct = outputPattern && new DirectOutputs(t, 'w0', outputPattern, !readsAllOutputs);
     if (intermediate === 'local') {
       const nodeOptions = hardware === undefined ? {} : { hardware };
-      t.addNode(FILES, (env) => env.serve(fileServer(env)), nodeOptions);
+      t.addNode(this.filesId, (env) => env.serve(fileServer(env)), nodeOptions);
     }
-    this.addNode(COORDINATOR, (env) => this.runCoordinator(env));
-    for (const id of workerIds(options.workers)) this.addNode(id, (env) => this.runWorker(env));
+    this.addNode(this.coordinatorId, (env) => this.runCoordinator(env));
+    for (const id of this.workers) this.addNode(id, (env) => this.runWorker(env));
   }
 
   /** Adds a client that reads output files. Each read is recorded in the history. */
@@ -139,12 +148,24 @@ export class Cluster {
    * a long time, and its result is no longer needed.
    * @param workers the workers to wait for. Default: all
    */
-  async untilDone(workers: readonly string[] = workerIds(this.options.workers)): Promise<void> {
+  async untilDone(workers: readonly string[] = this.workers): Promise<void> {
     const { t, exited, calls, activeReaders, options } = this;
     const isFinished = (id: string): boolean => exited.has(id) || (calls.get(id) ?? 0) > 0;
-    while (!exited.has(COORDINATOR) || activeReaders.size > 0 || !workers.every(isFinished)) {
+    while (
+      !exited.has(this.coordinatorId) ||
+      activeReaders.size > 0 ||
+      !workers.every(isFinished)
+    ) {
       await t.sleep(options.pollMs);
     }
+  }
+
+  /** Waits for {@link untilDone}, and fails the run if that takes more than `ms`. */
+  expectDone(ms: number, kind: string = 'the job is unfinished'): Promise<void> {
+    return this.t.expectDone('the job finishes in time', ms, this.untilDone(), () => ({
+      kind,
+      message: `after ${ms / 1000} s, ${this.describeUnfinished()}`,
+    }));
   }
 
   /** Returns a number that grows when a task starts for the first time or a node exits. */
@@ -154,9 +175,9 @@ export class Cluster {
 
   /** Says why the job has not finished, for the message of a timeout. */
   describeUnfinished(): string {
-    const running = workerIds(this.options.workers).filter((id) => !this.exited.has(id));
+    const running = this.workers.filter((id) => !this.exited.has(id));
     if (this.doneMs !== undefined) {
-      const nodes = [...running, ...this.activeReaders].join(', ') || COORDINATOR;
+      const nodes = [...running, ...this.activeReaders].join(', ') || this.coordinatorId;
       return `the job is done, but these nodes have not exited: ${nodes}`;
     }
     const present = this.outputs().filter((output) => output !== undefined).length;
@@ -252,7 +273,9 @@ export class Cluster {
   }
 
   private outputDisk(): ReturnType<World['disk']> {
-    return this.t.world.disk(this.options.intermediate === 'local' ? FILES : 'w0');
+    return this.t.world.disk(
+      this.options.intermediate === 'local' ? this.filesId : this.workers[0]!,
+    );
   }
 
   private addNode(id: string, program: (env: Env) => Promise<void>): void {
@@ -262,7 +285,7 @@ export class Cluster {
 
   private filesOf(env: Env): Files {
     return this.options.intermediate === 'local'
-      ? remoteFiles(env, env.peer(FILES))
+      ? remoteFiles(env, env.peer(this.filesId))
       : sharedFiles(env);
   }
 
@@ -311,7 +334,7 @@ export class Cluster {
     const { timeline } = this;
     const files = this.recordedFilesOf(env);
     return {
-      coordinator: env.peer(COORDINATOR),
+      coordinator: env.peer(this.coordinatorId),
       peer: (holder) => (holder === env.id || holder === SHARED ? undefined : env.peer(holder)),
       splits,
       input: (split: Split) => {

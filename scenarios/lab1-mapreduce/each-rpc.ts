@@ -54,11 +54,8 @@ export const eachRpc: Scenario = defineScenario({
     }).start();
     return cluster;
   },
-  async run(t, cluster) {
-    await t.expectDone('the job finishes in time', LIMIT_MS, cluster.untilDone(), () => ({
-      kind: 'the job is unfinished after faults of its RPCs',
-      message: `after ${LIMIT_MS / 1000} s, ${cluster.describeUnfinished()}`,
-    }));
+  async run(_t, cluster) {
+    await cluster.expectDone(LIMIT_MS, 'the job is unfinished after faults of its RPCs');
     await cluster.checkOutput(wordCount);
   },
 });

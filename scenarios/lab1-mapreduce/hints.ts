@@ -20,6 +20,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'outputs are written once',
+      'an output file appears only through commit',
       'the output files do not change after the first process exits',
     ],
     guarantee: 'each output file appears atomically and never changes afterwards',
@@ -103,5 +104,24 @@ export const hints: readonly Hint[] = [
       'What happens if a request or a reply is lost or duplicated?',
       'Does a handler wait while it holds a lock that other handlers need?',
     ],
+  },
+  {
+    checks: ['a task is reassigned only after its timeout'],
+    guarantee: 'each attempt of a task gets the whole task timeout',
+    source: 'MapReduce §3.3; lab 1: job.expiryMs',
+    part: '1',
+    tests: [],
+    questions: ['From which moment does the coordinator measure the timeout of a second attempt?'],
+  },
+  {
+    checks: ['intermediate data passes only between workers'],
+    scenarios: ['mapreduce/growth'],
+    isEssential: true,
+    guarantee:
+      "map tasks store their output on the workers' disks, and reduce tasks fetch it from there",
+    source: 'MapReduce §3.1, steps 4 and 5',
+    part: '1',
+    tests: [],
+    questions: ['Through which nodes does a key/value pair pass on its way from map to reduce?'],
   },
 ];

@@ -1,5 +1,8 @@
 import { definePack } from '../../harness/define/define-pack.ts';
 import type { Pack } from '../../harness/define/pack.ts';
+import { anyDuration } from './any-duration.ts';
+import { growth } from './growth.ts';
+import { unsynced } from './unsynced.ts';
 import { bugs } from './bugs.ts';
 import { mapReduceChaos, movedOutputs, powerCuts } from './chaos.ts';
 import { clusterSort } from './cluster-sort.ts';
@@ -12,6 +15,8 @@ import { variants } from './variants.ts';
 import { hints } from './hints.ts';
 import { lastTask } from './lesson.ts';
 import { mapReduceViews } from './views.ts';
+import { withRules } from '../handout-rules.ts';
+import { lab1Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 import { diagnoseStrandedOutput } from './stranded-output.ts';
 
@@ -27,20 +32,27 @@ export const lab1: Pack = definePack({
   lab: 1,
   components: labComponents[1],
   labParts: [{ name: '1', title: 'MapReduce', handout: 'handouts/lab1-mapreduce.md' }],
-  scenarios: [
-    ...officialTests,
-    longJob,
-    anyPairsJob,
-    deadWorker,
-    eachRpc,
-    mapReduceChaos('shared'),
-    mapReduceChaos('local'),
-    powerCuts,
-    movedOutputs,
-    ...variants,
-    ...ownJobs,
-    clusterSort,
-  ],
+  scenarios: withRules(
+    [
+      ...officialTests,
+      longJob,
+      anyPairsJob,
+      deadWorker,
+      eachRpc,
+      anyDuration,
+      growth,
+      unsynced('shared'),
+      unsynced('local'),
+      mapReduceChaos('shared'),
+      mapReduceChaos('local'),
+      powerCuts,
+      movedOutputs,
+      ...variants,
+      ...ownJobs,
+      clusterSort,
+    ],
+    lab1Rules,
+  ),
   bugs,
   beyond: [
     { scenario: 'mapreduce/each-rpc', part: '1', weight: 0.2 },
@@ -49,7 +61,10 @@ export const lab1: Pack = definePack({
     { scenario: 'mapreduce/any-pairs', part: '1' },
     { scenario: 'mapreduce/chaos-local', part: '1', weight: 3 },
     { scenario: 'mapreduce/dead-worker', part: '1' },
-    { scenario: 'mapreduce/power-cuts', part: '1', weight: 3 },
+    { scenario: 'mapreduce/any-duration', part: '1', weight: 0.3 },
+    { scenario: 'mapreduce/growth', part: '1', weight: 0.1 },
+    { scenario: 'mapreduce/unsynced-shared', part: '1', weight: 0.5 },
+    { scenario: 'mapreduce/unsynced-local', part: '1', weight: 0.5 },
     { scenario: 'mapreduce/moved-outputs', part: '1', weight: 3 },
   ],
   contracts: { makeCoordinator: ['handlers', 'done'] },

@@ -2,7 +2,7 @@ import type { Files } from '../../mapreduce/index.ts';
 import { pack, type Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-type Recorder = Pick<Tester<unknown, unknown>, 'count' | 'probe' | 'record'>;
+type Recorder = Pick<Tester<unknown, unknown>, 'count' | 'expect' | 'probe' | 'record'>;
 
 /** Returns a file's length and hash, which represent its content in the recorded history. */
 export function fingerprintOf(content: string): string {
@@ -11,8 +11,7 @@ export function fingerprintOf(content: string): string {
 
 /**
  * Wraps `files` so that committing an output file is recorded in the history, as a write to a
- * write-once register. Writing directly to an output file is not recorded. If a reader sees such
- * content, the linearizability check therefore fails with a value that was never written.
+ * write-once register. Writing directly to an output file fails the run.
  * @param outputs the names of the output files
  */
 export function recordedFiles(
@@ -25,6 +24,11 @@ export function recordedFiles(
   return {
     read: (name) => files.read(name),
     async write(name, content) {
+      t.expect('an output file appears only through commit', !outputs.has(name), () => ({
+        kind: 'an output file is written in place',
+        subject: { node: env.id, file: name },
+        message: `${env.id} wrote ${name} in place, so a crash or a second attempt could change it`,
+      }));
       if (!outputs.has(name)) written.set(name, fingerprintOf(content));
       await files.write(name, content);
     },

@@ -17,6 +17,7 @@ import {
   type ServerRules,
 } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
+import { lab2Edits } from '../testing/broken-rules/lab2.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
 
@@ -427,8 +428,11 @@ describe.each([
   });
 });
 
-test('every scenario of lab 2 has a failing case here', () => {
-  const guarded = new Set([...kvCases, ...lockCases].map(({ scenario }) => scenario));
+test('every scenario of lab 2 has a failing case, here or for a rule', () => {
+  const guarded = new Set([
+    ...[...kvCases, ...lockCases].map(({ scenario }) => scenario),
+    ...lab2Edits.edits.map(({ shows }) => shows[0]),
+  ]);
   const lab2 = registry.scenarios.filter(({ lab }) => lab === 2).map(({ name }) => name);
 
   // The two memory scenarios differ only in their limits, so one case covers both.

@@ -1,4 +1,4 @@
-import type { KvClerk, PutArgs, PutOutcome } from '../../kvsrv/index.ts';
+import type { ClerkOptions, KvClerk, PutArgs, PutOutcome } from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
@@ -8,26 +8,37 @@ type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world
 const STORM_REQUESTS = 20;
 const STORM_WINDOW_MS = 100;
 
+/** The errors with which a server sends a clerk elsewhere, instead of giving it a result. */
+const REDIRECTS: ReadonlySet<unknown> = new Set(['ErrWrongLeader', 'ErrWrongGroup']);
+const REJECTIONS: ReadonlySet<unknown> = new Set(['ErrVersion', 'ErrNoKey']);
+
+/** One request of a clerk. */
+interface Attempt {
+  readonly server: string;
+  readonly args: Partial<PutArgs> | undefined;
+  /** The simulator's time, because the client's clock may jump backwards. */
+  readonly sentMs: number;
+  /** Undefined while the call is pending, and after it has failed. */
+  reply: { readonly err?: unknown; readonly isMaybe?: unknown } | undefined;
+}
+
 /**
- * Observes the requests and replies of one clerk (a client library instance). It checks that the
- * clerk does not flood the server with retries, and that the clerk returns the true outcome of a
- * put whenever the replies reveal it.
+ * Observes the requests and replies of one clerk, and checks that each result is one that those
+ * replies justify. A clerk cannot know more than its replies say, so an unjustified result is a bug
+ * even in a run in which it happens to be true.
  */
 export class ClerkGuard {
   private readonly t: Checker;
   private readonly env: Env;
-  private sent = 0;
-  // The next three fields describe the current operation, and are reset after it.
-  /** The times at which the operation's requests were sent. */
-  private sentAt: number[] | undefined = undefined;
-  /** The last request to which the server replied OK. */
-  private done: Partial<PutArgs> | undefined = undefined;
-  /** The last request that the server rejected with ErrVersion or ErrNoKey. */
-  private refused: Partial<PutArgs> | undefined = undefined;
+  private readonly mayGiveUp: boolean;
+  /** The requests since the clerk was last idle. */
+  private attempts: Attempt[] = [];
+  private running = 0;
 
-  constructor(t: Checker, env: Env) {
+  constructor(t: Checker, env: Env, { patienceMs }: ClerkOptions = {}) {
     this.t = t;
     this.env = env;
+    this.mayGiveUp = patienceMs !== undefined;
   }
 
   /**
@@ -37,15 +48,15 @@ export class ClerkGuard {
     return {
       ...server,
       call: (method, args, options) => {
-        this.sending();
+        const received = this.sending(server.id, args);
         const reply = server.call(method, args, options);
         // This callback is registered first, so it runs before the clerk sees the reply.
-        void reply.then((received) => {
-          const { err } = (received ?? {}) as { readonly err?: unknown };
-          if (err === 'OK') this.done = args as Partial<PutArgs>;
-          if (err === 'ErrVersion' || err === 'ErrNoKey') this.refused = args as Partial<PutArgs>;
-        });
+        void reply.then(received);
         return reply;
+      },
+      request: (method, args, done, options) => {
+        const received = this.sending(server.id, args);
+        server.request(method, args, (reply) => done(received(reply)), options);
       },
     };
   }
@@ -56,26 +67,27 @@ export class ClerkGuard {
    */
   clerk(clerk: KvClerk): KvClerk {
     return {
-      get: (key) => this.operation(() => clerk.get(key)),
-      put: (key, value, version) => {
-        const before = this.sent;
-        return this.operation(
+      get: (key) =>
+        this.operation(
+          () => clerk.get(key),
+          (reply, attempts) => this.checkAnswered('get', key, reply?.err, attempts),
+        ),
+      put: (key, value, version) =>
+        this.operation(
           () => clerk.put(key, value, version),
-          (outcome) => this.checkPut({ key, value, version }, outcome, this.sent - before),
-        );
-      },
+          (outcome, attempts) => this.checkPut({ key, value, version }, outcome, attempts),
+        ),
     };
   }
 
-  private sending(): void {
-    const { t, env } = this;
-    const sentAt = (this.sentAt ??= []);
-    // Uses the simulator's time, because the client's clock may jump backwards.
-    const now = t.world.now();
-    sentAt.push(now);
-    this.sent++;
-    const first = sentAt.at(-STORM_REQUESTS - 1) ?? -Infinity;
-    t.expectWithin('a clerk pauses between retries', now - first > STORM_WINDOW_MS, () => {
+  /** Records a request, and returns the function that records its reply. */
+  private sending(server: string, args: unknown): (reply: unknown) => unknown {
+    const { t, env, attempts } = this;
+    const sentMs = t.world.now();
+    const attempt: Attempt = { server, args: args as Attempt['args'], sentMs, reply: undefined };
+    attempts.push(attempt);
+    const firstMs = attempts.at(-STORM_REQUESTS - 1)?.sentMs ?? -Infinity;
+    t.expectWithin('a clerk pauses between retries', sentMs - firstMs > STORM_WINDOW_MS, () => {
       const rateLimit = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
       return {
         kind: `${env.id} sends more requests for one operation than ${rateLimit}`,
@@ -84,28 +96,54 @@ export class ClerkGuard {
           'for a single operation; a clerk must pause between retries',
       };
     });
-  }
-
-  private async operation<T>(work: () => Promise<T>, check?: (result: T) => void): Promise<T> {
-    const result = await work();
-    check?.(result);
-    this.sentAt = undefined;
-    this.done = undefined;
-    this.refused = undefined;
-    return result;
+    return (reply) => (attempt.reply = reply as Attempt['reply']);
   }
 
   /**
-   * Checks that the result of a put agrees with the replies that the clerk received.
-   * @param sent the number of requests that the clerk sent during the put, including any for
-   * concurrent operations
+   * Runs an operation, and passes its result and its requests to `check`. Requests cannot be
+   * assigned to one of several concurrent operations, so those are not checked.
    */
-  private checkPut({ key, value, version }: PutArgs, outcome: PutOutcome, sent: number): void {
-    const { t, env, done, refused } = this;
-    const isThis = (args: Partial<PutArgs> | undefined): boolean =>
-      args?.key === key && args.value === value && args.version === version;
-    const deniesDone = outcome !== 'OK' && isThis(done);
-    const doubtsRefusal = outcome === 'ErrMaybe' && sent <= 1 && isThis(refused);
+  private async operation<T>(
+    work: () => Promise<T>,
+    check: (result: T, attempts: readonly Attempt[]) => void,
+  ): Promise<T> {
+    const own = (this.attempts = []);
+    const wasIdle = this.running++ === 0;
+    const result = await work().finally(() => this.running--);
+    // A clerk in Go has its own connections, so its requests are not seen here.
+    if (wasIdle && this.attempts === own && own.length > 0) check(result, own);
+    return result;
+  }
+
+  /** Checks that an operation ended with a server's result, and not with a failure or redirect. */
+  private checkAnswered(op: string, key: string, err: unknown, attempts: readonly Attempt[]): void {
+    const { id } = this.env;
+    const isAnswered = attempts.some(
+      ({ reply }) => reply !== undefined && !REDIRECTS.has(reply?.err),
+    );
+    const hasGivenUp = this.mayGiveUp && err === 'ErrMaybe';
+    const holds = (isAnswered || hasGivenUp) && !REDIRECTS.has(err);
+    this.t.expect('a clerk returns only after a server has sent a result', holds, () => ({
+      kind: `a ${op} returns without a result`,
+      subject: { node: id, key },
+      message:
+        `${id}'s ${op} of "${key}" returned ${String(err)} after ${attempts.length} ` +
+        `${attempts.length === 1 ? 'request' : 'requests'}, ` +
+        (isAnswered
+          ? 'which is not a result for a client'
+          : 'although no server had sent a result'),
+    }));
+  }
+
+  private checkPut(put: PutArgs, outcome: PutOutcome, attempts: readonly Attempt[]): void {
+    const { t, env } = this;
+    const { key, value, version } = put;
+    const own = attempts.filter(
+      ({ args }) => args?.key === key && args.value === value && args.version === version,
+    );
+    const deniesDone = outcome !== 'OK' && own.some(({ reply }) => reply?.err === 'OK');
+    const doubtsRefusal =
+      outcome === 'ErrMaybe' && attempts.length === 1 && REJECTIONS.has(own[0]?.reply?.err);
     t.expect(
       'a clerk returns the result that the server sent',
       !deniesDone && !doubtsRefusal,
@@ -113,16 +151,59 @@ export class ClerkGuard {
         deniesDone
           ? {
               kind: `${env.id} was told that its put of ${key} is done, and says ${outcome}`,
+              subject: { node: env.id, key, value },
               message:
                 `the server replied OK to ${env.id}'s put of ${key}, but the clerk ` +
                 `returned ${outcome}`,
             }
           : {
               kind: `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
+              subject: { node: env.id, key, value },
               message:
                 `${env.id} sent its put of ${key} only once and the server rejected it, but the ` +
                 'clerk returned ErrMaybe',
             },
     );
+    this.checkAnswered('put', key, outcome, attempts);
+    if (own.length === attempts.length && own.every(isAsInHandout)) {
+      this.checkCertainty(put, outcome, own);
+    }
   }
+
+  /** Checks that the replies to a put prove the result, unless the result is `ErrMaybe`. */
+  private checkCertainty(put: PutArgs, outcome: PutOutcome, attempts: readonly Attempt[]): void {
+    const { id } = this.env;
+    const { key, value } = put;
+    const isSent = attempts.some(({ reply }) => reply?.err === outcome);
+    // An attempt that is already in Raft's log precedes the rejected one. If the key is still
+    // missing after it, that attempt has failed too, so it makes only ErrVersion uncertain.
+    const open = attempts.find(
+      ({ reply }) => reply === undefined || (reply.isMaybe === true && outcome === 'ErrVersion'),
+    );
+    const holds = outcome === 'ErrMaybe' || (isSent && (outcome === 'OK' || open === undefined));
+    this.t.expect('a clerk returns a definite result only if its replies prove it', holds, () => {
+      const returned = `${id}'s put of "${key}" with version ${put.version} returned ${outcome}`;
+      const fate = open?.reply === undefined ? 'got no reply' : 'got a reply with isMaybe: true';
+      return {
+        kind: isSent ? `${outcome} after an attempt with an unknown outcome` : 'an invented result',
+        subject: { node: id, key, value },
+        message: isSent
+          ? `${returned}, but its attempt at ${open?.server} ${fate}, so the clerk cannot know ` +
+            'that the put will not take effect'
+          : `${returned}, but no server had sent that result`,
+      };
+    });
+  }
+}
+
+/**
+ * Returns true if a put's request and reply have only the fields in the handout. With others, such
+ * as a session's ID, a clerk may know more than the checks do.
+ */
+function isAsInHandout({ args = {}, reply }: Attempt): boolean {
+  const isPlainReply =
+    reply === undefined ||
+    REDIRECTS.has(reply?.err) ||
+    (typeof reply?.err === 'string' && Object.keys(reply).length === 1);
+  return isPlainReply && Object.keys(args).length === 3;
 }

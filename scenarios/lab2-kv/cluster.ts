@@ -3,16 +3,17 @@ import {
   makeKvClerk,
   makeKvServer,
   makeLock,
+  type GetArgs,
   type KvClerk,
   type KvLayers,
   type KvServer,
   type PutArgs,
-  type PutReply,
 } from '../../kvsrv/index.ts';
 import type { CallHandler, Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
 import { ClerkGuard } from './clerk-guard.ts';
+import { DurableReplies } from './durable-replies.ts';
 
 /** The reference implementation of lab 2. */
 export const kvLayers: KvLayers = { makeKvServer, makeKvClerk, makeLock };
@@ -20,32 +21,48 @@ export const kvLayers: KvLayers = { makeKvServer, makeKvClerk, makeLock };
 /** The name of the only server of lab 2. */
 export const SERVER = 'server';
 
-export function addServer<P>(t: Tester<P, KvLayers>): void {
-  t.addNode(SERVER, (env) => env.serve(revealing(t, t.layers(env).makeKvServer(env))));
+/** Adds the server. With `isDurable`, it must not reveal a write that a crash could undo. */
+export function addServer<P>(
+  t: Tester<P, KvLayers>,
+  { isDurable = false }: { readonly isDurable?: boolean } = {},
+): void {
+  const durable = isDurable ? new DurableReplies(t, SERVER) : undefined;
+  t.addNode(SERVER, (env) => env.serve(observed(t, t.layers(env).makeKvServer(env), durable)));
 }
 
-/** Wraps a server's handlers so that successful puts appear in the viewer's table of keys. */
-function revealing<P>(
+/** Wraps a server's handlers, to check their replies and to fill the viewer's table of keys. */
+function observed<P>(
   t: Pick<Tester<P, KvLayers>, 'reveal'>,
   server: KvServer,
+  durable: DurableReplies | undefined,
 ): Readonly<Record<string, CallHandler>> {
-  const handlers = handlersOf(server);
-  const { put } = server.handlers;
-  const told = ({ key, value, version }: PutArgs, reply: PutReply): PutReply => {
-    if (reply?.err === 'OK') {
-      t.reveal('keys', SERVER, () => [{ row: key, cells: { value, version: version + 1 } }]);
-    }
-    return reply;
-  };
+  // The handlers are called as plain functions instead of as methods, so that stack traces show
+  // their own names.
+  const { get, put } = server.handlers;
   return {
-    ...handlers,
+    ...handlersOf(server),
+    ...(durable && {
+      get: (args: GetArgs) => onReply(get(args), (reply) => durable.getReplied(args, reply)),
+    }),
     put: (args: PutArgs) => {
-      // Call the handler as a plain function instead of as a method, so that stack traces show the
-      // function's own name.
-      const reply = put(args);
-      return reply instanceof Promise ? reply.then((it) => told(args, it)) : told(args, reply);
+      durable?.putArrived(args);
+      return onReply(put(args), (reply) => {
+        durable?.putReplied(args, reply);
+        if (reply?.err !== 'OK') return;
+        const { key, value, version } = args;
+        t.reveal('keys', SERVER, () => [{ row: key, cells: { value, version: version + 1 } }]);
+      });
     },
   };
+}
+
+/** Calls `listener` with a handler's reply as soon as it is known, and passes the reply on. */
+function onReply<R>(reply: R | Promise<R>, listener: (reply: R) => void): R | Promise<R> {
+  const pass = (known: R): R => {
+    listener(known);
+    return known;
+  };
+  return reply instanceof Promise ? reply.then(pass) : pass(reply);
 }
 
 /**
@@ -57,7 +74,7 @@ export function addClerk<P>(
   env: Env,
   options: { readonly patienceMs?: number | undefined } = {},
 ): KvClerk {
-  const guard = new ClerkGuard(t, env);
+  const guard = new ClerkGuard(t, env, options);
   const server = guard.peer(env.peer(SERVER));
   return guard.clerk(t.layers(env).makeKvClerk(env, server, options));
 }

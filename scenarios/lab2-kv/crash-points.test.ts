@@ -6,6 +6,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../../harness/run/run-plan.ts';
 import { SERVER } from './cluster.ts';
+import { observers } from '../stricter.ts';
 import { kvChaos } from './kv-chaos.ts';
 
 const params = { clients: 2, keys: 2, operations: 6, thinkMs: 5, chaosMs: 500 };
@@ -13,6 +14,7 @@ const params = { clients: 2, keys: 2, operations: 6, thinkMs: 5, chaosMs: 500 };
 /** A server that saves in a separate task, so it can reply before the write is durable. */
 const hasty: Implementation = {
   name: 'saves later',
+  isKnownBug: true,
   evaluate: () => ({
     makeKvServer: kvServer(serverRules, {
       ...serverPorts,
@@ -24,7 +26,7 @@ const hasty: Implementation = {
 const plan = makePlan(kvChaos, '1', { params, faults: [], profile: 'lab-steady' });
 
 function run(faults: readonly FaultAction[], options: Partial<RunOptions> = {}): Promise<Run> {
-  return runPlan(kvChaos, { ...plan, faults }, { host: nodeHost(), ...options });
+  return runPlan({ ...kvChaos, observers }, { ...plan, faults }, { host: nodeHost(), ...options });
 }
 
 test('a server that saves after it replies fails only at some crash points', async () => {

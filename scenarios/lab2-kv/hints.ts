@@ -23,6 +23,7 @@ export const hints: readonly Hint[] = [
       'every put succeeds',
       'each put is applied exactly once',
       'a clerk returns the result that the server sent',
+      'a clerk returns a definite result only if its replies prove it',
       'each round adds one version',
       'every append appears exactly once, and in order',
       "a get returns a value that contains the client's own last append",
@@ -72,7 +73,11 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['a lock that was released can be acquired', 'every client finishes'],
+    checks: [
+      'a lock that was released can be acquired',
+      'release returns without waiting',
+      'every client finishes',
+    ],
     guarantee:
       'acquire returns once no other client holds the lock; different names are independent',
     source: 'lab 2: the lock',
@@ -96,7 +101,10 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['a clerk retries until it gets a reply'],
+    checks: [
+      'a clerk retries until it gets a reply',
+      'a clerk returns only after a server has sent a result',
+    ],
     guarantee: 'a clerk retries until it receives a reply, however long that takes',
     source: 'lab 2: the clerk',
     part: '2',
@@ -118,5 +126,24 @@ export const hints: readonly Hint[] = [
     part: '2',
     tests: ['TestMemPutManyClientsReliable'],
     questions: ['What does the server still store after all clients have finished?'],
+  },
+  {
+    checks: ['a write is durable before the server reveals it'],
+    guarantee: 'a write survives a crash once any client has learned of it',
+    source: 'lab 2: the server',
+    part: '2',
+    tests: [],
+    questions: ['If the server crashed right after this reply, what would it read from its disk?'],
+  },
+  {
+    checks: ['the disk stores nothing per client or request'],
+    scenarios: ['kv/growth'],
+    isEssential: true,
+    guarantee:
+      'versions make a put safe to retry, so the server stores only the current value of each key',
+    source: 'lab 2: the server',
+    part: '2',
+    tests: [],
+    questions: ['What does the server still store about a put after its key has been overwritten?'],
   },
 ];

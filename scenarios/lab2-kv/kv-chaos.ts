@@ -30,7 +30,7 @@ function kvScenario({ draw, ...own }: Own): Scenario {
     checks: [kvIsLinearizable],
     plan: (stream, drawn) => draw(stream, drawn, (random) => drawGetsAndPuts(random, drawn)),
     setup(t) {
-      addServer(t);
+      addServer(t, { isDurable: draw !== drawWithoutCrashes });
       for (const client of t.clients) {
         addKvClient(t, client, (env, settings) => addRecordedClerk(t, env, settings));
       }

@@ -1,6 +1,9 @@
 import { definePack } from '../../harness/define/define-pack.ts';
 import type { Pack } from '../../harness/define/pack.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
+import { lockAnyOutcome } from './any-outcome.ts';
+import { kvAnyRequest } from './any-request.ts';
+import { kvGrowth } from './growth.ts';
 import { kvAnyVersion } from './any-version.ts';
 import { bugs } from './bugs.ts';
 import { courseFigures } from './course-figures.ts';
@@ -17,6 +20,8 @@ import { errMaybe } from './lesson.ts';
 import { kvClusters } from './cluster-view.ts';
 import { keysView } from './views.ts';
 import { kvWords } from './message-labels.ts';
+import { withRules } from '../handout-rules.ts';
+import { lab2Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 
 const scenarios: readonly Scenario[] = [
@@ -27,7 +32,10 @@ const scenarios: readonly Scenario[] = [
   unreliableNet,
   ...lockOfficial,
   kvAnyVersion,
+  kvAnyRequest,
+  kvGrowth,
   kvLongOutage,
+  lockAnyOutcome,
   lockLostPuts,
   kvEachRpc,
   kvChaos,
@@ -49,15 +57,16 @@ export const lab2: Pack = definePack({
   lab: 2,
   components: labComponents[2],
   labParts: [{ name: '2', title: 'Key/value server and lock', handout: 'handouts/lab2-kv.md' }],
-  scenarios,
+  scenarios: withRules(scenarios, lab2Rules),
   bugs,
   views: [keysView, kvWords, ...kvClusters],
   courseFigures,
   beyond: [
     { scenario: 'kv/each-rpc', part: '2', weight: 0.2 },
-    { scenario: 'lock/lost-puts', part: '2' },
+    { scenario: 'lock/any-outcome', part: '2', weight: 0.4 },
     { scenario: 'lock/chaos', part: '2', weight: 12 },
-    { scenario: 'kv/any-version', part: '2' },
+    { scenario: 'kv/any-request', part: '2' },
+    { scenario: 'kv/growth', part: '2', weight: 0.1 },
     { scenario: 'kv/chaos', part: '2', weight: 5 },
     { scenario: 'kv/crash-points', part: '2', weight: 5 },
   ],

@@ -21,6 +21,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch, type Promises } from './invariants/watch.ts';
 import { BlackBoxJudge } from './black-box.ts';
+import { observerHost } from './boundary-observer.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
 import { plannedPersister } from './persister.ts';
 import { Chosen, Service } from './service.ts';
@@ -144,8 +145,11 @@ export class Cluster {
       this.whenSpoken(id, message);
       for (const listener of this.listeners) listener(id, message);
     };
-    const starts = options.promises === 'figure 3' ? undefined : new StartCheck(beyondCourse(t));
-    this.watchers = { watch, outside: this.outside, starts, heard, looksInside: view };
+    const isStrict = options.promises !== 'figure 3';
+    const starts = isStrict ? new StartCheck(beyondCourse(t)) : undefined;
+    const usesPersister = watch.checksDurability && storage === 'persister';
+    const boundary = isStrict && !mayRepeat ? observerHost(t, this.ids, usesPersister) : undefined;
+    this.watchers = { watch, outside: this.outside, boundary, starts, heard, looksInside: view };
     const { isSynchronous = false } = this.makeOf(t.declaredLayers());
     for (const [i, id] of this.ids.entries()) {
       const program = (env: Env): void => this.undamaged(id, () => this.boot(env));

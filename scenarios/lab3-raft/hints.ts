@@ -71,6 +71,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'a server resets its election timer when it grants a vote',
+      'a rejected request does not reset the election timer',
       'electing a new leader takes few terms',
     ],
     guarantee:
@@ -103,9 +104,11 @@ export const hints: readonly Hint[] = [
     guarantee:
       "every server's service receives all committed state, even if no further command arrives",
     source: 'Raft §5.3, §7, Figure 13',
-    part: '3D',
     tests: [],
-    questions: ['Which task delivers a snapshot to the service, and what wakes that task?'],
+    questions: [
+      'What does a leader do when a follower rejects a heartbeat?',
+      'Which task delivers entries and snapshots to the service, and what wakes that task?',
+    ],
   },
   {
     checks: ['Start returns the term of the new entry'],
@@ -124,7 +127,11 @@ export const hints: readonly Hint[] = [
     questions: ['Which state does a server change when it becomes a candidate?'],
   },
   {
-    checks: [RAFT_CHECKS.durablePromises, "a server's term never decreases"],
+    checks: [
+      RAFT_CHECKS.durablePromises,
+      'a server persists its state before others depend on it',
+      "a server's term never decreases",
+    ],
     guarantee: 'state that a server has exposed to other servers survives a crash',
     source: 'Raft §5.1, Figure 2 "Updated on stable storage before responding to RPCs"',
     part: '3C',
@@ -220,6 +227,7 @@ export const hints: readonly Hint[] = [
       RAFT_CHECKS.stateMachineSafety,
       'all servers apply the same commands',
       'entries are applied in index order, without gaps',
+      'Raft delivers each index once, and in order',
       RAFT_CHECKS.logMatching,
     ],
     when: ({ scenario }) => scenario.startsWith('raft/snapshot'),
@@ -254,6 +262,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'entries are applied in index order, without gaps',
+      'Raft delivers each index once, and in order',
       'log indices continue to increase after a restart',
       'a snapshot is a string',
     ],
@@ -403,5 +412,40 @@ export const hints: readonly Hint[] = [
     questions: [
       "In what order do a file's data, its rename and its directory entry become durable?",
     ],
+  },
+  {
+    checks: ['any value can be a command'],
+    guarantee: 'Raft replicates a command without looking at it',
+    source: 'lab 3B',
+    part: '3B',
+    tests: [],
+    questions: ['Does any code test or compare the value of a command?'],
+  },
+  {
+    checks: [RAFT_CHECKS.conflictsOnly, RAFT_CHECKS.snapshotKeepsSuffix],
+    guarantee: 'a follower keeps every entry that matches the log of its leader',
+    source: 'Raft Figure 2 "AppendEntries RPC", Figure 13',
+    part: '3B',
+    tests: [],
+    questions: ['What happens if an old, shorter request arrives after a newer one?'],
+  },
+  {
+    checks: ['a saved snapshot is replaced only by another snapshot'],
+    guarantee: 'the persisted log always has the snapshot that it continues from',
+    source: 'Raft §7; lab 3D: the persister',
+    part: '3D',
+    tests: [],
+    questions: ['Which snapshot does each call of persister.save pass, also after a restart?'],
+  },
+  {
+    checks: ['snapshots keep the costs of Raft independent of its history'],
+    scenarios: ['raft/growth'],
+    isEssential: true,
+    guarantee:
+      'a server stores, and a lagging follower receives, only a snapshot and the entries after it',
+    source: 'Raft §7',
+    part: '3D',
+    tests: [],
+    questions: ['What remains of an entry after a snapshot has covered it?'],
   },
 ];

@@ -1,11 +1,15 @@
 import type { Pack } from '../../harness/define/pack.ts';
 import { lab3Bugs } from './bugs/bugs.ts';
-import { anyCommand } from './scripted/any-command.ts';
+import { anyCommand, anyValue } from './scripted/any-command.ts';
+import { catchUp, catchUpBySnapshot } from './scripted/catch-up.ts';
+import { growth } from './scripted/growth.ts';
+import { idle } from './scripted/idle.ts';
+import { uselessRequests } from './scripted/useless-requests.ts';
 import { backupUnreliable } from './scripted/backup-unreliable.ts';
 import { bank } from './bank/scenario.ts';
 import { bankCluster, bankWords } from './bank/view.ts';
 import { busyService } from './scripted/busy-service.ts';
-import { raftChaos } from './chaos/chaos.ts';
+import { networkChaos, raftChaos } from './chaos/chaos.ts';
 import { courseCatches, courseFigures } from './course-figures.ts';
 import { crashAtSave } from './scripted/crash-at-save.ts';
 import { deafLeader } from './scripted/deaf-leader.ts';
@@ -58,6 +62,8 @@ import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
 import { definePack } from '../../harness/define/define-pack.ts';
+import { withRules } from '../handout-rules.ts';
+import { lab3Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 
 const official = [...tests3A, ...tests3B, ...tests3C, ...tests3D].map(officialScenario);
@@ -65,6 +71,12 @@ const official = [...tests3A, ...tests3B, ...tests3C, ...tests3D].map(officialSc
 /** Scripted tests for cases that the course's tests do not cover. */
 const scripted = [
   anyCommand,
+  anyValue,
+  catchUp,
+  catchUpBySnapshot,
+  growth,
+  idle,
+  uselessRequests,
   busyService,
   crashAtSave,
   eachRpc,
@@ -126,22 +138,26 @@ export const lab3: Pack = definePack({
     { name: '3C', title: 'Persistence', handout: 'handouts/lab3-raft.md#3c-persistence' },
     { name: '3D', title: 'Snapshots', handout: 'handouts/lab3-raft.md#3d-snapshots' },
   ],
-  scenarios: [
-    ...official,
-    ...scripted,
-    quiet,
-    bank,
-    electionChaos,
-    ...[3, 5, 7].map((servers) => raftChaos(servers)),
-    raftChaos(5, 'disk'),
-    raftHunt(5),
-    ...variants,
-    everything,
-    wrongClocks,
-    staleDisk,
-    hour,
-    leaderless,
-  ],
+  scenarios: withRules(
+    [
+      ...official,
+      ...scripted,
+      quiet,
+      bank,
+      electionChaos,
+      ...[3, 5, 7].map((servers) => raftChaos(servers)),
+      networkChaos(),
+      raftChaos(5, 'disk'),
+      raftHunt(5),
+      ...variants,
+      everything,
+      wrongClocks,
+      staleDisk,
+      hour,
+      leaderless,
+    ],
+    lab3Rules,
+  ),
   bugs: lab3Bugs,
   figures: [figure16],
   lessons: [splitVote, replication, logRepair, figure8, votesAreKept, snapshots],
@@ -162,13 +178,16 @@ export const lab3: Pack = definePack({
     { scenario: 'raft/late-replies', part: '3B' },
     { scenario: 'raft/slow-service', part: '3D' },
     { scenario: 'raft/stale-leader', part: '3B' },
+    { scenario: 'raft/catch-up', part: '3B' },
+    { scenario: 'raft/any-value', part: '3B', weight: 0.1 },
     { scenario: 'raft/late-votes', part: '3B' },
     { scenario: 'raft/slow-snapshots', part: '3D' },
-    { scenario: 'raft/only-snapshot', part: '3D' },
+    { scenario: 'raft/catch-up-by-snapshot', part: '3D' },
+    { scenario: 'raft/growth', part: '3D', weight: 0.1 },
     { scenario: 'raft/snapshot-overtaken', part: '3D' },
     { scenario: 'raft/hunt-5', part: '3D' },
     { scenario: 'raft/wrong-clocks', part: '3D' },
-    { scenario: 'raft/backup-unreliable', part: '3C' },
+    { scenario: 'raft/backup-unreliable', part: '3C', weight: 0.5 },
     { scenario: 'raft/forgetful-voter', part: '3C' },
     { scenario: 'raft/deaf-leader', part: '3B' },
     { scenario: 'raft/first-votes', part: '3C' },
@@ -179,16 +198,20 @@ export const lab3: Pack = definePack({
     { scenario: 'raft/figure-8-by-hand', part: '3C' },
     { scenario: 'raft/old-matches', part: '3B' },
     { scenario: 'raft/stale-candidates', part: '3B' },
-    { scenario: 'raft/many-terms', part: '3A' },
+    { scenario: 'raft/many-terms', part: '3A', weight: 0.3 },
     { scenario: 'raft/long-logs', part: '3B' },
     { scenario: 'raft/old-requests', part: '3A' },
-    { scenario: 'raft/election-chaos', part: '3A', weight: 3 },
+    { scenario: 'raft/useless-requests', part: '3A', weight: 0.3 },
+    { scenario: 'raft/election-chaos', part: '3A', weight: 2 },
+    { scenario: 'raft/election-chaos', part: '3A', set: ['servers=4'] },
     { scenario: 'raft/crash-at-save', part: '3D', weight: 0.5 },
     { scenario: 'raft/failovers', part: '3A' },
+    { scenario: 'raft/idle', part: '3A', weight: 0.2 },
+    { scenario: 'raft/network-chaos', part: '3B', weight: 2 },
     { scenario: 'raft/chaos-3', part: '3D', weight: 3 },
-    { scenario: 'raft/steady', part: '3B' },
+    { scenario: 'raft/steady', part: '3B', weight: 0.3 },
     { scenario: 'raft/chaos-3', part: '3C', set: ['snapshotEvery=0'], weight: 3 },
-    { scenario: 'raft/chaos-5', part: '3C', set: ['snapshotEvery=0'], weight: 3 },
+    { scenario: 'raft/chaos-5', part: '3C', set: ['snapshotEvery=0'], weight: 2 },
     { scenario: 'raft/chaos-5', part: '3D', weight: 3 },
     { scenario: 'raft/chaos-5', part: '3D', schedule: 'late-wakes' },
     { scenario: 'raft/hunt-5', part: '3C', set: ['snapshotEvery=0'] },

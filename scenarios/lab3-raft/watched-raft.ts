@@ -4,6 +4,7 @@ import type { ObservedMessage } from './invariants/observed-message.ts';
 import { liveViewOf, refreshed, type ViewProblem } from './invariants/polled-view.ts';
 import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
+import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';
 import type { StartCheck } from './start-check.ts';
 
 export interface Watchers {
@@ -11,6 +12,8 @@ export interface Watchers {
   readonly watch: Watch;
   /** Checks servers that expose no view. If unset, those servers are not checked. */
   readonly outside?: BlackBoxJudge | undefined;
+  /** Enables the checks at each server's persister and messages. If unset, they are off. */
+  readonly boundary?: ObserverHost | undefined;
   /** Checks the results of `start`. If unset, they are not checked. */
   readonly starts?: StartCheck | undefined;
   /** Called with every message that a server sends or receives. */
@@ -28,19 +31,23 @@ export interface Watchers {
  */
 export function watchedRaft(
   make: MakeRaft,
-  { watch, outside, starts, heard, looksInside = true }: Watchers,
+  { watch, outside, boundary, starts, heard, looksInside = true }: Watchers,
 ): MakeRaft {
   const watched: MakeRaft = (env, peers, me, persister, apply) => {
+    const observer = boundary && new BoundaryObserver(boundary, env.id);
     const hear: Hear = (message, to) => {
+      observer?.onMessage(message);
       watch.onMessage(env.id, message);
       outside?.onMessage(env.id, message, to);
       heard?.(env.id, message);
     };
     const overheard = peers.map((peer) => overheardPeer(hear, peer));
-    const raft = complete(make(env, overheard, me, persister, apply));
+    const ports = observer?.ports(persister, apply) ?? { persister, apply };
+    const raft = complete(make(env, overheard, me, ports.persister, ports.apply));
     const ids = peers.map(({ id }) => id);
     const view = looksInside ? liveViewOf(raft) : undefined;
     if (looksInside && view === undefined) watch.turnOff(NO_VIEW);
+    observer?.began(raft, view);
     // The result that `getState` last returned since this server started.
     let reported: ServerState | undefined;
     const getState = (): ServerState => {
@@ -60,8 +67,10 @@ export function watchedRaft(
      */
     const starting = (command: Command): ((result: StartResult) => StartResult) => {
       const termBefore = reported?.term ?? 0;
+      const accepted = observer?.starting();
       return (result) => {
         if (!result.isLeader) return result;
+        accepted?.(result.index);
         starts?.accepted(env.id, result.term, termBefore);
         if (view === undefined) outside?.started(result.index, command);
         return result;

@@ -50,7 +50,7 @@ export function addClerk(
   servers: readonly string[],
   options: ClerkOptions = {},
 ): KvClerk {
-  const guard = new ClerkGuard(t, env);
+  const guard = new ClerkGuard(t, env, options);
   const peers = servers.map((id) => guard.peer(env.peer(id)));
   return guard.clerk(t.layers(env).makeReplicatedKvClerk(env, peers, options));
 }

@@ -46,7 +46,9 @@ test('a test of snapshots reaches unwritten code', async () => {
 });
 
 test("the clerk's bug is found", async () => {
-  expect((await run('kvraft/deposed-put')).checkTitle).toBe('the history is linearizable');
+  expect((await run('kvraft/deposed-put')).checkTitle).toBe(
+    'a clerk returns a definite result only if its replies prove it',
+  );
 });
 
 test('a test of the course that has no clients is not vacuous', async () => {

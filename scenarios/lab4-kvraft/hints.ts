@@ -8,6 +8,7 @@ export const hints: readonly Hint[] = [
     checks: [
       "an inc request returns the counter's new value",
       'a request returns the result of its own log entry',
+      'equal requests get separate results',
       'a request that has been applied returns its result',
       'each inc request returns a different value',
       'a request that was reported as rejected is never applied',
@@ -26,6 +27,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'requests are applied in log order',
+      'every server executes each request once',
       'all replicas compute the same result for each request',
       'all replicas converge to the same value',
     ],
@@ -91,6 +93,7 @@ export const hints: readonly Hint[] = [
     checks: [
       'all requests return within 11 s of a shutdown',
       'a deposed leader returns from its pending requests',
+      'a server that is not the leader rejects a request',
       'a deposed leader returns from all pending requests within 1 s',
       'pending requests complete after the partition has healed',
       'a majority serves requests',
@@ -135,6 +138,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'the work per request does not grow over time',
+      'a finished request leaves no task or timer running',
       'memory use does not grow with the number of requests',
     ],
     guarantee: 'a server releases all resources for a request when it replies',
@@ -159,5 +163,50 @@ export const hints: readonly Hint[] = [
     questions: [
       'When does the server check the size of the Raft state, and what does the snapshot contain?',
     ],
+  },
+  {
+    checks: ['doOp modifies neither its request nor an earlier result'],
+    guarantee: 'requests and results do not change once they have been handed over',
+    source: 'lab 4B: the state machine',
+    part: '4B',
+    tests: [],
+    questions: [
+      "Which objects does the state machine share with Raft's log, or with " +
+        'a reply that is not sent yet?',
+    ],
+  },
+  {
+    checks: ['a clerk does not wait forever for one server'],
+    guarantee: 'a clerk finds the majority, even if one server never replies',
+    source: 'lab 4B: the clerk',
+    part: '4B',
+    tests: [],
+    questions: [
+      'When does a call end if the server has accepted the request, but cannot commit it?',
+    ],
+  },
+  {
+    checks: [
+      'the state machine is restored from every snapshot',
+      'restore recreates the state of the snapshot',
+    ],
+    guarantee: 'a server that skips entries gets exactly their effect from a snapshot',
+    source: 'Raft §7, lab 4C',
+    part: '4C',
+    tests: [],
+    questions: [
+      'On which two occasions does a server get a snapshot that it has not just taken?',
+      'Does restore set every field that snapshot reads, and nothing else?',
+    ],
+  },
+  {
+    checks: ['snapshots keep the stored bytes independent of the history'],
+    scenarios: ['kvraft/growth'],
+    isEssential: true,
+    guarantee: 'a snapshot holds the current state, and not the requests that led to it',
+    source: 'Raft §7',
+    part: '4C',
+    tests: [],
+    questions: ['What does a server still store about a value that has been overwritten?'],
   },
 ];

@@ -2,7 +2,10 @@ import { definePack } from '../../harness/define/define-pack.ts';
 import type { Pack } from '../../harness/define/pack.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
-import { kvRaftAnyVersion } from './scripted/any-version.ts';
+import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
+import { kvRaftGrowth } from './scripted/growth.ts';
+import { kvStuckLeader } from './scripted/stuck-leader.ts';
+import { kvRaftAnyRequest, kvRaftAnyVersion } from './scripted/any-version.ts';
 import { kvRaftChaos } from './chaos/chaos.ts';
 import { bugs } from './bugs/bugs.ts';
 import { courseFigures } from './course-figures.ts';
@@ -30,12 +33,21 @@ import { kvWords } from '../lab2-kv/message-labels.ts';
 import { bankCluster, bankWords } from '../lab3-raft/bank/view.ts';
 import { raftCluster } from '../lab3-raft/cluster-view.ts';
 import { raftViews } from '../lab3-raft/views.ts';
+import { withRules } from '../handout-rules.ts';
+import { lab2Rules } from '../lab2-kv/rules.ts';
+import { lab3Rules } from '../lab3-raft/rules.ts';
+import { lab4Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 import { kvDeposedPut } from './scripted/deposed-put.ts';
 
 /** The scenarios that have no counterpart among the course's tests. */
 const others: readonly Scenario[] = [
   kvRaftAnyVersion,
+  kvRaftAnyRequest,
+  kvRaftGrowth,
+  kvStuckLeader,
+  rsmAnyRaft,
+  rsmAnySnapshot,
   kvRaftLongOutage,
   kvRaftEachRpc,
   kvAppends,
@@ -81,7 +93,10 @@ export const lab4: Pack = definePack({
     },
     { name: '4C', title: 'Snapshots', handout: 'handouts/lab4-kvraft.md#4c-snapshots' },
   ],
-  scenarios: [...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others],
+  scenarios: withRules(
+    [...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others],
+    [...lab4Rules, ...lab3Rules, ...lab2Rules],
+  ),
   bugs,
   views: [
     ...raftViews,
@@ -98,9 +113,11 @@ export const lab4: Pack = definePack({
     { scenario: 'kvraft/old-leader', part: '4B' },
     { scenario: 'kvraft/deposed-put', part: '4B' },
     { scenario: 'kvraft/leader-changes', part: '4B' },
-    { scenario: 'rsm/deposed-under-way', part: '4A' },
-    { scenario: 'rsm/overtaken-by-snapshot', part: '4C' },
-    { scenario: 'kvraft/any-version', part: '4B' },
+    { scenario: 'rsm/any-raft', part: '4A' },
+    { scenario: 'rsm/any-snapshot', part: '4C' },
+    { scenario: 'kvraft/any-request', part: '4B' },
+    { scenario: 'kvraft/stuck-leader', part: '4B', weight: 0.3 },
+    { scenario: 'kvraft/growth', part: '4C', weight: 0.1 },
     { scenario: 'kvraft/chaos-3', part: '4C', schedule: 'late-wakes' },
     { scenario: 'kvraft/appends', part: '4B' },
     { scenario: 'kvraft/chaos-5', part: '4C' },

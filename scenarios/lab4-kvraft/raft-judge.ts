@@ -2,6 +2,8 @@ import type { Apply, ApplyMessage, Command, MakeRaft, Raft } from '../../raft/in
 import type { Tester } from '../../harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch } from '../lab3-raft/invariants/watch.ts';
+import { hashString } from '../../sim/index.ts';
+import { observerHost } from '../lab3-raft/boundary-observer.ts';
 import { BlackBoxJudge } from '../lab3-raft/black-box.ts';
 import { shorten, commandText } from '../lab3-raft/service.ts';
 import { watchedRaft, type Watchers } from '../lab3-raft/watched-raft.ts';
@@ -25,11 +27,18 @@ export class RaftJudge {
    * @param ids the server ids, in the order of the servers' peer indices
    * @param looksInside if false, the servers are checked only from outside, even if they expose
    *   their internal state
+   * @param usesPersister false if Raft may write its own files
    */
-  constructor(t: Judge, ids: readonly string[], looksInside: boolean = true) {
+  constructor(
+    t: Judge,
+    ids: readonly string[],
+    looksInside: boolean = true,
+    usesPersister: boolean = true,
+  ) {
     this.t = t;
     this.outside = new BlackBoxJudge(beyondCourse(t), this.appliedCommands);
-    this.watchers = { watch: new Watch(t, ids), outside: this.outside, looksInside };
+    const boundary = observerHost(t, ids, usesPersister);
+    this.watchers = { watch: new Watch(t, ids), outside: this.outside, boundary, looksInside };
   }
 
   /** Wraps a Raft factory so that the checks of lab 3 run on every Raft server that it creates. */
@@ -83,7 +92,7 @@ export class RaftJudge {
       if (kind === 'snapshot') return;
       const { command } = message;
       const first = appliedCommands.add(index, command);
-      t.expect('all servers apply the same commands', first === commandText(command), () => {
+      t.expect('all servers apply the same commands', first === fingerprintOf(command), () => {
         const mine = `${id} applies ${shorten(commandText(command))} at index ${index}`;
         return {
           kind: `${mine}, where another server applied ${shorten(first)}`,
@@ -102,6 +111,19 @@ export class RaftJudge {
   }
 }
 
+/** The number of characters of a command that the checks keep. */
+const KEPT = 40;
+
+/**
+ * Returns a command as JSON, or the start of a long one with its hash. The checks thus keep the
+ * same few bytes of every command, which a test of the heap relies on.
+ */
+function fingerprintOf(command: Command): string {
+  const text = commandText(command);
+  // `join` makes a new string. A slice would keep the whole text alive.
+  return text.length <= KEPT ? text : [text.slice(0, KEPT), hashString(text)].join(' ');
+}
+
 /** Records the first command that was applied at each index. */
 class AppliedCommands {
   private readonly commands = new Map<number, string>();
@@ -111,15 +133,15 @@ class AppliedCommands {
   }
 
   is(index: number, command: Command): boolean {
-    return this.commands.get(index) === commandText(command);
+    return this.commands.get(index) === fingerprintOf(command);
   }
 
   /**
-   * Records `command` unless a command is already recorded for `index`. Returns the recorded
-   * command as JSON.
+   * Records `command` unless a command is already recorded for `index`. Returns the fingerprint
+   * of the recorded command.
    */
   add(index: number, command: Command): string {
-    const first = this.commands.get(index) ?? commandText(command);
+    const first = this.commands.get(index) ?? fingerprintOf(command);
     this.commands.set(index, first);
     return first;
   }

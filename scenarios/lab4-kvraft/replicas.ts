@@ -77,7 +77,7 @@ export class Replicas<B extends Booted> {
     const { group } = options;
     this.prefix = group === undefined ? '' : `${group}.`;
     this.ids = serverIds(options.servers, group);
-    this.rafts = new RaftJudge(t, this.ids, options.view);
+    this.rafts = new RaftJudge(t, this.ids, options.view, options.storage !== 'disk');
     this.answers = new StateMachineJudge(t);
     const { makeRaft, makeRsm } = t.declaredLayers();
     const isSynchronous =
@@ -205,6 +205,11 @@ export class Replicas<B extends Booted> {
       if (persister === undefined) return sum;
       return sum + persister.stateSize() + (persister.readSnapshot()?.length ?? 0);
     }, 0);
+  }
+
+  /** Returns a snapshot of server `i`'s state machine, or undefined if it cannot be inspected. */
+  stateOf(i: number): Promise<string | undefined> {
+    return this.enter(i, () => this.answers.stateOf(this.ids[i]!));
   }
 
   /** Describes how the servers differ in progress or state. Returns undefined if they agree. */

@@ -6,9 +6,11 @@ import {
   type StateMachine,
   type SubmitResult,
 } from '../../raft/index.ts';
-import { pack } from '../../sim/index.ts';
+import { hashString, pack } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import type { RowChange } from '../../harness/define/view.ts';
+import { MutationObserver, RestoreObserver } from './machine-contract.ts';
+import { brief, excerptsAtDifference } from './quotes.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -23,6 +25,8 @@ interface FirstApplication {
   readonly node: string;
   readonly request: string;
   readonly answer: string;
+  /** True once a call of `submit` has returned this index. */
+  isReturned?: boolean;
 }
 
 /** The state machine of a server's current incarnation. */
@@ -49,6 +53,8 @@ export class StateMachineJudge {
   private readonly t: Judge;
   private readonly firsts: FirstApplication[] = [];
   private readonly present = new Map<string, RunningMachine>();
+  /** The hashes of all snapshots that the state machines have returned. */
+  private readonly snapshots = new Set<number>();
   /** False once `doOp` has been called without a log index, which most of the checks need. */
   private hasIndices = true;
 
@@ -60,7 +66,9 @@ export class StateMachineJudge {
   judged(make: MakeRsm): MakeRsm {
     const judged: MakeRsm = (env, host, machine) => {
       const life = { isUp: false };
-      const rsm = make(env, host, this.judgedMachine(env.id, host, machine, life));
+      const restores = new RestoreObserver(this.t, env.id, host);
+      const observed = { ...host, makeRaft: restores.raft(host.makeRaft) };
+      const rsm = make(env, observed, this.judgedMachine(env.id, host, machine, life, restores));
       life.isUp = true;
       return this.judgedRsm(env.id, rsm);
     };
@@ -86,7 +94,7 @@ export class StateMachineJudge {
 
   /** Wraps `rsm` to check that each OK reply names an index at which that request was applied. */
   private judgedRsm(node: string, rsm: Rsm): Rsm {
-    const judge = (request: unknown, result: SubmitResult): SubmitResult => {
+    const judge = (request: unknown, firstFree: number, result: SubmitResult): SubmitResult => {
       if (result.err !== 'OK' || !this.hasIndices) return result;
       const { index } = result;
       const [asked, done] = [toJsonText(request), this.firsts[index]?.request ?? 'nothing'];
@@ -99,13 +107,17 @@ export class StateMachineJudge {
             `applied at that index was ${brief(done)}`,
         };
       });
+      this.expectOwnEntry(node, index, firstFree);
       return result;
     };
     // Copy the methods one by one. A spread would miss them if the user's Rsm is a class instance.
     return {
-      submit: async (request) => judge(request, await rsm.submit(request)),
+      submit: async (request) => judge(request, this.firsts.length, await rsm.submit(request)),
       ...(rsm.propose && {
-        propose: (request, done) => rsm.propose!(request, (result) => done(judge(request, result))),
+        propose: (request, done) => {
+          const firstFree = this.firsts.length;
+          rsm.propose!(request, (result) => done(judge(request, firstFree, result)));
+        },
       }),
       ...(rsm.readAt && {
         readAt: (index, question, done) => rsm.readAt!(index, question, done),
@@ -115,11 +127,33 @@ export class StateMachineJudge {
     };
   }
 
+  /**
+   * Checks that a call has not taken the result of an equal request.
+   * @param firstFree the first index that no server had applied when the call started
+   */
+  private expectOwnEntry(node: string, index: number, firstFree: number): void {
+    const first = this.firsts[index];
+    if (first === undefined) return;
+    const isOld = index < firstFree;
+    const isOwn = !isOld && first.isReturned !== true;
+    this.t.expect('equal requests get separate results', isOwn, () => ({
+      kind: isOld ? 'the result of an older request' : 'two calls get one result',
+      subject: { node, index },
+      message:
+        `submit on ${node} returned OK with index ${index}, ` +
+        (isOld
+          ? 'which had been applied before the call'
+          : 'which another call had already returned'),
+    }));
+    first.isReturned = true;
+  }
+
   private judgedMachine(
     node: string,
     host: RsmHost,
     machine: StateMachine,
     life: { readonly isUp: boolean },
+    restores: RestoreObserver,
   ): StateMachine {
     let last = 0;
     // Each request that is applied while Raft's state is large justifies one snapshot. That
@@ -130,6 +164,7 @@ export class StateMachineJudge {
     this.t.reveal('keys', node, () => []);
     const { read } = machine;
     const checked = withSerializableResults(machine);
+    const mutations = new MutationObserver(this.t, node);
     return {
       doOp: (request, index) => {
         if (index === undefined) return this.applyUnchecked(machine, request);
@@ -137,11 +172,16 @@ export class StateMachineJudge {
           kind: `${node} carries out index ${index} after ${last}`,
           message: `${node} applied index ${index} after index ${last}; indices must increase`,
         }));
+        restores.executing(index);
         last = index;
         if (isSnapshotDue(host)) justified++;
         this.catchUp(node, present, index);
         present.last = index;
-        const answer = carryOut(checked, node, index, request);
+        const execute = (): unknown => carryOut(checked, node, index, request);
+        // All servers run the same code, so it is enough to observe the first that executes an
+        // index.
+        const isFirst = this.firsts[index] === undefined;
+        const answer = isFirst ? mutations.execute(request, index, execute) : execute();
         // A client would mistake an undefined result for a lost reply and retry forever.
         this.t.expectInTime(
           'a request that has been applied returns its result',
@@ -165,7 +205,7 @@ export class StateMachineJudge {
       },
       restore: (snapshot) => {
         present.last = undefined;
-        machine.restore(snapshot);
+        restores.restore(machine, snapshot, this.snapshots.has(hashString(snapshot ?? '')));
         // Count only snapshots that come from the leader, not the one that a server loads at
         // startup.
         if (!life.isUp) return;
@@ -206,6 +246,7 @@ export class StateMachineJudge {
         `the snapshot that ${node} took after index ${last} has type ${typeof snapshot}; ` +
         'expected a string',
     }));
+    this.snapshots.add(hashString(snapshot as string));
     return snapshot as string;
   }
 
@@ -242,6 +283,7 @@ export class StateMachineJudge {
       const other = first.node === node ? 'before a restart it' : first.node;
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
+        subject: { node: [node, first.node], index },
         message:
           `replicas differ at index ${index}: ${node} applied ${brief(mine.request)} and ` +
           `returned ${answers[0]}, but ${other} applied ${brief(first.request)} and ` +
@@ -278,20 +320,4 @@ function withSerializableResults(machine: StateMachine): StateMachine {
 
 function toJsonText(value: unknown): string {
   return JSON.stringify(value) ?? 'nothing';
-}
-
-/** Maximum length of a string quoted in a failure message. */
-const BRIEF = 100;
-
-function brief(text: string): string {
-  return text.length <= BRIEF ? text : `${text.slice(0, BRIEF)}...`;
-}
-
-/** Returns excerpts of two strings that start shortly before their first difference. */
-function excerptsAtDifference(one: string, other: string): readonly [string, string] {
-  let same = 0;
-  while (same < one.length && one[same] === other[same]) same++;
-  const from = same < BRIEF / 2 ? 0 : same - BRIEF / 2;
-  const quote = (text: string): string => `${from > 0 ? '...' : ''}${brief(text.slice(from))}`;
-  return [quote(one), quote(other)];
 }

@@ -32,6 +32,7 @@ import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { type Booted, Replicas } from '../lab4-kvraft/replicas.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Moves } from './shard-moves.ts';
+import { CtrlerObserver } from './ctrler-observer.ts';
 import { FirstConfigGate } from './first-config.ts';
 import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
@@ -126,6 +127,7 @@ export class ShardCluster {
   readonly shards: number;
   readonly ownership: Ownership;
   readonly moves: Moves;
+  readonly ctrlers: CtrlerObserver;
   readonly groups: Map<Gid, GroupReplicas> = new Map();
   private readonly firstConfigGate = new FirstConfigGate();
   private readonly acknowledged: Acknowledged;
@@ -143,6 +145,7 @@ export class ShardCluster {
     const timeline = new ShardTimeline(t, this.shards);
     this.acknowledged = new Acknowledged(t, this.shards);
     this.moves = new Moves(t);
+    this.ctrlers = new CtrlerObserver(t);
     this.ownership = new Ownership(t, this.acknowledged, (gid, shard, now, before) => {
       timeline.changed(gid, shard, now, before);
       t.reveal('shards', '', (): ShardChange => ({ gid, shard, status: now.status, num: now.num }));
@@ -227,17 +230,18 @@ export class ShardCluster {
    */
   ctrler(env: Env, underWay?: StepsUnderWay): ShardCtrler {
     const { makeShardCtrler: make, makeGroupClerk: makeGroup } = this.t.layers(env);
-    const ctrler = make(env, this.storeClerk(env), (gid, servers) => {
+    const own = make(env, this.storeClerk(env), (gid, servers) => {
       const peers = servers.map((id) => env.peer(id));
-      const clerk = this.moves.heard(gid, makeGroup(env, peers));
+      const clerk = this.ctrlers.group(env.id, gid, this.moves.heard(gid, makeGroup(env, peers)));
       return underWay?.watched(clerk) ?? clerk;
     });
+    const ctrler = this.ctrlers.ctrler(env.id, own);
     return make.needsFirstConfig === true ? this.firstConfigGate.ctrler(env, ctrler) : ctrler;
   }
 
   /** Creates a clerk of the implementation under test. Its requests are checked and recorded. */
   clerk(env: Env, options: ClerkOptions = {}): KvClerk {
-    const guard = new ClerkGuard(this.t, env);
+    const guard = new ClerkGuard(this.t, env, options);
     const { makeShardClerk: make, makeGroupClerk: makeGroup } = this.t.layers(env);
     const groups = (_gid: Gid, servers: readonly string[]): GroupClerk =>
       makeGroup(

@@ -20,7 +20,12 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['at most one group serves a shard at a time'],
+    checks: [
+      'at most one group serves a shard at a time',
+      'a group accepts the next step of a move',
+      'a group serves exactly the shards that it has',
+      'a server without a majority completes no step of a move',
+    ],
     guarantee: 'at most one group serves a shard at any time',
     source: 'lab 5A: freeze, install, delete',
     part: '5A',
@@ -47,6 +52,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       "a shard's configuration number never decreases",
+      'the current configuration never goes back',
       'the configuration number continues to increase after a recovery',
       'an old controller does not restore an earlier configuration',
     ],
@@ -63,6 +69,8 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'acknowledged writes are not lost',
+      'a controller deletes a shard only after its install has succeeded',
+      'a group keeps its shards when it restarts',
       'a shard is deleted only after another group has installed it',
       'data is intact',
       'a put moves with its shard',
@@ -84,6 +92,9 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'each successful change gets its own configuration number',
+      'a configuration number is used for only one configuration',
+      'the result of changeConfigTo is true',
+      'repeating a completed change has no effect',
       'a change that skips a configuration number is rejected',
       'no change is lost',
       'every configuration was requested by a controller',
@@ -120,7 +131,10 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['a new controller finds the interrupted change'],
+    checks: [
+      'a new controller finds the interrupted change',
+      'initController says whether it finished a change',
+    ],
     guarantee: 'a new controller detects and completes a change that another controller started',
     source: 'lab 5B: recovery of a controller',
     part: '5B',
@@ -187,6 +201,7 @@ export const hints: readonly Hint[] = [
   {
     checks: [
       'a change waits for a group that is down',
+      'a configuration becomes current only after its shards have moved',
       'a get blocks while its group is down',
       'some gets block while a group is down',
     ],
@@ -201,7 +216,11 @@ export const hints: readonly Hint[] = [
     ],
   },
   {
-    checks: ['moved shards are deleted', 'a group that owns no shards stores no shard data'],
+    checks: [
+      'moved shards are deleted',
+      "a deleted shard's data is gone",
+      'a group that owns no shards stores no shard data',
+    ],
     guarantee: 'a shard that has moved is deleted from its previous group',
     source: 'lab 5A: TestDeleteBasic5A',
     part: '5A',
@@ -211,6 +230,54 @@ export const hints: readonly Hint[] = [
         "group's snapshot?",
       'If the controller crashes just before it deletes a moved shard, what deletes the ' +
         'shard later?',
+    ],
+  },
+  {
+    checks: ['a repeated or delayed request of a move changes nothing'],
+    guarantee: 'a group can receive any request of a move again, at any later time',
+    source: 'lab 5A: the group',
+    part: '5A',
+    tests: [],
+    questions: [
+      'What does the group do with this request, for each status of the shard and each ' +
+        "relation of the request's number to the shard's?",
+    ],
+  },
+  {
+    checks: ['shards move only for the configuration that becomes current'],
+    guarantee:
+      'a change that has affected a group is completed, and no other change takes its number',
+    source: 'lab 5B, 5C',
+    part: '5B',
+    tests: [],
+    questions: [
+      'What does the store say about this number before the first ' +
+        'freeze, and who can overwrite that?',
+    ],
+  },
+  {
+    checks: ['a delayed controller returns'],
+    guarantee: 'a controller returns even if a group that it was calling has been shut down',
+    source: 'lab 5C',
+    part: '5C',
+    tests: [],
+    questions: [
+      'How can a controller that is retrying a group learn that its change is already complete?',
+    ],
+  },
+  {
+    checks: [
+      "a shard's data goes only to the group that owns it",
+      'a move does not delay the shards that stay',
+    ],
+    scenarios: ['shardkv/growth'],
+    isEssential: true,
+    guarantee: 'shards are independent, so that more groups can serve more requests',
+    source: 'lab 5A',
+    part: '5A',
+    tests: [],
+    questions: [
+      'Which nodes does a put need, and which of them can a move of another shard block?',
     ],
   },
 ];

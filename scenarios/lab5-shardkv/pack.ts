@@ -16,6 +16,11 @@ import { diagnoseRaftStall } from '../lab3-raft/diagnosis/stall.ts';
 import { hints } from './hints.ts';
 import { movingShard } from './lesson.ts';
 import { shardViews } from './views.ts';
+import { withRules } from '../handout-rules.ts';
+import { lab2Rules } from '../lab2-kv/rules.ts';
+import { lab3Rules } from '../lab3-raft/rules.ts';
+import { lab4Rules } from '../lab4-kvraft/rules.ts';
+import { lab5Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 
 const scripted = [...tests5A, ...tests5B, ...tests5C, ...experiments].map(scriptedScenario);
@@ -52,7 +57,10 @@ export const lab5: Pack = definePack({
       handout: 'handouts/lab5-shardkv.md#5c-concurrent-controllers',
     },
   ],
-  scenarios: [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), ...variants, scale],
+  scenarios: withRules(
+    [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), ...variants, scale],
+    [...lab5Rules, ...lab4Rules, ...lab3Rules, ...lab2Rules],
+  ),
   bugs,
   views: shardViews,
   courseFigures,
@@ -62,19 +70,19 @@ export const lab5: Pack = definePack({
     { scenario: 'shardkv/lost-reply', part: '5A' },
     { scenario: 'shardkv/deposed-put', part: '5A' },
     { scenario: 'shardkv/slow-ctrler', part: '5C' },
-    { scenario: 'shardkv/any-version', part: '5A' },
-    { scenario: 'shardkv/late-requests', part: '5C' },
-    { scenario: 'shardkv/dead-destination', part: '5B' },
+    { scenario: 'shardkv/any-stall', part: '5C', weight: 0.2 },
+    { scenario: 'shardkv/any-crash', part: '5B', weight: 0.2 },
+    { scenario: 'shardkv/any-request', part: '5A', weight: 0.5 },
+    { scenario: 'shardkv/any-move-request', part: '5A', weight: 0.5 },
+    { scenario: 'shardkv/growth', part: '5A', weight: 0.1 },
+    { scenario: 'shardkv/dead-destination', part: '5A' },
     { scenario: 'shardkv/join-leave-move', part: '5A' },
     { scenario: 'shardkv/ctrler-crash', part: '5B' },
     { scenario: 'shardkv/long-outage', part: '5A', weight: 0.2 },
-    { scenario: 'shardkv/skipped-number', part: '5C' },
-    { scenario: 'shardkv/repeated-requests', part: '5C' },
-    { scenario: 'shardkv/late-while-frozen', part: '5C' },
-    { scenario: 'shardkv/gid-again', part: '5A' },
-    { scenario: 'shardkv/late-ctrler', part: '5C' },
+    { scenario: 'shardkv/skipped-number', part: '5C', weight: 0.2 },
+    { scenario: 'shardkv/gid-again', part: '5A', weight: 0.3 },
     { scenario: 'shardkv/missed-changes', part: '5A' },
-    { scenario: 'shardkv/half-moved', part: '5A' },
+    { scenario: 'shardkv/half-moved', part: '5A', weight: 0.3 },
     { scenario: 'shardkv/interrupted-moves', part: '5A' },
     { scenario: 'shardkv/chaos-3', part: '5C', schedule: 'late-wakes' },
     { scenario: 'shardkv/chaos-3', part: '5C' },

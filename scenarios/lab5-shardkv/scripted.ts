@@ -77,8 +77,12 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
    * switch to it. Returns the outcome, which may be a rejection.
    */
   async tryTo(change: (config: ShardConfig) => ShardConfig): Promise<Attempt> {
-    const config = change(await this.query());
-    return await this.ask((ctrler) => this.run.cluster.change(ctrler, config));
+    return await this.request(change(await this.query()));
+  }
+
+  /** Asks the controller to switch to `config`. Returns the outcome, which may be a rejection. */
+  request(config: ShardConfig): Promise<Attempt> {
+    return this.ask((ctrler) => this.run.cluster.change(ctrler, config));
   }
 
   /** Adds groups to the configuration, and asserts that the change succeeds. */
@@ -102,12 +106,12 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
    * again.
    */
   changeDuringRecovery(change: (config: ShardConfig) => ShardConfig): Promise<ShardConfig> {
-    const { t, cluster } = this.run;
+    const { t } = this.run;
     const retryWhileSuperseded = async (first: Attempt): Promise<Attempt> => {
       let attempt = first;
       while (attempt.result.err === 'ErrMaybe' && attempt.result.isUntold === true) {
         await t.sleep(BETWEEN_MS);
-        attempt = await this.ask((ctrler) => cluster.change(ctrler, first.config));
+        attempt = await this.request(first.config);
       }
       return attempt;
     };
@@ -209,6 +213,7 @@ export class ScriptedClient extends ScriptedNode<KvClerk> {
     const isRight = err === 'OK' && version === 1 && value === valueOf(key, length);
     this.run.t.expect('data is intact', isRight, () => ({
       kind: `${key} was put once, and get answered ${err}, version ${version}: ${value}`,
+      subject: { key },
       message:
         `${key} was put once, but get returned ${err} with version ${version} and value ` +
         `"${value}"; expected version 1 and value "${valueOf(key, length)}"`,

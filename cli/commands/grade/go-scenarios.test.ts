@@ -12,7 +12,7 @@ function leftOut(lab: string, layers: readonly string[], edition: Edition): stri
 
 test('a controller in Go may move one shard after the other', () => {
   const layers = ['makeRaft', 'makeRsm', 'makeShardGroup', 'makeShardCtrler', 'makeShardClerk'];
-  expect(leftOut('5B', layers, 2026)).toContain('shardkv/dead-destination');
+  expect(leftOut('5A', layers, 2026)).toContain('shardkv/dead-destination');
 });
 
 test('since 2025, a clerk may assume that a gid always has the same servers', () => {

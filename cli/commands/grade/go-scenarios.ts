@@ -2,37 +2,44 @@
 import { labNumberIn, type Edition } from '../../../go/build/edition.ts';
 import type { GradedTest } from '../../../harness/grade/grading.ts';
 
-/**
- * Scenarios that do not apply to Go. They measure the JavaScript heap, crash servers that the
- * course allows to keep their data in memory, give each worker a private disk, submit commands of
- * types that are not registered with gob, or require shards to move in parallel. The last two
- * demand what the course does not: that timers of finished requests cause no work, and that a
- * controller copes with a configuration that skips a number.
- */
+/** Scenarios that do not apply to Go. */
 const NOT_FOR_GO = [
-  'mapreduce/chaos-local',
-  'raft/any-command',
-  'mapreduce/dead-worker',
-  'mapreduce/power-cuts',
-  'mapreduce/moved-outputs',
-  'kv/memory-many-clerks',
-  'kv/memory-many-clerks-2025',
-  'kv/crash-points',
-  'kvraft/memory',
-  'shardkv/half-moved',
-  'shardkv/ctrler-crash',
-  'shardkv/dead-destination',
-  'kvraft/steady-load',
-  'shardkv/skipped-number',
+  // They measure the JavaScript heap.
+  ...['kv/memory-many-clerks', 'kv/memory-many-clerks-2025', 'kvraft/memory'],
+  // The course's lab 2 server keeps its data in memory.
+  ...['kv/crash-points', 'kv/growth'],
+  // The course's workers share one disk that loses nothing, and its task timeout is fixed.
+  ...['mapreduce/chaos-local', 'mapreduce/dead-worker', 'mapreduce/moved-outputs'],
+  ...['mapreduce/unsynced-local', 'mapreduce/unsynced-shared'],
+  ...['mapreduce/growth', 'mapreduce/any-duration'],
+  // They submit commands of types that are not registered with gob.
+  ...['raft/any-command', 'raft/any-value'],
+  // They need the group clerk or the controller's results, which Go does not have.
+  ...['shardkv/any-move-request', 'shardkv/any-crash', 'shardkv/ctrler-crash'],
+  // They demand what the course does not, such as parallel moves or a timeout for each call.
+  ...['shardkv/half-moved', 'shardkv/dead-destination', 'shardkv/skipped-number'],
+  ...['kvraft/steady-load', 'kvraft/stuck-leader'],
 ];
 
 /**
- * Maps each chaos scenario of lab 2 to a variant without crashes. The course's lab 2 server keeps
- * its data only in memory, so it cannot survive a crash.
+ * The scenarios that Go runs in place of others. The course's lab 2 server cannot survive a crash,
+ * and its clerk never gives up. A layer in Go cannot run on a scripted layer below it.
  */
-const IN_MEMORY: Readonly<Record<string, string>> = {
-  'kv/chaos': 'kv/in-memory',
-  'lock/chaos': 'lock/in-memory',
+const SUBSTITUTES: Readonly<Record<string, readonly string[]>> = {
+  'kv/chaos': ['kv/in-memory'],
+  'lock/chaos': ['lock/in-memory'],
+  'kv/any-request': ['kv/any-version'],
+  'lock/any-outcome': ['lock/lost-puts'],
+  'rsm/any-raft': ['rsm/deposed-under-way'],
+  'rsm/any-snapshot': ['rsm/overtaken-by-snapshot'],
+  'kvraft/any-request': ['kvraft/any-version'],
+  'shardkv/any-request': ['shardkv/any-version'],
+  'shardkv/any-stall': [
+    'shardkv/late-ctrler',
+    'shardkv/late-requests',
+    'shardkv/repeated-requests',
+    'shardkv/late-while-frozen',
+  ],
 };
 
 /** The first edition (course year) to which a test or scenario applies. Default: 2020. */
@@ -42,9 +49,11 @@ const FIRST_EDITION: Readonly<Record<string, Edition>> = {
   // Editions before 2025 have no versioned put. Faultlab emulates it with appends, which makes
   // snapshots grow, so the size limit does not apply to those editions.
   'kvraft/snapshot-size': 2025,
-  // Before 2025, the course treated this test and the next one as optional challenges.
+  'kvraft/growth': 2025,
+  // Before 2025, the course treated this test and the next two as optional challenges.
   'shardkv/delete-basic': 2025,
   'shardkv/progress-join': 2025,
+  'shardkv/growth': 2025,
   // In this test, the controller fails while it moves a shard. Before 2025, the controller did not
   // move shards, because the groups fetched them from each other.
   'shardkv/recover-ctrler': 2025,
@@ -74,10 +83,13 @@ export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): 
     .toSorted((a, b) => rank(a) - rank(b))
     .filter(({ scenario }) => !NOT_FOR_GO.includes(scenario))
     .filter((test) => isInEdition(test, edition))
-    .map((test) => {
+    .flatMap((test) => {
       const schedule = test.schedule && 'switches';
-      const scenario = IN_MEMORY[test.scenario];
-      if (scenario !== undefined) return { ...test, name: scenario, scenario, schedule };
+      const weight = Math.max(1, test.weight);
+      const substitutes = SUBSTITUTES[test.scenario];
+      if (substitutes !== undefined) {
+        return substitutes.map((name) => ({ ...test, name, scenario: name, schedule, weight }));
+      }
       if (!isShardChaos(test)) return { ...test, schedule };
       // Every client is a Go program of its own, so fewer clients keep a run affordable.
       return { ...test, schedule, set: [...test.set, 'clients=4'] };

@@ -9,7 +9,7 @@ import { phaseFields, settableMs, throughPhases } from '../../../harness/define/
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField } from '../../../harness/define/params.ts';
+import { viewField, withDefaults } from '../../../harness/define/params.ts';
 import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
 import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
@@ -106,6 +106,23 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     setup: (t) => new Cluster(t, t.params),
     run: (t, cluster) => throughChaos(t, cluster),
   });
+}
+
+/** Defines the chaos scenario of part 3B, which needs neither persistence nor snapshots. */
+export function networkChaos(): Scenario {
+  const chaos = raftChaos(5);
+  return {
+    ...chaos,
+    name: 'raft/network-chaos',
+    description: '5 servers under all faults except crashes; all must agree after healing',
+    params: withDefaults(chaos.params, { snapshotEvery: 0 }),
+    atLeast: { operations: 40, 'under faults': 15, leaders: 2 },
+    probes: [{ name: 'an entry was overwritten', within: oneRunIn(2) }],
+    plan(...draw) {
+      const { faults, ...decisions } = chaos.plan(...draw);
+      return { ...decisions, faults: faults.filter(({ kind }) => !kind.startsWith('crash')) };
+    },
+  };
 }
 
 interface Part {

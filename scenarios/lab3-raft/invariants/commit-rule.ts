@@ -32,7 +32,7 @@ export function commitRule(size: number): RaftInvariant {
         if (isEverywhere && view.inspection !== undefined) return undefined;
         return {
           kind: `${describeCommit()} of term ${term} by counting replicas`,
-          subject: { node: server.id, index: commitIndex },
+          subject: { node: server.id, index: commitIndex, field: 'commitIndex' },
           message:
             `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex} ` +
             `by counting replicas, although that entry is from the earlier term ${term}`,
@@ -50,7 +50,7 @@ export function commitRule(size: number): RaftInvariant {
       const holderIds = [...all.values()].filter(mayHold).map(({ id }) => id);
       return {
         kind: `${describeCommit()}, which only ${holderIds.join(', ')} have`,
-        subject: { node: [server.id, ...holderIds], index: commitIndex },
+        subject: { node: [server.id, ...holderIds], index: commitIndex, field: 'commitIndex' },
         message:
           `${server.id}, the leader of term ${currentTerm}, committed index ${commitIndex}, ` +
           `although the entry is stored only on ${holderIds.join(', ')}, which is not a majority`,

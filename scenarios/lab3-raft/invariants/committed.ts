@@ -37,7 +37,7 @@ export class Committed {
     if (upTo > log.lastIndex)
       return {
         kind: `${server.id} has committed index ${upTo}, and lacks it`,
-        subject: { node: server.id, index: upTo },
+        subject: { node: server.id, index: upTo, field: 'commitIndex' },
         message: `${server.id} committed index ${upTo}, but its log ends at index ${log.lastIndex}`,
       };
     const known = Math.min(upTo, this.index);
@@ -47,14 +47,14 @@ export class Committed {
       if (ids[known] === id)
         return {
           kind: `${id} has given up entries that it committed, up to index ${known}`,
-          subject: { node: id, index: known },
+          subject: { node: id, index: known, field: 'log' },
           message:
             `${id} replaced entries that it had already committed, ` +
             `at or before index ${known}`,
         };
       return {
         kind: `${id} and ${ids[known]} have committed different entries up to index ${known}`,
-        subject: { node: [id, ids[known]!], index: known },
+        subject: { node: [id, ids[known]!], index: known, field: 'commitIndex' },
         message: `${id} and ${ids[known]} committed different entries at or before index ${known}`,
       };
     }

@@ -52,7 +52,7 @@ export class ElectedByMajority implements RaftInvariant {
     const voterIds = [...voters].toSorted().join(', ');
     return {
       kind: `${server.id} leads term ${view.currentTerm} by the votes of ${voterIds} alone`,
-      subject: { node: server.id, term: view.currentTerm },
+      subject: { node: server.id, term: view.currentTerm, field: 'role' },
       message:
         `${server.id} became the leader of term ${view.currentTerm} with votes only from ` +
         `${voterIds}, which is not a majority of ${ids.length} servers`,

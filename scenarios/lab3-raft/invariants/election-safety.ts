@@ -13,7 +13,11 @@ export function electionSafety(): RaftInvariant {
       leaders.set(currentTerm, leader);
       if (leader === server.id) return undefined;
       const message = `two leaders in term ${currentTerm}: ${leader} and ${server.id}`;
-      return { kind: message, subject: { node: [leader, server.id], term: currentTerm }, message };
+      return {
+        kind: message,
+        subject: { node: [leader, server.id], term: currentTerm, field: 'role' },
+        message,
+      };
     },
   };
 }

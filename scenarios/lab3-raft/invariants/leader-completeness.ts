@@ -35,7 +35,7 @@ export function leaderCompleteness(committed: Committed): RaftInvariant {
     if (leader.hash(index) === committed.hash(index)) return undefined;
     return {
       kind: `${id}, leader of term ${term}, lacks the committed entry of index ${index}`,
-      subject: { node: id, term, index },
+      subject: { node: id, term, index, field: 'role' },
       message:
         `${id} is the leader of term ${term}, but its log lacks the committed entry at ` +
         `index ${index}`,

@@ -38,7 +38,7 @@ export class MatchIndex implements RaftInvariant, MessageInvariant {
         kind:
           `${leaderText} takes ${server.id} to have its log up to index ${index}, ` +
           'which it has not',
-        subject: { node: [leader.id, server.id], index },
+        subject: { node: [leader.id, server.id], index, field: 'matchIndex' },
         message:
           `${leader.id}, the leader of term ${currentTerm}, has matchIndex ${index} for ` +
           `${server.id}, but the log of ${server.id} does not match the leader's up to that ` +

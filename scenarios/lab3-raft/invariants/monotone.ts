@@ -15,17 +15,18 @@ export function monotone(): RaftInvariant {
       if (lastApplied > commitIndex)
         return {
           kind: `${id} has applied ${lastApplied} of ${commitIndex}`,
-          subject: { node: id, lastApplied, commitIndex },
+          subject: { node: id, lastApplied, commitIndex, field: 'lastApplied' },
           message:
             `${id} has lastApplied ${lastApplied}, which is greater than its commitIndex ` +
             `${commitIndex}`,
         };
       if (before === undefined) return undefined;
-      const down = (field: string, from: number, to: number): Problem => {
-        const message = `the ${field} of ${id} went back from ${from} to ${to}`;
-        return { kind: message, subject: { node: id, [field]: [from, to] }, message };
+      const down = (name: string, from: number, to: number, field = name): Problem => {
+        const message = `the ${name} of ${id} went back from ${from} to ${to}`;
+        return { kind: message, subject: { node: id, [name]: [from, to], field }, message };
       };
-      if (currentTerm < before.currentTerm) return down('term', before.currentTerm, currentTerm);
+      if (currentTerm < before.currentTerm)
+        return down('term', before.currentTerm, currentTerm, 'currentTerm');
       if (commitIndex < before.commitIndex) {
         return down('commitIndex', before.commitIndex, commitIndex);
       }
@@ -33,13 +34,13 @@ export function monotone(): RaftInvariant {
         return down('lastApplied', before.lastApplied, lastApplied);
       }
       if (log.snapshotIndex < before.snapshotIndex) {
-        return down('snapshot', before.snapshotIndex, log.snapshotIndex);
+        return down('snapshot', before.snapshotIndex, log.snapshotIndex, 'snapshotIndex');
       }
       const isSameTerm = currentTerm === before.currentTerm;
       if (isSameTerm && before.votedFor !== undefined && votedFor !== before.votedFor) {
         return {
           kind: `${id} changed its vote in term ${currentTerm}: s${before.votedFor}, s${votedFor}`,
-          subject: { node: id, term: currentTerm },
+          subject: { node: id, term: currentTerm, field: 'votedFor' },
           message:
             `${id} changed its vote in term ${currentTerm} from s${before.votedFor} ` +
             `to ${votedFor === undefined ? 'no vote' : `s${votedFor}`}`,

@@ -21,6 +21,10 @@ export interface Observation {
   readonly before: ServerSnapshot | undefined;
   /** The first index whose entry may be new. Greater than `lastIndex` if no entry is new. */
   readonly newFrom: number;
+  /**
+   * If the log has become shorter, the hash that it had up to the first index that it now lacks.
+   */
+  readonly removedHash: number | undefined;
 }
 
 interface Start extends Pick<ObservedServer, 'id' | 'view' | 'isUp'> {
@@ -64,10 +68,13 @@ export class ObservedServer {
   look(committed: KnownHashes): Observation | undefined {
     const { seen: before, view } = this;
     if (before !== undefined && isUnchanged(before, view)) return undefined;
+    const { lastIndex } = view.log;
+    const isShorter = before !== undefined && lastIndex < before.lastIndex;
+    const removedHash = isShorter ? this.hashes.get(lastIndex + 1) : undefined;
     const newFrom = this.firstNew(before, committed);
     this.rehash(newFrom, committed);
     this.seen = takeDown(view);
-    return { server: this, view, before, newFrom };
+    return { server: this, view, before, newFrom, removedHash };
   }
 
   /**

@@ -62,7 +62,10 @@ export class PolledView implements RaftView {
     this.problem = reason === undefined ? undefined : { affects: 'log', reason };
     if (reason !== undefined) return;
     const { log } = view;
-    this.log = log.array === undefined ? log : this.copy.update(log.array, log.snapshotIndex);
+    this.log =
+      log.array === undefined
+        ? log
+        : this.copy.update(log.array, log.snapshotIndex, this.commitIndex);
     // A snapshot is committed, even if a restarted server has not updated its commitIndex yet.
     this.commitIndex = Math.max(view.commitIndex, log.snapshotIndex);
     this.lastApplied = view.lastApplied;
@@ -97,6 +100,9 @@ function isLogView(log: Partial<LogView> | undefined): boolean {
   return typeof log?.term === 'function';
 }
 
+/** The number of committed entries that are compared with their copies after each event. */
+const COMPARED_COMMITS = 64;
+
 /** A copy of a log that is stored in an array. It finds truncations by comparing the two. */
 class LogCopy implements LogView {
   snapshotIndex = 0;
@@ -120,7 +126,8 @@ class LogCopy implements LogView {
     return this.entries[index - this.snapshotIndex]?.command;
   }
 
-  update(array: readonly LogEntry[], snapshotIndex: number): this {
+  /** @param commitIndex the server's commit index as of the previous update */
+  update(array: readonly LogEntry[], snapshotIndex: number, commitIndex: number): this {
     if (snapshotIndex !== this.snapshotIndex) {
       const compacted = snapshotIndex - this.snapshotIndex;
       this.entries = compacted > 0 ? this.entries.slice(compacted) : [];
@@ -128,7 +135,10 @@ class LogCopy implements LogView {
     }
     const { entries } = this;
     entries[0] = array[0]!;
-    let same = 1;
+    // If an entry well before the commit index is still in place, assume that the earlier ones are
+    // too. Comparing the whole log after every event would take quadratic time.
+    const settled = Math.min(commitIndex - snapshotIndex, entries.length) - COMPARED_COMMITS;
+    let same = settled > 1 && entries[settled] === array[settled] ? settled : 1;
     for (; same < entries.length; same++) {
       if (entries[same] === array[same]) continue;
       // A follower may replace entries with equal ones from a request, which is no truncation.

@@ -6,6 +6,7 @@ import type { Tester } from '../../../harness/define/tester.ts';
 import { compact } from '../../../harness/define/compact.ts';
 import { commitRule } from './commit-rule.ts';
 import { Committed } from './committed.ts';
+import { conflictsOnly } from './conflicts-only.ts';
 import { DurablePromises } from './durable-promises.ts';
 import { ElectedByMajority } from './elected-by-majority.ts';
 import { electionSafety } from './election-safety.ts';
@@ -89,6 +90,8 @@ export class Watch {
       leaderCompleteness(this.committed),
       commitRule(ids.length),
       monotone(),
+      conflictsOnly(false),
+      conflictsOnly(true),
     ];
   }
 

@@ -76,7 +76,7 @@ describe('without access to internal state', () => {
       bug: 'installing a snapshot does not raise the commit index',
       change: ['this.persist(data);\n      this.commitIndex = index;', 'this.persist(data);'],
       scenario: 'raft/snapshot-ahead',
-      check: 'entries are applied in index order, without gaps',
+      check: 'Raft delivers each index once, and in order',
     },
     {
       bug: "the service's snapshot replaces a newer one from the leader",
@@ -88,19 +88,19 @@ describe('without access to internal state', () => {
       bug: 'a late heartbeat lowers the commit index',
       change: ['    if (index <= this.commitIndex) return;\n', ''],
       scenario: 'raft/snapshot-ahead',
-      check: 'entries are applied in index order, without gaps',
+      check: 'Raft delivers each index once, and in order',
     },
     {
       bug: 'a candidate does not persist its own vote',
       change: ['this.votedFor = this.me;\n    this.persist();', 'this.votedFor = this.me;'],
       scenario: 'raft/forgotten-election',
-      check: 'at most one leader is elected per term',
+      check: 'a server persists its state before others depend on it',
     },
     {
       bug: 'the term of a heartbeat is not persisted',
       change: ["this.role = 'follower';\n    this.persist();", "this.role = 'follower';"],
       scenario: 'raft/forgotten-election',
-      check: "a server's term never decreases",
+      check: 'a server persists its state before others depend on it',
     },
   ])('$scenario finds that $bug', SLOW, async ({ change, scenario, check }) => {
     expect(await failedCheckWith(scenario, change)).toBe(check);

@@ -19,3 +19,32 @@ export const anyCommand: ScriptedTest = {
     await agreeOnAll();
   },
 };
+
+/** The part of {@link anyCommand} that needs no persistence. */
+export const anyValue: ScriptedTest = {
+  name: 'raft/any-value',
+  description: 'servers agree on commands of any type, including equal and falsy ones',
+  servers: 3,
+  atLeast: { agreements: COMMANDS.length },
+  async script(official, cluster, t) {
+    await official.agree();
+    const leader = await official.checkOneLeader();
+    let last = 0;
+    for (const command of COMMANDS) {
+      const index = (await cluster.start(leader, command))?.index ?? 0;
+      const deadlineMs = t.now() + 2000 * official.limitFactor;
+      const isApplied = (): boolean => official.committed(index) === cluster.size;
+      while (!isApplied() && t.now() < deadlineMs) await t.sleep(20);
+      const holds = index > last && isApplied() && official.isChosen(index, command);
+      t.expectInTime('any value can be a command', holds, () => ({
+        kind: 'a command is not applied as it was given',
+        subject: { index },
+        message:
+          `start(${JSON.stringify(command)}) on the leader returned index ${index}, but not all ` +
+          'servers applied that command as a new entry at that index',
+      }));
+      t.count('agreements');
+      last = index;
+    }
+  },
+};

@@ -1,6 +1,3 @@
-import type { AppendEntriesArgs } from '../../../raft/index.ts';
-import type { Cluster } from '../cluster.ts';
-import { isPositive, type ObservedMessage } from '../invariants/observed-message.ts';
 import type { ScriptedTest } from '../scripted.ts';
 import { Voters } from './voters.ts';
 
@@ -28,10 +25,7 @@ export const failovers: ScriptedTest = {
   plan: () => ({ profile: 'lab-unreliable' }),
   async script(official, cluster, t) {
     const voters = new Voters(cluster);
-    cluster.whenSpoken = (id, message) => {
-      voters.onMessage(id, message);
-      expectFollower(cluster, id, message);
-    };
+    cluster.whenSpoken = (id, message) => voters.onMessage(id, message);
     let leader = await official.checkOneLeader();
     const { term: first } = (await cluster.state(leader))!;
     for (let i = 0; i < CRASHES; i++) {
@@ -50,25 +44,3 @@ export const failovers: ScriptedTest = {
     }));
   },
 };
-
-/** "If AppendEntries RPC received from new leader: convert to follower" (Figure 2, candidates). */
-function expectFollower(
-  cluster: Cluster,
-  id: string,
-  { args, reply, isOwn }: ObservedMessage,
-): void {
-  if (!isOwn || !isPositive(reply, 'success')) return;
-  const view = cluster.viewOf(id);
-  const { term, entries } = (args ?? {}) as Partial<AppendEntriesArgs>;
-  if (view === undefined || view.currentTerm !== term || entries === undefined) return;
-  cluster.t.expect(
-    'a candidate becomes a follower when another server wins its term',
-    view.role === 'follower',
-    () => ({
-      kind: `${id} takes entries from the leader of term ${term}, and stays ${view.role}`,
-      message:
-        `${id} received AppendEntries from the leader of term ${term}, but remained a ` +
-        `${view.role} instead of becoming a follower`,
-    }),
-  );
-}

@@ -3,9 +3,11 @@ import type { Edit } from '../../../harness/define/known-bug.ts';
 
 /**
  * Defines a bug as a text replacement in `examples/kvraft-async.ts`, a second solution to lab 4.
+ * The clerk also loses its timeout, which would otherwise let it avoid a server that is stuck.
  */
 function edited(find: string, replace: string): { readonly edit: Edit } {
-  return { edit: { file: 'examples/kvraft-async.ts', find, replace } };
+  const further = [{ find: ', { timeoutMs: RPC_TIMEOUT_MS }', replace: '' }];
+  return { edit: { file: 'examples/kvraft-async.ts', find, replace, further } };
 }
 
 const SCENARIOS = ['kvraft/chaos-3'];

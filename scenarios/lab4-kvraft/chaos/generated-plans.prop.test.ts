@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
 import type { Plan } from '../../../harness/define/plan.ts';
+import { withBug } from '../../../harness/define/implementation.ts';
 import { Registry } from '../../../harness/define/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../../testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../../../testing/passing-plans.ts';
@@ -68,7 +69,7 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
     ['K33', 'linearizable', 2],
     ['K39', 'linearizable', 2],
   ])('%s, by "%s"', async (id, check, intents) => {
-    const code = { layers: registry.bug(id).layers, code: { specimen: id } };
+    const code = { implementation: withBug(registry.bug(id)), code: { specimen: id } };
     const details = await fc.check(passing(chaos, generated, { code }), { seed: 2, numRuns: 100 });
     const [smallest] = details.counterexample ?? [];
 

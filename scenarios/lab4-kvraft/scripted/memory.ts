@@ -7,6 +7,11 @@ import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 /** Number of puts in the warm-up and between two heap measurements. */
 const PUTS = 2000;
 /**
+ * The length of each value. The size of the heap is not deterministic, so a leak must be far above
+ * the limit. With long values, every leak that retains a request is.
+ */
+const VALUE_BYTES = 1000;
+/**
  * Number of times that heap growth is measured. The smallest result is used, because a real leak
  * appears in every measurement and noise does not.
  */
@@ -33,7 +38,7 @@ export const kvMemory: Scenario = defineScenario({
   probes: [{ name: 'the heap was measured', within: 1 }],
   plan: () => ({ profile: 'lab-reliable' }),
   setup(t) {
-    const replicas = addKvServers(t, { servers: 3, maxRaftState: 1000, view: false });
+    const replicas = addKvServers(t, { servers: 3, maxRaftState: 10 * VALUE_BYTES, view: false });
     t.addClient('c0', async (env) => {
       const clerk = addClerk(t, env, replicas.ids);
       await put(clerk, 0);
@@ -54,7 +59,8 @@ export const kvMemory: Scenario = defineScenario({
 });
 
 async function put(clerk: KvClerk, version: number): Promise<void> {
-  for (let i = 0; i < PUTS; i++) await clerk.put('k', 'v', version + i);
+  for (let i = 0; i < PUTS; i++)
+    await clerk.put('k', `${version + i}`.padEnd(VALUE_BYTES, '.'), version + i);
 }
 
 function judge(t: Tester<unknown, ReplicatedKvLayers>, bytes: number): void {

@@ -1,5 +1,7 @@
 import { putAtAnyVersion } from '../../../harness/workload/versioned-kv.ts';
-import { addGroup, begin, type ScriptedTest } from '../scripted.ts';
+import { tryAnyRequests } from '../../lab2-kv/any-request.ts';
+import { FIRST_GID } from '../cluster.ts';
+import { addGroup, begin, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
 
 export const anyVersion: ScriptedTest = {
   name: 'shardkv/any-version',
@@ -10,5 +12,22 @@ export const anyVersion: ScriptedTest = {
     t.addClient('c0', (env) => putAtAnyVersion(cluster.clerk(env), env.random, 60));
     await ctrler.join(addGroup(run));
     await t.clientsDone();
+  },
+};
+
+export const anyRequest: ScriptedTest = {
+  name: 'shardkv/any-request',
+  description: 'clients use unusual keys, values and versions, with lost messages and a move',
+  groups: 2,
+  atLeast: { OK: 10, ErrVersion: 5, ErrNoKey: 1, ErrMaybe: 1, 'shards moved': 6 },
+  async script(run) {
+    const { t, cluster } = run;
+    const ctrler = new ScriptedCtrler(run, 'ctrler');
+    await ctrler.initConfig(cluster.firstConfig());
+    const restart = (): void => cluster.groups.forEach((group) => group.restart());
+    await Promise.all([
+      tryAnyRequests(t, (env) => cluster.clerk(env), restart),
+      t.sleep(1500).then(() => ctrler.join(FIRST_GID + 1)),
+    ]);
   },
 };

@@ -67,6 +67,6 @@ test('a controller that deletes before it installs is caught even without a cras
 
   expect([result.verdict, result.checkTitle]).toEqual([
     'violation',
-    'a shard is deleted only after another group has installed it',
+    'a controller deletes a shard only after its install has succeeded',
   ]);
 });

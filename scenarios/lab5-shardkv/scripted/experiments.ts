@@ -7,7 +7,10 @@ import { eightCtrlers } from './eight-ctrlers.ts';
 import { gidAgain } from './gid-again.ts';
 import { halfMoved } from './half-moved.ts';
 import { interruptedMoves } from './interrupted-moves.ts';
-import { anyVersion } from './any-version.ts';
+import { anyMoveRequest } from './any-move-request.ts';
+import { anyCrash, anyStall } from './any-stall.ts';
+import { growth } from './growth.ts';
+import { anyRequest, anyVersion } from './any-version.ts';
 import { joinLeaveMove } from './join-leave-move.ts';
 import { lateCtrler } from './late-ctrler.ts';
 import { lateRequests } from './late-requests.ts';
@@ -26,6 +29,12 @@ import { slowCtrler } from './slow-ctrler.ts';
  * scenario.
  */
 export const experiments: readonly ScriptedTest[] = [
+  // The worst neighbours that the handout allows, and the costs.
+  anyMoveRequest,
+  anyRequest,
+  anyCrash,
+  anyStall,
+  growth,
   // Situations that random faults produce too rarely.
   lateCtrler,
   deadDestination,

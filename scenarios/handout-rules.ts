@@ -1,0 +1,45 @@
+/**
+ * Connects the labs' checks with the rules of their handouts. A check is listed under a rule only
+ * if every failure of the check breaks that rule, because reports cite the rule as a fact.
+ */
+import type { HandoutRule } from '../harness/define/handout-rule.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { observers } from './stricter.ts';
+
+/** The name of a check. If the check covers several rules, also the `field` of its subject. */
+type RuleCheck = string | readonly [check: string, field: string];
+
+/** One numbered list of rules in a handout. */
+export interface RuleList {
+  /** The name of the list in a citation, such as `lab 3D` or `the clerk in lab 2`. */
+  readonly name: string;
+  readonly part: string;
+  /** The section whose first numbered list this is; see {@link HandoutRule.handout}. */
+  readonly handout: string;
+  /**
+   * The names of each rule's own checks, by the rule's number. The list is empty if breaking the
+   * rule shows only as the failure of a more general rule.
+   */
+  readonly rules: Readonly<Record<number, readonly RuleCheck[]>>;
+  /** The checks of the part's table of limits. */
+  readonly limits?: readonly string[];
+}
+
+/**
+ * Returns the scenarios of a lab, with the rules that their failures cite.
+ * @param lists the lab's rules, followed by those of the labs below it. The first match counts.
+ */
+export function withRules(scenarios: readonly Scenario[], lists: readonly RuleList[]): Scenario[] {
+  const rules = new Map<string, HandoutRule>();
+  for (const { name, part, handout, rules: numbered, limits = [] } of lists.toReversed()) {
+    for (const check of limits)
+      rules.set(check, { title: `a limit of lab ${part}`, part, handout });
+    for (const [number, checks] of Object.entries(numbered)) {
+      const rule = { title: `rule ${number} of ${name}`, part, handout, number: Number(number) };
+      for (const check of checks) rules.set([check].flat().join('/'), rule);
+    }
+  }
+  const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
+    rules.get(`${check}/${String(field)}`) ?? rules.get(check);
+  return scenarios.map((scenario) => ({ ...scenario, ruleOf, observers }));
+}

@@ -1,0 +1,44 @@
+import type { GetArgs, GetReply, PutArgs, PutReply } from '../../kvsrv/index.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+
+/**
+ * Checks that a server reveals a write only once it is durable. The format of the server's files is
+ * unknown, but a write cannot be durable if nothing at all has become durable since its put
+ * arrived.
+ */
+export class DurableReplies {
+  private readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+  private readonly id: string;
+  /** For each version and key, the disk's count of flushes when a put first asked to write it. */
+  private readonly arrivals = new Map<string, number>();
+
+  constructor(t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>, id: string) {
+    this.t = t;
+    this.id = id;
+  }
+
+  putArrived({ key, version }: PutArgs): void {
+    const write = `${version + 1} ${key}`;
+    if (!this.arrivals.has(write)) this.arrivals.set(write, this.t.world.disk(this.id).flushes);
+  }
+
+  putReplied({ key, version }: PutArgs, reply: PutReply): void {
+    if (reply?.err === 'OK') this.expectDurable('acknowledged', key, version + 1);
+  }
+
+  getReplied({ key }: GetArgs, reply: GetReply): void {
+    if (reply?.err === 'OK') this.expectDurable('returned', key, reply.version);
+  }
+
+  private expectDurable(verb: string, key: string, version: number): void {
+    const { t, id } = this;
+    const holds = this.arrivals.get(`${version} ${key}`) !== t.world.disk(id).flushes;
+    t.expect('a write is durable before the server reveals it', holds, () => ({
+      kind: `a write is ${verb} before it is durable`,
+      subject: { node: id, key },
+      message:
+        `${id} ${verb} version ${version} of "${key}", although nothing had become durable on ` +
+        'its disk since the put of that version arrived',
+    }));
+  }
+}

@@ -1,0 +1,218 @@
+import type {
+  Apply,
+  ApplyMessage,
+  Persister,
+  Raft,
+  RaftView,
+  ServerState,
+} from '../../raft/index.ts';
+import { hasCourseRules } from '../../harness/define/params.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import { isPositive, termOf, type ObservedMessage } from './invariants/observed-message.ts';
+import { refreshed } from './invariants/polled-view.ts';
+
+/** The services of a run that the observer needs. */
+export interface ObserverHost {
+  readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+  /** Returns true once a server has restarted, which tests before part 3C do not demand. */
+  mustPersist(): boolean;
+}
+
+/** A request that a server is handling, with the server's state when the request arrived. */
+interface Arrival {
+  readonly args: unknown;
+  readonly term: number;
+  readonly writes: number;
+  readonly lastIndex: number | undefined;
+  readonly truncations: number | undefined;
+}
+
+/**
+ * Returns the observers' host for the servers `ids`. The course's own tests have no such checks.
+ * @param usesPersister false if a server may lose its state, or may write its own files
+ */
+export function observerHost(
+  t: Pick<Tester<unknown, unknown>, 'expect' | 'world' | 'params'>,
+  ids: readonly string[],
+  usesPersister: boolean,
+): ObserverHost | undefined {
+  if (hasCourseRules(t.params)) return undefined;
+  const hasRestarted = (id: string): boolean => (t.world.machine(id).life?.incarnation ?? 0) > 1;
+  return { t, mustPersist: () => usesPersister && ids.some(hasRestarted) };
+}
+
+const PERSISTED = 'a server persists its state before others depend on it';
+
+/**
+ * Checks the rules of Raft that are visible at one server's persister and in its messages, at the
+ * call that breaks them. It ignores messages that lack the paper's field `term`. The format of the
+ * saved state is unknown, but a change cannot be durable if the persister was not called at all.
+ */
+export class BoundaryObserver {
+  private readonly host: ObserverHost;
+  private readonly id: string;
+  private raft: Raft | undefined = undefined;
+  private view: RaftView | undefined = undefined;
+  /** The number of calls of `save` and `append`. */
+  private writes = 0;
+  /** The latest term that the server was seen in, and the number of writes at that moment. */
+  private seen = { term: 0, writes: 0 };
+  /** The first entry that `start` has added since the last write. */
+  private unsaved: { readonly index: number; readonly event: number } | undefined = undefined;
+  /** The last index that Raft has delivered. Unknown at first if the server has a snapshot. */
+  private delivered: number | undefined = undefined;
+  /** The request that arrived last. Only a reply before the next arrival is checked against it. */
+  private arrival: Arrival | undefined = undefined;
+
+  constructor(host: ObserverHost, id: string) {
+    this.host = host;
+    this.id = id;
+  }
+
+  /** Wraps the two ports through which Raft reaches its disk and its service. */
+  ports(persister: Persister, apply: Apply): { persister: Persister; apply: Apply } {
+    this.delivered = (persister.readSnapshot() ?? '') === '' ? 0 : undefined;
+    return { persister: this.persister(persister), apply: this.apply(apply) };
+  }
+
+  private persister(persister: Persister): Persister {
+    const { id, host } = this;
+    return {
+      // A spread would miss the methods of a persister that is a class instance.
+      readState: () => persister.readState(),
+      readSnapshot: () => persister.readSnapshot(),
+      stateSize: () => persister.stateSize(),
+      save: (state, snapshot) => {
+        const isErased = (snapshot ?? '') === '' && (persister.readSnapshot() ?? '') !== '';
+        host.t.expect('a saved snapshot is replaced only by another snapshot', !isErased, () => ({
+          kind: 'the snapshot is erased',
+          subject: { node: id },
+          message: `${id} called persister.save without a snapshot, which erased the saved one`,
+        }));
+        this.written();
+        persister.save(state, snapshot);
+      },
+      append: (text) => {
+        this.written();
+        persister.append(text);
+      },
+    };
+  }
+
+  private apply(apply: Apply): Apply {
+    return (message, taken) => {
+      const { unsaved, id } = this;
+      this.checkOrder(message);
+      if (unsaved !== undefined && message.index >= unsaved.index) {
+        this.host.t.expect(PERSISTED, !this.host.mustPersist(), () => ({
+          kind: 'a new command is not saved',
+          subject: { node: id, index: unsaved.index, event: unsaved.event },
+          message:
+            `${id} accepted a command at index ${unsaved.index} and applied that index, without ` +
+            'calling its persister in between',
+        }));
+      }
+      return apply(message, taken);
+    };
+  }
+
+  /** Starts to check the messages of the server. `view` is its live view, if it has one. */
+  began(raft: Raft, view: RaftView | undefined): void {
+    this.raft = raft;
+    this.view = view;
+    this.seen = { term: Infinity, writes: this.writes };
+  }
+
+  /** Call this before `start`. Returns the function to call if the server accepts the command. */
+  starting(): (index: number) => void {
+    const { writes } = this;
+    return (index) => {
+      if (this.writes === writes) this.unsaved ??= { index, event: this.host.t.world.events };
+    };
+  }
+
+  onMessage(message: ObservedMessage): void {
+    const { raft, view, writes } = this;
+    const { args, reply, isOwn } = message;
+    if (raft === undefined || termOf(message) === undefined) return;
+    const term = (raft.getState() as ServerState | undefined)?.term;
+    // The caller of `getState` reports a malformed result.
+    if (term === undefined) return;
+    if (isOwn) this.checkTermIsSaved(message, term);
+    if (term <= this.seen.term || writes > this.seen.writes) this.seen = { term, writes };
+    if (reply === undefined && !isOwn) {
+      const { lastIndex, truncations } = view?.log ?? {};
+      this.arrival = { args, term, writes, lastIndex, truncations };
+    } else if (reply !== undefined && isOwn && args === this.arrival?.args) {
+      this.checkReply(message, this.arrival!);
+    }
+  }
+
+  private checkOrder({ kind, index }: ApplyMessage): void {
+    const { id, delivered: last } = this;
+    this.delivered = index;
+    if (last === undefined) return;
+    const holds = kind === 'snapshot' ? index >= last : index === last + 1;
+    this.host.t.expect('Raft delivers each index once, and in order', holds, () => ({
+      kind: `a ${kind} is out of order`,
+      subject: { node: id, index: [index, last] },
+      message:
+        kind === 'snapshot'
+          ? `${id} called apply with a snapshot up to index ${index}, after index ${last}`
+          : `${id} called apply with index ${index}; expected index ${last + 1}`,
+    }));
+  }
+
+  private written(): void {
+    this.writes++;
+    this.unsaved = undefined;
+  }
+
+  private checkTermIsSaved(message: ObservedMessage, term: number): void {
+    const { id, seen, host } = this;
+    if (term <= seen.term || this.writes > seen.writes || termOf(message) !== term) return;
+    host.t.expect(PERSISTED, !host.mustPersist(), () => ({
+      kind: 'a new term is not saved',
+      subject: { node: id, term },
+      message:
+        `${id} went from term ${seen.term} to term ${term}, and sent the new term in ` +
+        `${message.reply === undefined ? '' : 'a reply to '}${message.method} without calling ` +
+        'its persister',
+    }));
+  }
+
+  private checkReply({ method, args, reply }: ObservedMessage, arrival: Arrival): void {
+    const { id, host } = this;
+    const { term = arrival.term, entries } = (args ?? {}) as { term?: number; entries?: unknown };
+    const isSuccess = isPositive(reply, 'success');
+    if (!isSuccess && !isPositive(reply, 'voteGranted')) return;
+    host.t.expect('requests from earlier terms are rejected', !(term < arrival.term), () => ({
+      kind: `${id} is in term ${arrival.term} at least, and grants ${method} of term ${term}`,
+      subject: { node: id, term },
+      message: `${id} was in term ${arrival.term}, but accepted ${method} from term ${term}`,
+    }));
+    if (!isSuccess || !Array.isArray(entries) || this.view === undefined) return;
+    const { role, currentTerm, log } = refreshed(this.view);
+    host.t.expect(
+      'a candidate becomes a follower when another server wins its term',
+      role === 'follower' || currentTerm !== term,
+      () => ({
+        kind: `${id} takes entries from the leader of term ${term}, and stays ${role}`,
+        subject: { node: id, term },
+        message:
+          `${id} received AppendEntries from the leader of term ${term}, but remained a ` +
+          `${role} instead of becoming a follower`,
+      }),
+    );
+    const hasChanged =
+      log.lastIndex !== arrival.lastIndex || log.truncations !== arrival.truncations;
+    if (!hasChanged || entries.length === 0 || this.writes > arrival.writes) return;
+    host.t.expect(PERSISTED, !host.mustPersist(), () => ({
+      kind: 'new entries are not saved',
+      subject: { node: id, index: log.lastIndex, field: 'log' },
+      message:
+        `${id} changed its log, which now ends at index ${log.lastIndex}, and acknowledged the ` +
+        'entries without calling its persister',
+    }));
+  }
+}

@@ -1,0 +1,182 @@
+/** Tests a replicated state machine against the worst Raft that the contract of lab 3 allows. */
+import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import type { Tester } from '../../../harness/define/tester.ts';
+import { expectBoundedGrowth } from '../../../harness/workload/growth.ts';
+import { makeRsm, type Rsm, type RsmLayers } from '../../../raft/index.ts';
+import type { Env, Random } from '../../../sim/index.ts';
+import { serverIds } from '../../lab3-raft/cluster.ts';
+import { plannedPersister } from '../../lab3-raft/persister.ts';
+import { StateMachineJudge } from '../state-machine-judge.ts';
+import { ScriptedRaft } from './scripted-raft.ts';
+import { RETURN_MS, SubmitObserver, type Call } from './submit-observer.ts';
+
+type Server = ScriptedRaft['servers'][number];
+
+const IDS = serverIds(3);
+const STEPS = 400;
+/** How long a leader is a follower before it can be elected again, in ms. */
+const ELECTION_MS = 500;
+/** Time for the RSM to handle what Raft has delivered, in ms. It may poll or batch. */
+const SETTLE_MS = 10_000;
+const POLL_MS = 100;
+
+class Driver {
+  private readonly t: Tester<unknown, RsmLayers>;
+  private readonly random: Random;
+  private readonly raft: ScriptedRaft;
+  private readonly observer: SubmitObserver;
+  private readonly judge: StateMachineJudge;
+  private readonly hosts = new Map<string, { readonly env: Env; readonly rsm: Rsm }>();
+  private requests = 0;
+
+  constructor(t: Tester<unknown, RsmLayers>, maxRaftState: number) {
+    this.t = t;
+    this.random = t.world.streams.stream('steps');
+    this.raft = new ScriptedRaft(t, IDS);
+    this.observer = new SubmitObserver(t, this.raft);
+    this.judge = new StateMachineJudge(t);
+    t.addNodes(IDS, (env) => {
+      const { makeRaft } = this.raft;
+      const peers = IDS.map((id) => env.peer(id));
+      const persister = plannedPersister(t, env);
+      const host = { peers, me: IDS.indexOf(env.id), persister, maxRaftState, makeRaft };
+      const rsm = this.judge.judged(t.layers(env).makeRsm)(
+        env,
+        host,
+        this.observer.machine(env.id),
+      );
+      this.hosts.set(env.id, { env, rsm });
+      env.serve(rsm.handlers);
+    });
+  }
+
+  async run(): Promise<void> {
+    const { t } = this;
+    await t.sleep(1);
+    await this.elect();
+    await expectBoundedGrowth(t, 'a finished request leaves no task or timer running', {
+      size: 'the number of finished requests',
+      sizes: [2, 40],
+      costs: { events: { name: 'the number of events in an idle second', maxSlope: 0.2 } },
+      measure: async (requests) => {
+        while (this.requests < requests) await this.commitOne();
+        // A timeout that fires once after its request has returned is harmless.
+        await t.sleep(SETTLE_MS);
+        const { events } = t.world;
+        await t.sleep(1000);
+        return { events: t.world.events - events };
+      },
+    });
+    for (let step = 0; step < STEPS; step++) {
+      await this.step();
+      await this.wait(this.random.pick([0, 0, 1, 20]));
+    }
+    await this.elect();
+    await this.commitOne();
+  }
+
+  private async step(): Promise<void> {
+    const { random, raft, t } = this;
+    const server = random.pick(raft.servers);
+    const leading = raft.servers.filter(({ isLeader }) => isLeader);
+    const anyIndex = (): number =>
+      random.between(raft.committed.length, raft.leader?.log.length ?? raft.committed.length);
+    const draw = random.below(20);
+    if (draw < 7) await this.submit(draw > 0 && leading.length > 0 ? random.pick(leading) : server);
+    else if (draw < 10) raft.commit(anyIndex());
+    else if (draw < 15) await raft.update(draw < 12 ? (raft.leader ?? server) : server, anyIndex());
+    else if (draw < 18) await this.elect();
+    else if (draw < 19) {
+      await raft.depose(server);
+      await this.wait(random.pick([0, RETURN_MS + 1]));
+    } else {
+      const { pending } = this.observer;
+      for (const call of pending) if (call.node === server.id) pending.delete(call);
+      t.restart(server.id);
+      await t.sleep(1);
+    }
+  }
+
+  private async elect(): Promise<void> {
+    const { raft } = this;
+    const server = this.random.pick(raft.servers.filter((one) => raft.isElectable(one)));
+    if (server.isLeader) await raft.depose(server);
+    await this.wait(ELECTION_MS);
+    await raft.elect(server);
+    this.t.count('leaders');
+  }
+
+  private submit({ id: node, isLeader }: Server): Promise<void> {
+    const { t, observer } = this;
+    const number = ++this.requests;
+    const request = this.random.chance(1, 2) ? { number } : {};
+    return t.enter(node, () => {
+      const { env, rsm } = this.hosts.get(node)!;
+      const call: Call = { node, request, event: t.world.events, wasLeader: isLeader };
+      observer.pending.add(call);
+      const result = rsm.submit({ ...request });
+      env.spawn('caller', async () => observer.returned(call, await result));
+    });
+  }
+
+  /** Commits a request, and waits until all calls have returned and all servers have caught up. */
+  private async commitOne(): Promise<void> {
+    const { t, raft, observer, judge } = this;
+    const leader = raft.leader!;
+    await this.submit(leader);
+    for (let waitedMs = 0; waitedMs < SETTLE_MS; waitedMs += POLL_MS) {
+      raft.commit(leader.log.length);
+      for (const server of raft.servers) await raft.update(server);
+      await this.wait(POLL_MS);
+      if (observer.pending.size === 0 && IDS.every((id) => judge.hasAll(id))) return;
+    }
+    const isExcused = t.declaredLayers().makeRsm.mayWaitForIndex === true;
+    const call = [...observer.pending].find(({ node }) => !isExcused || node === leader.id);
+    t.expectInTime('a request is applied within 10 s', call === undefined, () => ({
+      kind: 'submit is pending although Raft has delivered its whole log',
+      subject: { node: call!.node, event: call!.event },
+      message: `submit on ${call!.node} did not return, although Raft had delivered its whole log`,
+    }));
+    const behind = IDS.find((id) => !judge.hasAll(id));
+    t.expectInTime('every server executes each request once', behind === undefined, () => ({
+      kind: 'a committed request is not executed',
+      subject: { node: behind! },
+      message: `${behind} did not execute all the requests that Raft had delivered to it`,
+    }));
+  }
+
+  private async wait(ms: number): Promise<void> {
+    const { mayWaitForIndex = false } = this.t.declaredLayers().makeRsm;
+    this.observer.expectFollowersReturn(mayWaitForIndex);
+    if (ms > 0) await this.t.sleep(ms);
+    this.observer.expectFollowersReturn(mayWaitForIndex);
+  }
+}
+
+function anyRaft(name: string, description: string, maxRaftState: number): Scenario {
+  return defineScenario({
+    name,
+    description,
+    layers: { makeRsm },
+    atLeast: {
+      leaders: 20,
+      requests: 45,
+      uncertain: 10,
+      ...(maxRaftState > 0 && { 'snapshots installed': 1 }),
+    },
+    setup: (t) => new Driver(t, maxRaftState),
+    run: (_t, driver) => driver.run(),
+  });
+}
+
+export const rsmAnyRaft: Scenario = anyRaft(
+  'rsm/any-raft',
+  'a scripted Raft commits, overwrites and delivers entries in any order that Raft allows',
+  -1,
+);
+
+export const rsmAnySnapshot: Scenario = anyRaft(
+  'rsm/any-snapshot',
+  'like rsm/any-raft, but the scripted Raft also delivers snapshots',
+  150,
+);
