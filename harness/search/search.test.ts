@@ -416,7 +416,7 @@ test('each optional kind is off by default, and "all" turns it on', async () => 
     setup: (t) =>
       t.addNode(
         'a',
-        (env) => void env.setTimer(5, () => env.buggify('skip') || env.disk.save('x', '1')),
+        (env) => void env.setTimer(5, () => void (env.buggify('skip') || env.disk.save('x', '1'))),
       ),
     run: (t) => t.sleep(10),
   });
