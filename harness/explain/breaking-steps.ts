@@ -37,10 +37,12 @@ export function breakingSteps(
       return last === undefined ? [] : [{ step: last, remark: 'the check fails in this call' }];
     const step = last && resultBefore(graph, last);
     if (step === undefined) return [];
-    // A test often reads the state with a client, and then checks something else than that call.
+    // A check may only happen to run after a call, such as a read of the state that it compares.
     const { node = '' } = step.event;
-    const isChecked = graph.servers.has(node) || nodes.includes(node) || events.length > 0;
-    return isChecked ? [{ step, remark: 'returns the result' }] : [];
+    const isNamed = nodes.includes(node) || events.length > 0;
+    const isReply =
+      graph.servers.has(node) && (result.subject === undefined || isHandler(graph, step));
+    return isNamed || isReply ? [{ step, remark: 'returns the result' }] : [];
   };
   return (events.length > 0 ? events.slice(0, 2) : [result.event]).flatMap(inEvent);
 }
@@ -67,6 +69,13 @@ function changeOf(
   const [before, after] = published.slice(-2).map((value) => JSON.stringify(value));
   const same = writing(({ old, value }) => old === before && value === after);
   return same.every(({ site }) => site === same[0]!.site) ? same.at(-1) : undefined;
+}
+
+/** Returns true if a step has run in the handler of a request, or in a function that it called. */
+function isHandler(graph: DependencyGraph, step: GraphStep): boolean {
+  const entry = graph.siblingsOf(graph.callersOf(step).at(-1) ?? step)[0]!;
+  const { kind, label } = entry.event.record;
+  return kind === 'message' && entry.site.within.toLowerCase().endsWith(label.toLowerCase());
 }
 
 /** Returns the statement that produced the last result which the user's code gave the harness. */

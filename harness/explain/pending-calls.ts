@@ -1,7 +1,7 @@
 /** Finds the operations and requests that had not returned when a run ended, with their stacks. */
 import { groupBy } from '../group-by.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { hasNote, timeOf } from './run-index.ts';
+import { hasNote, isNodeStart, timeOf } from './run-index.ts';
 
 export interface PendingCall {
   readonly title: string;
@@ -46,9 +46,7 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
   const calls = stacks
     .filter(([step]) => !outer.has(step!.parent))
     .flatMap((steps) => {
-      const entry = steps
-        .map(({ parent }) => graph.step(parent))
-        .findLast((one) => isEntry(graph, one));
+      const entry = steps.map(({ parent }) => graph.step(parent)).findLast(isEntry);
       const isOld = entry !== undefined && entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
       const isLast = entry !== undefined && steps[0]!.event === graph.steps.at(-1)!.event;
       return isOld || isLast ? [{ entry, steps }] : [];
@@ -64,18 +62,9 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
     });
 }
 
-/** Returns true for a call that has started with a request, an operation or a call of the test. */
-function isEntry({ index }: DependencyGraph, step: GraphStep | undefined): boolean {
+/** Returns true for an operation, and for a call that a request or the test has made. */
+function isEntry(step: GraphStep | undefined): boolean {
   if (step === undefined) return false;
   const { event, parent } = step;
-  // Go runs a handler on a goroutine of its own, which starts in the next event.
-  const isCalled = index
-    .causesOf(event, 2)
-    .some(
-      ({ record, node }) =>
-        node === event.node &&
-        record.timeUs === event.record.timeUs &&
-        /message|invoke/.test(record.kind),
-    );
-  return hasNote(event, 'invocation') || (parent === undefined && isCalled);
+  return hasNote(event, 'invocation') || (parent === undefined && !isNodeStart(event.record));
 }

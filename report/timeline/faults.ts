@@ -1,13 +1,13 @@
 /** Describes the faults, crashes and lost messages of a run. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
+import { blocksOf } from '../trace/cuts.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
 /** With more lost messages than this, the network is lossy, and no single loss stands out. */
 const LOSSES_MAX = 8;
 
-/** The kinds of fault whose line already says that messages are lost. */
 const OUTAGES: ReadonlySet<string> = new Set(['crash', 'cut', 'partition']);
 
 export function faultFacts({ records, isHidden }: Past): Fact[] {
@@ -20,12 +20,14 @@ export function faultFacts({ records, isHidden }: Past): Fact[] {
       const end = untilUs === Infinity ? '' : `, until ${timeText(untilUs)}`;
       return faultAt(start, text + end, OUTAGES.has(action.kind) ? 'outage' : 'fault');
     });
-  const outages = spans.filter(({ action }) => OUTAGES.has(action.kind));
-  const isExpected = ({ timeUs, from = '', to = '' }: TraceRecord): boolean =>
-    outages.some(
-      ({ fromUs, untilUs, nodes }) =>
-        fromUs <= timeUs && timeUs <= untilUs && (nodes.has(from) || nodes.has(to)),
-    );
+  // The line of an outage already says that its messages are lost.
+  const isExpected = ({ timeUs, from = '', to = '', label }: TraceRecord): boolean =>
+    spans.some((span) => {
+      const { fromUs, untilUs, nodes, action } = span;
+      if (timeUs < fromUs || timeUs > untilUs) return false;
+      if (action.kind === 'crash') return nodes.has(from) || nodes.has(to);
+      return blocksOf(action, label)?.(from, to) === true;
+    });
   const lost = records.filter(
     (one) => one.kind === 'lost' && !isHidden(one.label) && !isExpected(one),
   );

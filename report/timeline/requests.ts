@@ -1,5 +1,4 @@
 /** Describes the clients' operations, the requests that nodes received, and events' causes. */
-import { compact } from '../../harness/define/compact.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { isNodeStart } from '../../harness/explain/run-index.ts';
 import { groupBy } from '../../harness/group-by.ts';
@@ -10,7 +9,7 @@ import { httpOf } from '../trace/http-text.ts';
 import { isArrival, Messages, REPLY } from '../trace/messages.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
-import { abbreviated, decoded, isEqual } from './values.ts';
+import { abbreviated, decoded, isComposite, isEqual } from './values.ts';
 
 /** The search for the cause of an event ends after this many earlier events. */
 const CAUSES_MAX = 64;
@@ -126,6 +125,7 @@ export class Requests {
   /** Returns the operations that the check has listed, and those called before it failed. */
   operationFacts(history: readonly HistoryLine[], { story = [] }: RunResult): Fact[] {
     const { event: lastEvent = 0, timeUs: endUs = 0 } = this.past.records.at(-1) ?? {};
+    const calls = this.past.records.filter(({ kind }) => kind === 'invocation');
     const unmatched = new Set(story);
     const facts = history.flatMap((line): Fact[] => {
       const { client, input, output, invokedUs, completedUs } = line;
@@ -140,13 +140,17 @@ export class Requests {
       const result = (room: number): string =>
         line.status === 'failed' ? 'failed' : `-> ${abbreviated(output, room)}`;
       const text = (room: number): string =>
-        `${compact(input, room)} ${hasReturned ? result(room) : 'has not returned'}`;
+        `${inputText(input, room)} ${hasReturned ? result(room) : 'has not returned'}`;
       const fact: Fact = {
-        ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : 0 },
+        ...{
+          type: 'operation',
+          nodes: [client],
+          event: hasReturned ? line.event! : (calls[line.id]?.event ?? 0),
+        },
         timeUs: hasReturned ? completedUs! : invokedUs,
         kind: `${hasReturned} ${kindOfMentions(mentions)}`,
         isAboutSubject: mentions.length > 0,
-        isCited: told !== undefined,
+        isCited: told !== undefined || this.past.subject.events.includes(line.event ?? -1),
         isLoss: !hasReturned,
         text: (room) => told?.text ?? fitting(room, text),
         cause: () => (hasReturned ? this.callOf(line) : ''),
@@ -194,6 +198,13 @@ export class Requests {
     }
     return causes;
   }
+}
+
+/** Formats an operation like a request, such as `put {key:x}`. */
+function inputText(input: unknown, room: number): string {
+  const { op, ...args } = isComposite(input) ? input : {};
+  if (typeof op !== 'string') return abbreviated(input, room);
+  return Object.keys(args).length === 0 ? op : `${op} ${abbreviated(args, room)}`;
 }
 
 function isRepetition(request: Request, next: Request | undefined): boolean {

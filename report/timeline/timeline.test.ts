@@ -4,7 +4,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type Subject } from '../../sim/index.ts';
 import { failureTimelineLines } from '../text/failure-timeline.ts';
-import type { TracedFailure } from './timeline.ts';
+import { failureTimeline, type TracedFailure } from './timeline.ts';
 import { abbreviated, decoded, differences } from './values.ts';
 
 interface Setting extends Pick<TracedFailure, 'focus'> {
@@ -95,6 +95,23 @@ test.each([
   const lines = await timelineOf((env) => env.disk.save('blob', content), [null]);
 
   expect(lines[1]).toBe(`s disk blob = ${size} <- put from c`);
+});
+
+test('a lost message is listed, unless a cut explains it', () => {
+  const trace = new Trace();
+  const at = { event: 1, cause: 1, timeUs: 0 };
+  const payload = { kind: 'cut', to: 'b', types: ['store'] };
+  trace.record({ ...at, kind: 'fault', label: 'f', text: 'cut store of all > b', payload });
+  for (const to of ['b', 'c']) {
+    trace.record({ ...at, kind: 'start', node: to, label: 'start' });
+    trace.record({ ...at, kind: 'lost', node: 'a', from: 'a', to, label: 'store', n: 0 });
+  }
+  const { lines } = failureTimeline({ result: {} as RunResult, trace: trace.toColumns() });
+
+  expect(lines.map(({ text }) => text)).toEqual([
+    'cut store of all > b',
+    'store from a to c is lost',
+  ]);
 });
 
 test('an abbreviation keeps whole items, and never joins parts of two', () => {

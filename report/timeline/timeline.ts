@@ -79,6 +79,9 @@ export function failureTimeline(
     ...requests.facts().filter(({ event }) => !changingEvents.has(event)),
     ...requests.operationFacts(failure.history ?? [], failure.result),
   ].toSorted(byTime);
+  // A service without clients has no facts of its own, so those of the layer below are shown.
+  if (facts.length === 0 && failure.focus !== undefined)
+    return failureTimeline({ ...failure, focus: undefined }, { lines: maxLines, room });
   const faults = faultFacts(past).toSorted(byTime);
   const states = statesOf(changes.states, past.subject.nodes, room);
   const stateLines = Math.min(states.length, Math.floor(maxLines * STATE_SHARE));

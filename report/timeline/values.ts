@@ -17,8 +17,8 @@ export class Sized {
   }
 }
 
-/** Matches the checksum with which a record on a disk may start. */
-const CHECKSUM = /^[\da-f]{8} (?=[[{])/;
+/** Matches the checksums with which a record on a disk may start. */
+const CHECKSUM = /^([\da-f]{8} )+(?=[[{])/;
 
 /** Matches a string that can be printed without quotes. */
 const WORD = /^(?!(true|false|null|none)$)[a-z/][\w./:@#+-]*$/i;

@@ -39,7 +39,13 @@ export async function checkVersions(
       const said = `${ok} puts said OK and ${maybe} ErrMaybe`;
       const rejected = appliedButRejected(t.history.lines, key);
       return {
-        subject: { key, ...(rejected && { event: rejected.event! }) },
+        subject: {
+          key,
+          ...(rejected && {
+            event: rejected.event!,
+            value: (rejected.input as { value: string }).value,
+          }),
+        },
         kind: `key "${key}" has version ${version}, and ${said}`,
         message:
           `key "${key}" has version ${version}, but ${ok} puts returned OK and ${maybe} ` +

@@ -1,5 +1,5 @@
-import type { FaultSpan } from '../../report/trace/fault-spans.ts';
-import type { StartedAction } from '../../report/trace/started-action.ts';
+import type { FaultSpan } from './fault-spans.ts';
+import type { StartedAction } from './started-action.ts';
 import { nodesOf } from '../../sim/faults/target.ts';
 
 /** A fault that blocks all messages on some links. */
@@ -17,15 +17,18 @@ export function cutsOf(faults: readonly FaultSpan[]): Cut[] {
   });
 }
 
-function blocksOf(action: StartedAction): Cut['blocks'] | undefined {
+/**
+ * Returns a test for the links that a fault blocks, or undefined if it blocks none.
+ * @param type a message type. Default: only a fault that blocks all types counts
+ */
+export function blocksOf(action: StartedAction, type: string = ''): Cut['blocks'] | undefined {
   const { kind, groups = [], types, between } = action;
   if (kind === 'partition') {
     return (from, to) =>
       [from, to].every((id) => groups.some((group) => group.includes(id))) &&
       !groups.some((group) => group.includes(from) && group.includes(to));
   }
-  // Ignore a fault that drops only some message types, because other messages still get through.
-  if (kind !== 'cut' || types !== undefined) return undefined;
+  if (kind !== 'cut' || types?.includes(type) === false) return undefined;
   const [one, other] = between ?? [action.from, action.to];
   const leads = (from: string, to: string): boolean => has(one, from) && has(other, to);
   return between === undefined ? leads : (from, to) => leads(from, to) || leads(to, from);
