@@ -35,6 +35,14 @@ test.each([
   await expect(loading).rejects.toThrow(message);
 });
 
+test("an import of an example by its real path is a use of Faultlab's code", async () => {
+  const example = packageFile('examples/kv-async.ts');
+  const code = await load('by-path.ts', `export { makeLock } from ${JSON.stringify(example)};`);
+
+  expect(code.faultlabImports).toContain('makeLock');
+  expect((await loadUserCode(example, userModules)).faultlabImports).not.toContain('makeLock');
+});
+
 test('code that only mentions Node.js keeps its digest', async () => {
   const digestOf = async (name: string, more: string): Promise<string> => {
     const text = `export { makeKvServer } from 'faultlab/kvsrv';\n${more}`;

@@ -79,12 +79,16 @@ describePages('the course page', (pages) => {
     const serverThat = (does: string): string => `export function makeKvServer() {\n${does}\n}`;
 
     await replaceCode(serverThat('for (;;) try { [].push(0); } catch {}'));
-    await expectResult('this loop does not end');
+    await expectResult('this loop was stopped');
     expect(await page.locator('.card').innerText()).toContain('kv.ts:2');
     await page.locator('.cm-lintRange-error').waitFor();
 
     await replaceCode(serverThat('return Date.now();'));
     await expectResult('kv.ts:2 uses Date');
+
+    await replaceCode(example('kv').replace("isRetry && err !== 'OK' ? 'ErrMaybe' : err", 'err'));
+    await expectResult('Read rule');
+    expect(await page.locator('article li.broken').innerText()).toContain('ErrMaybe');
 
     await replaceCode(serverThat(`throw new Error('<img src=x>');`));
     await expectResult('<img src=x>');

@@ -1,4 +1,6 @@
 /** The results that the workers send to the page. */
+import type { HandoutRule } from '../../../harness/define/handout-rule.ts';
+import type { Hint } from '../../../harness/define/pack.ts';
 import type { CallStack, StackFrame } from '../../../harness/explain/explanation.ts';
 import type { PartProgress, PassedVersions } from '../../../harness/grade/course-progress.ts';
 import type { RunSpec } from '../../../harness/live/run-spec.ts';
@@ -77,22 +79,9 @@ export interface FailureReport {
   readonly isInconclusive: boolean;
   readonly reason: string;
   readonly place: Place | undefined;
-  readonly rule?:
-    | {
-        /** The violated guarantee. */
-        readonly text: string | undefined;
-        readonly questions: readonly string[];
-        /** The numbered rule after a heading of a handout. Without a number, the part's limits. */
-        readonly cited?:
-          | {
-              readonly title: string;
-              readonly handout: string;
-              readonly anchor: string;
-              readonly number?: number | undefined;
-            }
-          | undefined;
-      }
-    | undefined;
+  /** The place in a handout that states what the failed check demands. */
+  readonly rule: HandoutRule | undefined;
+  readonly hint?: Pick<Hint, 'guarantee' | 'questions'> | undefined;
   /** Undefined until the run has been repeated. */
   readonly details?: FailureDetails | undefined;
 }

@@ -15,12 +15,12 @@ export interface ShownFailure {
 
 /** Returns the first place such as `raft.ts:12` in a text. */
 export function placeNamedIn(text: string | undefined): Place | undefined {
-  const [, path, line] = /([\w./-]+\.[cm]?[jt]s):(\d+)/.exec(text ?? '') ?? [];
+  const [, path, line] = /(?:^|[\s(])([\w./-]+\.[cm]?[jt]s):(\d+)/.exec(text ?? '') ?? [];
   return path === undefined ? undefined : { path, line: Number(line) };
 }
 
 export function failureReport(test: string, result: RunResult): FailureReport {
-  const { seed, digest, verdict, reason = verdict, stack } = result;
+  const { seed, digest, verdict, reason = verdict, stack, rule } = result;
   const place = placeNamedIn(placeIn(stack));
   return {
     kind: 'failed',
@@ -30,6 +30,7 @@ export function failureReport(test: string, result: RunResult): FailureReport {
     isInconclusive: verdict === 'unknown',
     reason,
     place,
+    rule,
   };
 }
 

@@ -76,6 +76,7 @@ export class LabGrader implements UnitGrader {
     } catch (error) {
       if (!isAboutCode(error)) throw error;
       this.loadError = error.message;
+      this.notes = [];
     }
   }
 
@@ -166,13 +167,14 @@ export class LabGrader implements UnitGrader {
     const hint = hintOn(labPacks, test.lab, result.check ?? result.verdict, result);
     return {
       ...failureReport(test.name, result),
-      rule: { text: hint?.guarantee, questions: hint?.questions ?? [] },
+      hint: hint && { guarantee: hint.guarantee, questions: hint.questions },
       details: this.explained.get(obstacle)?.details,
     };
   }
 }
 
 export function errorReport(message: string): ObstacleReport {
-  // The first line of a compiler's message names the entry, and a later one the error's place.
-  return { kind: 'error', message, place: placeNamedIn(message) };
+  // The stack frames of the page's own scripts say nothing to a student.
+  const own = message.replaceAll(/\n +at .*https?:.*/g, '');
+  return { kind: 'error', message: own, place: placeNamedIn(own) };
 }

@@ -4,34 +4,43 @@ import { parse, type AnyNode } from 'acorn';
 /** The most iterations of all loops in one event. It is a count, so that it is deterministic. */
 const MAX_TURNS = 5_000_000;
 
-/** The longest time for the loops of one event, in ms. It stops loops whose iterations are slow. */
-const MAX_MS = 10_000;
+/**
+ * The longest time for the loops of one event, in ms. It stops a loop whose iterations are slow or
+ * allocate much, before the browser ends the tab for lack of memory.
+ */
+const MAX_MS = 3000;
 
-const TURNS_PER_CLOCK = 1024;
+/** A longer time between two readings of the clock counts as this, because a machine can sleep. */
+const MAX_GAP_MS = 300;
+
+const TURNS_PER_CLOCK = 64;
 
 const GUARD = '__loopTurn';
 
 /** The start of the message with which a loop is stopped. */
-export const ENDLESS_LOOP = 'this loop does not end';
+export const ENDLESS_LOOP = 'this loop was stopped';
 
 // Capture this global now, because the simulator replaces it during a run.
 const now = performance.now.bind(performance);
 
 let turns = 0;
-let startedMs = 0;
+let clockMs = 0;
+let elapsedMs = 0;
 
 /** Starts to count from zero. Call it before each event. */
 export function resetLoopGuard(): void {
-  turns = 0;
+  turns = elapsedMs = 0;
 }
 
 function guard(): void {
   if (++turns % TURNS_PER_CLOCK !== 0 && turns < MAX_TURNS) return;
-  if (turns === TURNS_PER_CLOCK) startedMs = now();
-  if (turns < MAX_TURNS && now() - startedMs < MAX_MS) return;
+  const lastMs = clockMs;
+  clockMs = now();
+  if (turns > TURNS_PER_CLOCK) elapsedMs += Math.min(clockMs - lastMs, MAX_GAP_MS);
+  if (turns < MAX_TURNS && elapsedMs < MAX_MS) return;
   // Throw at every further turn, in case the code catches the error.
   turns = MAX_TURNS;
-  throw new RangeError(`${ENDLESS_LOOP}: it keeps running without waiting for the env`);
+  throw new RangeError(`${ENDLESS_LOOP}, because it ran too long without waiting for the env`);
 }
 
 /** Evaluates an expression whose loops are guarded. Its line numbers do not change. */

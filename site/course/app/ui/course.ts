@@ -1,4 +1,5 @@
 /** The state of the page, and the actions that change it. */
+import type { HandoutRule } from '../../../../harness/define/handout-rule.ts';
 import { Store } from '../../../../viewer/app/store.ts';
 import {
   EXERCISE,
@@ -312,6 +313,8 @@ export class Course {
       `${one?.digest} ${one?.details !== undefined}`;
     if (keyOf(after) === keyOf(before)) return;
     this.store.set({ visits: [] });
+    if (after?.rule !== undefined && after.digest !== before?.digest)
+      this.store.set({ handout: sectionOf(after.rule) });
     // The lines of the run are those of the tested files. Do not move a student who is typing.
     if (after?.details === undefined || this.state.files !== this.state.tested) return;
     const frame = [...after.details.frames, ...after.details.trail].find(
@@ -322,6 +325,12 @@ export class Course {
     else if (after.place !== undefined) this.showPlace(after.place);
     this.store.set({ pane });
   }
+}
+
+/** Returns the handout and the heading under which a rule is. */
+export function sectionOf({ handout }: HandoutRule): CourseState['handout'] {
+  const [file = '', anchor = ''] = handout.split('#');
+  return { name: file.replace(/^handouts\/|\.md$/g, ''), anchor };
 }
 
 function withFile(files: Files, path: string, text: string | undefined): Files {

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { timeText } from '../../../../report/timeline/fact.ts';
 import type { TimelineLine } from '../../../../report/timeline/timeline.ts';
 import type { CodeFrame, FailureDetails, FailureReport, Place } from '../reports.ts';
-import type { Course } from './course.ts';
+import { sectionOf, type Course } from './course.ts';
 
 interface Props {
   readonly course: Course;
@@ -25,7 +25,7 @@ export function PlaceLink({
 }
 
 export function FailureCard({ course, failure }: Props): VNode {
-  const { test, seed, reason, rule, place, details, isInconclusive } = failure;
+  const { test, seed, reason, rule, hint, place, details, isInconclusive } = failure;
   const { store } = course;
   return (
     <>
@@ -40,9 +40,9 @@ export function FailureCard({ course, failure }: Props): VNode {
             At <PlaceLink course={course} place={place} />
           </p>
         )}
-        {rule?.text && (
+        {hint && (
           <p>
-            <b>Must hold:</b> {rule.text}
+            <b>Must hold:</b> {hint.guarantee}
           </p>
         )}
         <p class="actions">
@@ -51,17 +51,12 @@ export function FailureCard({ course, failure }: Props): VNode {
               Watch this run
             </button>
           )}
-          {rule?.cited && (
+          {rule && (
             <button
               type="button"
-              onClick={() =>
-                store.set({
-                  handout: { name: rule.cited!.handout, anchor: rule.cited!.anchor },
-                  pane: 'handout',
-                })
-              }
+              onClick={() => store.set({ handout: sectionOf(rule), pane: 'handout' })}
             >
-              Read {rule.cited.title}
+              Read {rule.title}
             </button>
           )}
         </p>
@@ -74,11 +69,11 @@ export function FailureCard({ course, failure }: Props): VNode {
           <Frames course={course} frames={details.trail} />
         </details>
       )}
-      {rule !== undefined && rule.questions.length > 0 && (
+      {hint !== undefined && hint.questions.length > 0 && (
         <details>
           <summary>Questions to consider</summary>
           <ul>
-            {rule.questions.map((text) => (
+            {hint.questions.map((text) => (
               <li key={text}>{text}</li>
             ))}
           </ul>

@@ -1,37 +1,34 @@
 import type { VNode } from 'preact';
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useStore } from '../../../../viewer/app/hooks.ts';
-import type { FailureReport } from '../reports.ts';
-import type { Course } from './course.ts';
-
-type Rule = NonNullable<FailureReport['rule']>;
+import { sectionOf, type Course } from './course.ts';
 
 export function HandoutPane({ course }: { readonly course: Course }): VNode {
   const { unit, handout } = useStore(course.store, 'unit', 'handout', 'labs');
   const article = useRef<HTMLElement>(null);
   const { failure } = course;
-  const cited = failure?.rule?.cited;
   useLayoutEffect(() => {
     const root = article.current!;
-    const isCited = cited?.handout === handout.name;
-    const item = isCited ? ruleElement(root, cited) : undefined;
+    const heading = elementWithId(root, handout.anchor);
+    if (heading === undefined) root.scrollTop = 0;
+    else heading.scrollIntoView();
+  }, [handout]);
+  useLayoutEffect(() => {
+    const { rule, reason = '' } = failure ?? {};
+    const section = rule && sectionOf(rule);
+    if (section?.name !== handout.name) return;
+    const item = ruleElement(article.current!, section.anchor, rule!.number);
+    if (item === undefined) return;
     const note = Object.assign(document.createElement('p'), { className: 'broken-note' });
-    note.textContent = failure?.reason ?? '';
-    item?.classList.add('broken');
-    if (item?.tagName === 'LI') item.append(note);
-    else item?.after(note);
-    item?.scrollIntoView({ block: 'center' });
+    note.textContent = reason;
+    item.append(note);
+    item.classList.add('broken');
+    if (section.anchor === handout.anchor) item.scrollIntoView({ block: 'center' });
     return () => {
-      item?.classList.remove('broken');
+      item.classList.remove('broken');
       note.remove();
     };
   }, [handout, failure?.digest]);
-  useEffect(() => {
-    const root = article.current!;
-    if (handout.anchor === '' && root.querySelector('.broken') === null) root.scrollTop = 0;
-    else if (cited?.anchor !== handout.anchor || root.querySelector('.broken') === null)
-      elementWithId(root, handout.anchor)?.scrollIntoView();
-  }, [handout]);
   const follow = (event: MouseEvent): void => {
     const to = (event.target as Element).closest('a')?.dataset['handout'];
     if (to === undefined) return;
@@ -69,7 +66,8 @@ function elementWithId(root: Element, id: string): Element | undefined {
 /** Returns a numbered rule after a heading, or else the table of limits after that heading. */
 function ruleElement(
   root: Element,
-  { anchor, number }: NonNullable<Rule['cited']>,
+  anchor: string,
+  number: number | undefined,
 ): Element | undefined {
   const all = [...root.children];
   const after = all.slice(all.indexOf(elementWithId(root, anchor) ?? all[0]!));
