@@ -204,7 +204,7 @@ describe('a run with user code', () => {
       { id: 'crash0', kind: 'crash' as const, node: 'server', atMs: 600, untilMs: 700 },
     ];
     const runWith = async (overrides: object): Promise<string | undefined> => {
-      const spec = { scenario: 'kv/chaos', impl: fileOf('e.ts', FORGETFUL), overrides };
+      const spec = { scenario: 'kv/in-memory', impl: fileOf('e.ts', FORGETFUL), overrides };
       const target = await Target.open(registry, spec, userModules);
       return (await target.run({ from: { seed: '1' }, isTraced: false })).result.check;
     };
