@@ -15,6 +15,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 
 testSystem(certificateTransparency);
 testFake(certificateTransparency, 'ct/split', noGossip);
+testFake(certificateTransparency, 'ct/growth', lazy);
 
 const quiet = certificateTransparency.scenarios.find(({ name }) => name === 'ct/quiet')!;
 

@@ -12,6 +12,7 @@ import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import type { AuditorConfig, Certificate, Sct } from './contract.ts';
 import { proofLengths, proofs, shortProofs } from './figure.ts';
+import { growth, GROWTH_CHECK } from './growth.ts';
 import {
   type CtEvent,
   CtObserver,
@@ -159,6 +160,7 @@ export const certificateTransparency: Pack = defineSystem({
   scenarios: [
     { name: 'ct/chaos', atLeast: { 'under faults': 2 }, run: healToLan },
     ...scenarios,
+    growth,
     ...rfcScenarios,
     shortProofs,
   ],
@@ -166,7 +168,7 @@ export const certificateTransparency: Pack = defineSystem({
   bugs,
   hints: [
     {
-      checks: [PROOFS_CHECK],
+      checks: [PROOFS_CHECK, GROWTH_CHECK],
       isEssential: true,
       guarantee: 'an auditor verifies the log with short proofs, without downloading it',
       source: 'RFC 6962, §2.1, §5.4',

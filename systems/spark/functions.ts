@@ -107,6 +107,9 @@ const functions: Readonly<Record<string, (call: Call) => Pair[]>> = {
     const pages = RECORDS_PER_PARTITION * call.partitions;
     return readInput(call, (draw) => [draw(pages)]).map(([from, [to]]) => [to!, [from]]);
   },
+  /** Reads records whose values have as many numbers as the job's seed says. */
+  readLongRecords: (call) =>
+    readInput(call, (draw) => Array.from({ length: call.captured[0]! }, () => draw(1000))),
   groupByKey({ inputs }) {
     const groups = new Map<number, readonly number[]>();
     for (const [key, value] of inputs[0]!) groups.set(key, [...(groups.get(key) ?? []), ...value]);

@@ -76,6 +76,13 @@ function* inDegrees(job: SparkJob): Program {
   return counts;
 }
 
+/** Shuffles and persists long records, but collects only their number. */
+function* longRecords(job: SparkJob): Program {
+  const records = read(job, 'records', 'readLongRecords').map('rekeyed', ['rekey', 2]);
+  const groups = records.reduceByKey('groups', ['groupByKey']).persist();
+  return yield* sum(groups.map('count', ['count']));
+}
+
 /**
  * Builds a lineage graph from the job's seed, and collects some of its datasets. The graphs have
  * shared ancestors, empty partitions, and shuffles that change the number of partitions.
@@ -108,6 +115,7 @@ const programs: Readonly<Record<string, (job: SparkJob) => Program>> = {
   'pagerank-plain': (job) => paperPageRank(job, false),
   'pagerank-partitioned': (job) => paperPageRank(job, true),
   'in-degrees': inDegrees,
+  'long-records': longRecords,
   'random-lineage': (job) => randomLineage(job, false),
   'random-unions': (job) => randomLineage(job, true),
   nondeterministic: (job) => regression(job, 10, 'randomPoints'),

@@ -13,6 +13,7 @@ const job = { id: 'c0.0', seed: 1, width: 3 };
 
 testSystem(spark, { seeds: 1 });
 testFake(spark, 'spark/all-lost', driverCache);
+testFake(spark, 'spark/growth', driverCache);
 
 test.each([
   ['throwing', 'the input has a malformed record'],

@@ -26,6 +26,7 @@ import { lineage } from './lesson.ts';
 import { partitioners } from './lesson-partitioners.ts';
 import { partitionName } from './messages.ts';
 import type { RevealedPartition } from './pages-panel.ts';
+import { growth, GROWTH_CHECK } from './growth.ts';
 import { programOf, runProgram, sparkPrograms } from './programs.ts';
 import { sparkLayers } from './reference.ts';
 import {
@@ -149,12 +150,12 @@ export const spark: Pack = defineSystem({
   clientsRestart: true,
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
-  scenarios,
+  scenarios: [...scenarios, growth],
   measurements: [recovery],
   bugs,
   hints: [
     {
-      checks: [LINEAGE_CHECK],
+      checks: [LINEAGE_CHECK, GROWTH_CHECK],
       isEssential: true,
       guarantee: 'partitions stay on the workers, and lineage replaces their replication',
       source: 'Spark §2.1, §5.1',
