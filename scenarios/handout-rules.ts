@@ -4,6 +4,7 @@
  */
 import type { HandoutRule } from '../harness/define/handout-rule.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
+import { withSkippableFaults } from '../harness/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
 
 /** The name of a check. If the check covers several rules, also the `field` of its subject. */
@@ -26,7 +27,7 @@ export interface RuleList {
 }
 
 /**
- * Returns the scenarios of a lab, with the rules that their failures cite.
+ * Returns the scenarios of a lab, with what a grade needs to report their failures.
  * @param lists the lab's rules, followed by those of the labs below it. The first match counts.
  */
 export function withRules(scenarios: readonly Scenario[], lists: readonly RuleList[]): Scenario[] {
@@ -41,5 +42,5 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
   }
   const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
     rules.get(`${check}/${String(field)}`) ?? rules.get(check);
-  return scenarios.map((scenario) => ({ ...scenario, ruleOf, observers }));
+  return scenarios.map((scenario) => ({ ...withSkippableFaults(scenario), ruleOf, observers }));
 }

@@ -5,6 +5,7 @@ import { isAsExpected, type RunResult } from '../judge/result.ts';
 import { sum } from '../sum.ts';
 import { decideEssentialChecks } from './essential-checks.ts';
 import { scenarioLayers, type GradedTest } from './grading.ts';
+import { failuresOfLaterRounds } from './later-rounds.ts';
 import { isHopeless, MAX_FAILURES } from './limits.ts';
 import { tallyOf, unwrittenPart, type RanOutcome, type SeedTally, type Unrun } from './outcome.ts';
 import {
@@ -82,6 +83,7 @@ export class GradeRunner {
       },
     });
     const { repeated, ...essential } = await decideEssentialChecks(host, this.packs, test, results);
+    const later = await failuresOfLaterRounds(host, results);
     // A test with a time limit is complete, however few seeds it ran.
     const tally = (own: SeedResults): SeedTally =>
       tallyOf(test, (spec.hasTime && own.results.length) || seedCount(own.range), own);
@@ -102,6 +104,7 @@ export class GradeRunner {
         ...results.results
           .filter((result) => !strictResults.includes(result))
           .map((result) => runOf(test, results.options, result)),
+        ...later.map(({ options, result }) => runOf(test, options, result)),
       ],
     };
   }

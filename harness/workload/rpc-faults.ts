@@ -3,12 +3,27 @@
  * the run itself, so a solution can have any RPCs. All faults are tried in one run, because setting
  * up a cluster costs more than a round of the workload.
  */
+import { z } from 'zod';
 import type { Random, SentMessage } from '../../sim/index.ts';
+import type { Scenario } from '../define/scenario.ts';
 import type { InjectedFault, Tester } from '../define/tester.ts';
 import { lasting } from '../search/durations.ts';
 
 /** The activity counter of the faults that were tried. */
 export const RPC_FAULTS = 'RPC faults';
+
+/** The parameter with the numbers of the faults that a run leaves out. */
+export const SKIPPED_FAULTS = 'skippedFaults';
+
+/** Adds the parameter {@link SKIPPED_FAULTS} to a scenario if it requires faults of RPCs. */
+export function withSkippableFaults(scenario: Scenario): Scenario {
+  if (scenario.atLeast?.[RPC_FAULTS] === undefined) return scenario;
+  const field = z
+    .array(z.int().min(1))
+    .optional()
+    .describe('the faults of RPCs to leave out, counted from 1, so that a run reaches later ones');
+  return { ...scenario, params: scenario.params.extend({ [SKIPPED_FAULTS]: field }) };
+}
 
 /** How long the other nodes can work before a caller learns that its reply is lost, in ms. */
 const STALL_MS = 500;
@@ -61,6 +76,7 @@ export class RpcFaults {
   private readonly outageEndsMs = new Map<string, number>();
   /** Undefined unless the workload runs in rounds, each of which gets one trial. */
   private round: { trial?: string; hasUntried: boolean } | undefined;
+  private trials = 0;
   private stopListening: (() => void) | undefined;
 
   constructor(t: Tester<unknown, unknown>, targetOf: TargetOf) {
@@ -134,7 +150,8 @@ export class RpcFaults {
       if (left > 0) continue;
       if (round !== undefined) round.trial = `${trial.name} ${from}'s ${type}`;
       t.count(RPC_FAULTS);
-      return trial.start();
+      const skipped = (t.plan.params[SKIPPED_FAULTS] ?? []) as readonly number[];
+      return skipped.includes(++this.trials) ? undefined : trial.start();
     }
   }
 

@@ -4,6 +4,7 @@ import type { FailureKind } from '../../../harness/grade/grade-rows.ts';
 import { hintForRun } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import { ESSENTIAL_ONLY } from '../../../harness/run/scenario-tester.ts';
+import { SKIPPED_FAULTS } from '../../../harness/workload/rpc-faults.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { packs } from '../../packs.ts';
@@ -119,13 +120,20 @@ async function saveFailure(runs: Runs, kind: FailureKind, job: GradeJob): Promis
   const { seed, events } = kind.smallest;
   const report = await runs.run({ from: { seed }, isTraced: events <= MAX_TRACED_EVENTS });
   if (report?.plan === undefined || report.result.signature !== kind.signature) return kind;
-  // A seed that was repeated with only the essential checks has a second failure.
-  const suffix = kind.test.set.includes(`${ESSENTIAL_ONLY}=true`) ? '-essential' : '';
   // Several solutions of a class can fail the same scenario, so each has its own folder.
-  const folder = runFolder(runs.info.name, seed + suffix, keptFolder(job.name));
+  const folder = runFolder(runs.info.name, seed + suffixOf(kind.test.set), keptFolder(job.name));
   if (writeRun(folder, report) === undefined) return kind;
   const { length } = report.plan.faults;
   return { ...kind, ...savedRun(folder, report.result), faults: [length, length] };
+}
+
+/**
+ * Distinguishes the further failures of a seed, which a grade finds by repeating it with a setting.
+ */
+function suffixOf(settings: readonly string[]): string {
+  if (settings.includes(`${ESSENTIAL_ONLY}=true`)) return '-essential';
+  const skipped = settings.findLast((setting) => setting.startsWith(`${SKIPPED_FAULTS}=`));
+  return skipped === undefined ? '' : `-without-${skipped.match(/\d+/g)?.join('-') ?? 'none'}`;
 }
 
 /** Returns the fields of a failure that describe its saved run. */
