@@ -175,6 +175,28 @@ test('a check that fails in a call shows that call', async () => {
   expect(out).toMatch(/in runRound, .*the check fails in this call[^]*> +\d+ \| +config\.report\(/);
 });
 
+test.each([
+  [
+    'reply',
+    'raft/chaos-3',
+    '4',
+    'if (term < this.currentTerm) return false;',
+    /> +\d+ \| +return .*success: true/,
+  ],
+  [
+    'save',
+    'raft/snapshot-basic',
+    '1',
+    /(?<=private persist\(.*) = this\.persister\.readSnapshot\(\)/,
+    /> +\d+ \| +this\.persister\.save\(/,
+  ],
+])("a lab's broken rule is shown at the %s", async (name, scenario, seed, find, statement) => {
+  const impl = raftWith(`${name}.ts`, find, '');
+  const { out } = await run(['run', scenario, '--impl', impl, '--seed', seed], { cwd });
+
+  expect(out).toMatch(statement);
+});
+
 test('two conflicting events have one excerpt each, under any name of the field', async () => {
   const file = scenarioWith(
     'twice.ts',
@@ -279,7 +301,7 @@ test('a put that was applied but rejected leads to the clerk', async () => {
     'isMaybe = ',
   );
 
-  expect(out.replace(/\s+/g, ' ')).toContain('was applied, but returned ErrVersion');
+  expect(out.replace(/\s+/g, ' ')).toContain('returned ErrVersion, but');
   expect(out).toMatch(/in put, .*returns the result/);
 });
 

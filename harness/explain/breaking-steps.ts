@@ -4,7 +4,7 @@ import type { RunResult } from '../judge/result.ts';
 import { countMentions, type SubjectParts } from '../judge/subject.ts';
 import type { CitedStep } from './excerpts.ts';
 import { isChange, type DependencyGraph, type GraphStep } from './graph.ts';
-import { fieldName } from './names.ts';
+import { isComposite } from './names.ts';
 import type { Write } from './recording.ts';
 import { isNodeStart } from './run-index.ts';
 
@@ -28,10 +28,9 @@ export function breakingSteps(
   }
   const inEvent = (event: number | undefined): CitedStep[] => {
     const steps = stepsIn(event);
-    if (fields.length > 0) {
-      const step = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
-      return step === undefined ? [] : [{ step, remark: 'the change that breaks the rule' }];
-    }
+    const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
+    if (change !== undefined) return [{ step: change, remark: 'the change that breaks the rule' }];
+    if (fields.length > 0) return [];
     const last = event === result.event ? graph.step(graph.recording.failedStep) : steps.at(-1);
     if (event === result.event && graph.recording.isInCall === true)
       return last === undefined ? [] : [{ step: last, remark: 'the check fails in this call' }];
@@ -58,7 +57,18 @@ function changeOf(
 ): GraphStep | undefined {
   const writing = (isOwn: (write: Write) => boolean): GraphStep[] =>
     steps.filter(({ writes }) => writes.some((write) => isChange(write) && isOwn(write)));
-  const named = writing(({ name }) => fieldName(name) === fieldName(field)).at(-1);
+  const hasField = (code: string): boolean =>
+    code
+      .toLowerCase()
+      .split(/[^\w$]/)
+      .includes(field.toLowerCase());
+  // A field that is an object, such as a log, is changed by a call of one of its methods.
+  const isCallOfField = ({ site }: GraphStep): boolean => hasField(site.text.split('(')[0]!);
+  const named =
+    writing(({ name }) => hasField(name.split('[')[0]!)).at(-1) ??
+    writing(() => true)
+      .flatMap((step) => graph.callersOf(step).find(isCallOfField) ?? [])
+      .at(-1);
   if (named !== undefined || steps.length === 0) return named;
   const { node, record } = steps[0]!.event;
   const published = graph.index.events
@@ -83,9 +93,11 @@ function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | unde
   const isOutermost = ({ parent, event }: GraphStep): boolean => {
     const entry = graph.step(parent);
     if (entry === undefined || entry.parent !== undefined) return false;
-    // The harness also inspects nodes, with functions that neither wait nor start an event.
     if (entry.event !== event) return true;
-    return graph.stepsOf(event)[0] === entry && !isNodeStart(event.record);
+    // The harness also inspects nodes, with calls that neither wait nor receive a request.
+    if (isNodeStart(event.record)) return false;
+    const isFirst = graph.stepsOf(event)[0] === entry;
+    return entry.writes.some(({ value }) => isFirst || isComposite(value));
   };
   let step = graph
     .stepsOf(last.event)

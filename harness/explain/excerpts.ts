@@ -63,7 +63,7 @@ export class Excerpts {
 
   /** Returns one excerpt for each function on a trail, the nearest first. */
   ofTrail(trail: readonly Lead[], shown: readonly CitedStep[]): Excerpt[] {
-    const functionOf = (step: GraphStep): unknown => this.graph.siblingsOf(step)[0]!.site;
+    const functionOf = ({ site }: GraphStep): string => `${site.file} ${site.within}`;
     const steps = trail
       .map(({ step }) => step)
       .filter(({ site }) => site.kind !== 'function' && site.kind !== 'resume')

@@ -37,15 +37,15 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
   });
   const breaking = isStall ? [] : breakingSteps(graph, result, subject);
   const pending = result.class === 'liveness' ? pendingCalls(graph) : [];
-  const trail = followTrail(graph, [
-    ...[...given, ...breaking].map(({ step }) => step),
-    ...pending.map(({ steps }) => steps[0]!),
-    ...failingSteps(graph, result, subject),
-  ]);
   // The result of a client only reveals what has happened to the data.
   const isRevealed = [...given, ...breaking].every(
     ({ step }) => !graph.servers.has(step.event.node),
   );
+  const trail = followTrail(graph, [
+    ...[...given, ...breaking].map(({ step }) => step),
+    ...pending.map(({ steps }) => steps[0]!),
+    ...(isRevealed || isStall ? failingSteps(graph, result, subject) : []),
+  ]);
   const damage =
     isRevealed && !isStall && result.verdict !== 'crash'
       ? lostValue(graph, trail, result)

@@ -61,7 +61,7 @@ export class CodeRecorder {
       const call = this.runningCall();
       // A call that has run one of its own arguments is a check that the user has written.
       if (call?.callee !== undefined && call.args!.some((one) => typeof one === 'function')) return;
-      const failedStep = call?.frame.stepOfCall(call) ?? this.recorder.lastId;
+      const failedStep = call?.frame.stepOfCall(call) ?? this.recorder.lastAdded;
       this.failure = { failedStep, isInCall: call !== undefined };
     };
   }

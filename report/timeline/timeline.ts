@@ -94,8 +94,11 @@ export function failureTimeline(
   return {
     lines: shown.map((fact) => {
       const { event, timeUs, nodes } = fact;
-      const cause = fact.cause?.() ?? '';
-      const left = room - nodesWidth - (cause === '' ? 0 : cause.length + '  <- '.length);
+      const leftBy = (cause: string): number => room - nodesWidth - `  <- ${cause}`.length;
+      const whole = fact.cause?.() ?? '';
+      // A remark such as "(after 7 ms)" gives way to the text.
+      const cause = leftBy(whole) < TEXT_MIN ? whole.replace(/ \(.*\)/, '') : whole;
+      const left = cause === '' ? room - nodesWidth : leftBy(cause);
       return { event, timeUs, nodes, cause, text: fact.text(Math.max(left, TEXT_MIN)) };
     }),
     omittedFaults: faults.length - chosenFaults.length,

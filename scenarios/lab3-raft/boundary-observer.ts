@@ -135,7 +135,11 @@ export class BoundaryObserver {
     const { raft, view, writes } = this;
     const { args, reply, isOwn } = message;
     if (raft === undefined || termOf(message) === undefined) return;
+    // This call is not part of what the server does, so an explanation must not record it.
+    const { trace } = this.host.t.world.kernel;
+    trace?.observing?.(true);
     const term = (raft.getState() as ServerState | undefined)?.term;
+    trace?.observing?.(false);
     // The caller of `getState` reports a malformed result.
     if (term === undefined) return;
     if (isOwn) this.checkTermIsSaved(message, term);

@@ -72,7 +72,8 @@ export class Frame {
     values: unknown[],
   ): Frame {
     const { recorder } = this;
-    const isCalled = origin !== 'get' && recorder.call?.event === recorder.log.event;
+    const { event, isPaused } = recorder.log;
+    const isCalled = origin !== 'get' && !isPaused && recorder.call?.event === event;
     const call = isCalled ? recorder.call : undefined;
     const parent =
       origin === 'get'

@@ -33,8 +33,9 @@ export class StepRecorder<Frame> {
   accessor: Frame | undefined = undefined;
   readonly log: StepLog;
   private readonly results: (readonly [step: number, promise: object])[] = [];
-  /** The ID of the latest step. */
-  lastId = 0;
+  /** The ID of the latest step in the log. */
+  lastAdded: number | undefined = undefined;
+  private lastId = 0;
   private readonly runs: number[] = [];
   private readonly wanted: number[];
 
@@ -77,6 +78,7 @@ export class StepRecorder<Frame> {
         from: this.writers.lastChangeOf(operand.value) ?? operand.from,
       });
     }
+    this.lastAdded = id;
     this.log.add([site, ...values], { id, parent, reads, writes });
   }
 
