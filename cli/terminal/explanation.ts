@@ -22,7 +22,7 @@ const SCREEN_LINES = 40;
 const CODE_LINES = 10;
 
 /** The lines for the empty ones and for the end of a report. */
-const FRAME_LINES = 5;
+const FRAME_LINES = 6;
 
 /** A timeline gets this many lines even after a very long headline. */
 const TIMELINE_LINES_MIN = 8;

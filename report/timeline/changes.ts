@@ -24,6 +24,9 @@ const FOLDED_MAX = 20;
 /** An event is described by at most this many of its differences. */
 const PARTS_MAX = 40;
 
+/** Stands for the content of a file that no longer exists. */
+const DELETED = Symbol('deleted');
+
 interface File {
   /** Undefined if the trace has only the file's size. */
   readonly text: string | undefined;
@@ -207,7 +210,12 @@ export class Changes {
   private put(record: TraceRecord, state: NodeState, name: string, file: File | undefined): void {
     if (this.past.isHidden(name)) return;
     const { files } = state;
-    this.add(record, differences(files.get(name)?.value, file?.value, [name]), true);
+    const found = differences(files.get(name)?.value, file?.value, [name]);
+    this.add(
+      record,
+      file === undefined ? found.map((one) => ({ ...one, value: DELETED })) : found,
+      true,
+    );
     if (file === undefined) files.delete(name);
     else files.set(name, file);
     state.hasSeveralFiles ||= files.size > 1 || record.label === 'rename';
@@ -246,7 +254,7 @@ function isCopy({ isOnDisk, path, old, value }: Part, all: readonly Part[]): boo
 function isLost({ path, old, value }: Part): boolean {
   if (old === undefined) return false;
   if (typeof old === 'number' && typeof value === 'number') return value < old;
-  return value === undefined || typeof path.at(-1) === 'number';
+  return value === undefined || value === DELETED || typeof path.at(-1) === 'number';
 }
 
 /** Describes as many parts as fit, and counts the rest. */
@@ -272,6 +280,7 @@ function partText(
   const isNameless = isOnDisk && !hasFileNames && typeof path[1] === 'string';
   const name = pathText(isNameless ? path.slice(1) : path);
   const [before, after] = [abbreviated(old, room), abbreviated(value, room)];
+  if (value === DELETED) return `${name} is deleted, and held ${before}`;
   if (value === undefined) return `${name} loses ${before}`;
   return old === undefined || before === after
     ? `${name} = ${after}`

@@ -97,6 +97,15 @@ test.each([
   expect(lines[1]).toBe(`s disk blob = ${size} <- put from c`);
 });
 
+test('a deleted file is called that', async () => {
+  const put = ({ disk }: Env, text: string): void =>
+    text === '' ? disk.remove('file') : disk.save('file', text);
+
+  expect(await timelineOf(put, ['old', ''])).toContain(
+    's disk file is deleted, and held old <- put from c',
+  );
+});
+
 test('a lost message is listed, unless a cut explains it', () => {
   const trace = new Trace();
   const at = { event: 1, cause: 1, timeUs: 0 };
