@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser } from 'playwright-core';
 import { writeCourse } from '../site/course/node-build.ts';
-import { serveCourse } from '../site/course/node-serve.ts';
+import { serveSite } from '../site/node-serve.ts';
 import { measureCommand } from './checker-command.ts';
 import { BUGS, sourceOf } from './lab-bugs.ts';
 import { withTempFolder } from './measure.ts';
@@ -73,10 +73,10 @@ async function measureTests(browser: Browser, url: string, folder: string): Prom
 export async function run(): Promise<Table[]> {
   const rows = await withTempFolder(async (folder) => {
     await writeCourse(folder);
-    const served = await serveCourse(folder);
-    const times = await withBrowser((browser) => measureTests(browser, served.url, folder)).finally(
-      served.close,
-    );
+    const served = await serveSite(folder);
+    const times = await withBrowser((browser) =>
+      measureTests(browser, `${served.url}course/index.html`, folder),
+    ).finally(served.close);
     return [...measureSizes(folder), ...times];
   });
   return [{ title: 'The course page', columns: ['measure', ['value', 2]], rows }];

@@ -7,7 +7,7 @@ import { percent, signed } from '../report/figure/text.ts';
 import { html, type Markup } from '../report/page/document.ts';
 import { byTopic } from '../report/page/playground-config.ts';
 import { counted } from '../report/text/run.ts';
-import { bugLink, layout } from './layout.ts';
+import { bugAddress, embedded, widePage } from './page.ts';
 
 /** A figure with its saved measurements. */
 export interface MeasuredFigure {
@@ -33,32 +33,24 @@ export function figuresPage(figures: readonly MeasuredFigure[]): string {
   const fromPapers = figures.filter(isFromPaper).toSorted((a, b) => weightOf(b) - weightOf(a));
   const others = inTopics(figures.filter((one) => !isFromPaper(one)));
   const calibrated = fromPapers.filter(({ figure }) => figure.kind === 'calibrated');
-  const body = html`<header>
-      <h1>The systems, measured</h1>
-      <p class="lead">
-        Every point here comes from runs in the simulator. Of the ${figures.length} charts,
-        ${fromPapers.length} are compared with measurements in a paper, and
-        ${figures.length - fromPapers.length} with a formula or a bound.
-      </p>
-    </header>
-    <nav class="index" aria-label="Charts">
-      ${indexGroup('Compared with a paper', fromPapers)}
-      ${others.map(({ topic, systems }) => indexGroup(topic, systems))}
-    </nav>
-    <h2 class="chapter">Compared with a paper's measurements</h2>
-    <p class="prose">
-      In ${calibrated.length} of these charts, constants of the simulation were fitted to the paper,
-      so their agreement is not an independent prediction. Each chart says what was fitted, and
-      where it does not match. The <a href="docs/figures.html">manual</a> explains the method.
-    </p>
-    ${fromPapers.map((one) => figureCard(one, ''))}
-    <h2 class="chapter">Compared with a formula or a bound</h2>
-    <p class="prose">
-      These charts show that the code costs what its design says that it should. They say nothing
-      about the speed of the original systems.
-    </p>
-    ${others.map(({ topic, systems }) => collapsedTopic(topic, systems))}`;
-  return layout({ title: 'The systems, measured · Faultlab', body, up: '', current: 'Figures' });
+  const index = html`<nav class="index" aria-label="Charts">
+    ${indexGroup('Compared with a paper', fromPapers)}
+    ${others.map(({ topic, systems }) => indexGroup(topic, systems))}
+  </nav>`;
+  return widePage(`# The systems, measured
+Every point here comes from runs in the simulator. Of the ${figures.length} charts,
+${fromPapers.length} are compared with measurements in a paper, and
+${figures.length - fromPapers.length} with a formula or a bound.
+${embedded(index)}
+## Compared with a paper's measurements
+In ${calibrated.length} of these charts, constants of the simulation were fitted to the paper, so
+their agreement is not an independent prediction. Each chart says what was fitted, and where it does
+not match. The [manual](docs/figures.md) explains the method.
+${embedded(html`${fromPapers.map((one) => figureCard(one, ''))}`)}
+## Compared with a formula or a bound
+These charts show that the code costs what its design says that it should. They say nothing about
+the speed of the original systems.
+${embedded(html`${others.map(({ topic, systems }) => collapsedTopic(topic, systems))}`)}`);
 }
 
 /** Renders the charts of a topic collapsed. A link to one of them opens the topic. */
@@ -153,11 +145,11 @@ function closenessOf(figure: Figure, curves: readonly MeasuredCurve[]): string {
 
 function bugSentence({ pack, figure }: MeasuredFigure, up: string): Markup | undefined {
   const bug = bugsOf(pack).find(({ id }) => id === figure.brokenBy);
-  return (
-    bug &&
-    html`<p>
-      With the known bug ${bugLink(bug, up)} (“${bug.title}”) enabled, the measurements differ from
-      the reference values by more than the tolerance.
-    </p>`
-  );
+  if (bug === undefined) return undefined;
+  const address = bugAddress(bug);
+  const id = address === undefined ? bug.id : html`<a href="${up}${address}">${bug.id}</a>`;
+  return html`<p>
+    With the known bug ${id} (“${bug.title}”) enabled, the measurements differ from the reference
+    values by more than the tolerance.
+  </p>`;
 }

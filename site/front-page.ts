@@ -1,126 +1,69 @@
-import type { Pack } from '../harness/define/pack.ts';
-import { html, type Markup } from '../report/page/document.ts';
-import { byTopic } from '../report/page/playground-config.ts';
-import { CHECK, FIRST_SYSTEM, layout, playgroundFrame } from './layout.ts';
-import { anchorOf } from './markdown.ts';
-import { runPicture, type RunSketch } from './run-picture.ts';
+import { html } from '../report/page/document.ts';
+import { CHECK, embedded, FIRST_SYSTEM, frame, PLAY, widePage, type SiteOptions } from './page.ts';
 
-/** The question that the systems of each topic answer. */
-const QUESTIONS: Readonly<Record<string, string>> = {
-  'The labs': 'The five labs of MIT 6.5840 lead from one server to a sharded, replicated store.',
-  'Replication and consensus':
-    'How can several machines act as one, and continue when some of them fail?',
-  Transactions: 'How can a change that spans several machines happen completely or not at all?',
-  'Weak consistency': 'What can a system still promise if it does not wait for distant replicas?',
-  Storage: 'How do files and databases outlive the machines that hold them?',
-  'Distributed computing': 'How does one computation use many machines, and survive losing some?',
-  'Untrusted nodes': 'What can still be guaranteed if some of the participants lie?',
-};
+/** The virtual time at which the cluster appears, in ms. It has a leader by then. */
+const LEADER_MS = 600;
 
-const WAYS_TO_TEST = [
-  {
-    href: 'docs/go.html',
-    title: 'Your labs in Go',
-    text: "Run MIT 6.5840's own tests on your unchanged solution, and repeat a failure at will.",
-  },
-  {
-    href: 'docs/testing.html',
-    title: 'Your protocol in TypeScript',
-    text: 'Write a property test that generates the faults, and shrinks what it finds.',
-  },
-  {
-    href: 'docs/node.html',
-    title: 'Your Node.js service',
-    text: 'Run it unmodified, with simulated timers, sockets and files.',
-  },
-  {
-    href: CHECK,
-    title: 'A recorded history',
-    text: 'Check it for linearizability or a weaker level, here in your browser.',
-  },
+const TASKS = [
+  ['docs/testing.html', 'Test your protocol', 'One line of a test searches for harmful faults.'],
+  [
+    'docs/node.html',
+    'Test a Node.js service',
+    'It runs unmodified, on simulated sockets and files.',
+  ],
+  ['docs/go.html', 'Test your labs in Go', "Run MIT 6.5840's own tests, and repeat any failure."],
+  [CHECK, 'Check a history', 'Decide linearizability or a weaker level, in your browser.'],
+  ['docs/teaching.html', 'Teach a class', 'Set the labs, grade them, and show lessons.'],
+  ['systems/index.html', 'Explore the systems', 'Take apart protocols from Paxos to Spanner.'],
 ] as const;
 
 /**
- * Renders the home page: what Faultlab is for, a running Raft cluster, and a gallery of systems.
- * @param sketches the picture of each system that has one
+ * Returns the home page: a running cluster, an explained failure, and the way to get Faultlab.
+ * @param failure a command and its report, as a block of Markdown
  */
-export function frontPage(
-  packs: readonly Pack[],
-  sketches: ReadonlyMap<Pack, RunSketch | undefined>,
-): string {
-  const groups = byTopic(packs);
-  const body = html`<header class="home">
-      <div>
-        <h1>Find the rare bugs in a distributed system</h1>
-        <p class="lead">
-          Faultlab runs all nodes in one process, on a virtual clock, while it crashes them and
-          drops, delays and partitions their messages. Every failure can be reproduced from its
-          seed, and shrunk to the few steps that cause it.
-        </p>
-      </div>
-      <div class="gallery">
-        <a class="lesson-card" href="docs/guide.html">
-          <h2>Do the five labs</h2>
-          <p>Build MapReduce, Raft and a sharded store in TypeScript.</p>
-          <code>faultlab init labs my-labs</code>
-        </a>
-      </div>
-      <p>
-        These servers are running Raft in your browser. Click the leader to crash it, and watch the
-        others elect a new one. Or <a href="#own-code">test your own code</a>.
-      </p>
-    </header>
-    ${playgroundFrame(`system=${FIRST_SYSTEM}`, 'A running Raft cluster', '')}
-    <h2 class="chapter" id="own-code">Test your own code</h2>
-    <div class="gallery ways">${WAYS_TO_TEST.map(wayCard)}</div>
-    <header id="systems">
-      <h2 class="chapter">The systems</h2>
-      <p class="lead">
-        Each one is real code that you can take apart, with a lesson that starts from the problem.
-        The pictures come from those lessons: a line is a node, a stroke is a message, and time runs
-        from left to right.
-      </p>
-      <p class="jump">
-        ${groups.map(({ topic }) => html`<a href="#${anchorOf(topic)}">${topic}</a> `)}
-      </p>
-    </header>
-    ${groups.map(({ topic, systems }) => topicSection(topic, systems, sketches))}`;
-  return layout({ title: 'Faultlab: a simulator for distributed systems', body, up: '' });
-}
+export function frontPage(failure: string, options: SiteOptions): string {
+  const { tarball, repository, hasCourse } = options;
+  const exercise = html`<a href="course/index.html#first-exercise">Fix a bug in your browser</a>`;
+  const actions = html`<p class="actions">
+    <a class="primary" href="#get-faultlab">Get Faultlab</a>
+    ${hasCourse ? exercise : undefined}
+    <a href="docs/tutorial.html">Read the tutorial</a>
+  </p>`;
+  const cards = TASKS.map(
+    ([href, title, text]) =>
+      html`<a href="${href}"><strong>${title}</strong><span>${text}</span></a>`,
+  );
+  const labs = hasCourse ? ', [in your browser](course/index.html) or' : '';
+  const source =
+    repository === undefined ? '' : `The source is in [the repository](${repository}).`;
+  return widePage(`# Find the rare bugs in a distributed system
+Faultlab runs all nodes in one process, on a virtual clock, while it crashes them and drops, delays
+and partitions their messages. Every failure can be reproduced from its seed, and shrunk to the few
+steps that cause it.
+${embedded(actions)}
+These servers are running Raft in your browser. Click the leader to crash it.
+${frame(`${PLAY}#system=${FIRST_SYSTEM}&t=${LEADER_MS}&play`, 'A running Raft cluster')}
+## A failure leads to your code
+This HTTP service should store each order once. Faultlab crashes it while clients retry, and traces
+the duplicate to the line that forgets the idempotency keys.
+[Open this run in the viewer](runs/orders.html), or see
+[the published bugs](docs/gallery.md) of Raft, Paxos, Kafka and others that Faultlab finds.
 
-function wayCard({ href, title, text }: (typeof WAYS_TO_TEST)[number]): Markup {
-  return html`<a class="lesson-card" href="${href}">
-    <h3>${title}</h3>
-    <p>${text}</p>
-  </a>`;
-}
+${failure}
 
-function topicSection(
-  topic: string,
-  systems: readonly Pack[],
-  sketches: ReadonlyMap<Pack, RunSketch | undefined>,
-): Markup {
-  const cards = systems.map((pack) => {
-    const sketch = sketches.get(pack);
-    return (
-      sketch &&
-      html`<a class="system-card" href="systems/${pack.name}.html">
-        ${runPicture(sketch)}
-        <h4>${pack.title}</h4>
-        <p>${pack.summary}</p>
-      </a>`
-    );
-  });
-  const others = systems
-    .filter((pack) => sketches.get(pack) === undefined)
-    .map(
-      ({ name, title, summary }) =>
-        html`<p class="aside"><a href="systems/${name}.html">${title}</a>. ${summary}</p>`,
-    );
-  return html`<section class="topic" id="${anchorOf(topic)}">
-    <h3>${topic}</h3>
-    <p class="dim">${QUESTIONS[topic]}</p>
-    <div class="gallery">${cards}</div>
-    ${others}
-  </section>`;
+## Get Faultlab
+Download <a href="${tarball}" download>${tarball}</a>, and [install it](docs/installation.md) with
+Node.js 20.19 or newer. Faultlab is not on npm. ${source}
+\`\`\`sh
+npm install -g ./${tarball}
+npx faultlab demo
+\`\`\`
+The package contains solutions to the labs of MIT's course 6.5840. If you are taking a course that
+uses them, ask your instructor first.
+
+## Choose a task
+${embedded(html`<div class="cards">${cards}</div>`)}
+<span id="systems"></span>You can also do the five labs in TypeScript${labs}
+[on your machine](docs/guide.md).
+`);
 }

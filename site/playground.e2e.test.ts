@@ -5,7 +5,7 @@ import { isPlayable } from '../harness/live/playground-spec.ts';
 import { playgroundFiles } from '../report/page/node-html-page.ts';
 import { CORE_SCRIPT } from '../report/page/playground-config.ts';
 import { packs } from '../scenarios/catalogue.ts';
-import { FIRST_SYSTEM } from './layout.ts';
+import { FIRST_SYSTEM } from './page.ts';
 
 /**
  * The size limit for the page and the core script (simulator and checker), which every visitor

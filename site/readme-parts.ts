@@ -1,11 +1,11 @@
 /** The parts of a system's README, which the system's page shows in different places. */
-export interface ReadmeParts<T = string> {
+export interface ReadmeParts {
   /** The first paragraph, which says what the system is for. */
-  readonly introduction: T;
+  readonly introduction: string;
   /** The section about the system's figures, without its heading. */
-  readonly figures: T;
+  readonly figures: string;
   /** Everything else, without the title. */
-  readonly rest: T;
+  readonly rest: string;
 }
 
 /** @param details the text of the system's DETAILS.md, which replaces the README's link to it */

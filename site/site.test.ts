@@ -1,31 +1,29 @@
 import path from 'node:path/posix';
 import { expect, test } from 'vitest';
-import { packs } from '../scenarios/catalogue.ts';
-import { API, CHECK, PLAY, SEARCH } from './layout.ts';
-import { renderMarkdown } from './markdown.ts';
-import { images, pages } from './node-pages.ts';
-import { sectionsOf } from './node-search-page.ts';
-import { createSearch } from './search-index.ts';
 import { TOPICS } from '../report/page/playground-config.ts';
+import { packs } from '../scenarios/catalogue.ts';
+import { withSiteLinks } from './node-links.ts';
+import { images, pages } from './node-pages.ts';
+import { viewedRuns } from './node-runs.ts';
+import { CHECK, PLAY } from './page.ts';
+import { redirects } from './node-redirects.ts';
 
-const files = await pages();
-const imageFiles = images();
+const options = { tarball: 'faultlab.tgz', hasCourse: false, api: [] };
+const files = await pages(options);
 
-/** The targets of all links, frames and images. */
-const links = [...files].flatMap(([from, text]) =>
-  Array.from(text.matchAll(/ (?:href|src)="([^"]+)"/g), ([, to = '']) => ({ from, to })),
-);
-
-test('every link has a target', () => {
+test('every link, frame and redirect has a target', () => {
+  const others = new Set([CHECK, options.tarball, ...images().keys(), ...viewedRuns().keys()]);
+  const links = [...files, ...redirects([])].flatMap(([from, text]) => {
+    const prose = text.replaceAll(/^(`{3,})[^]*?^\1$/gm, '');
+    const found = prose.matchAll(/(?<= (?:href|src)=")[^"]+|(?<=\]\()[^)\s]+/g);
+    return Array.from(found, ([to]) => ({ from, to }));
+  });
   const dead = links.filter(({ from, to }) => {
-    if (/^https?:/.test(to)) return false;
-    const [file = '', anchor = ''] = to.split('#');
-    const target = file === '' ? from : path.join(path.dirname(from), file);
-    if (target === PLAY) return !isAddress(decodeURIComponent(anchor));
-    if ([CHECK, SEARCH, `${API}/index.html`].includes(target) || imageFiles.has(target))
-      return false;
-    const text = files.get(target);
-    return text === undefined || (anchor !== '' && !text.includes(` id="${anchor}"`));
+    if (/^(https?:|#)/.test(to)) return false;
+    const [file = '', anchor = ''] = to.split(/[#&]/);
+    const target = path.join(path.dirname(from), file);
+    if (target === PLAY) return !isAddress(anchor);
+    return !others.has(target) && !files.has(target.replace(/\.html$/, '.md'));
   });
   expect(dead).toEqual([]);
   expect(links.length).toBeGreaterThan(300);
@@ -43,28 +41,27 @@ function isAddress(address: string): boolean {
   });
 }
 
-test('no page runs a script or loads anything from another host', () => {
-  for (const text of files.values()) {
-    expect(text).not.toMatch(/<script|<link|src="http|url\(/);
-    expect(text).toContain('Content-Security-Policy');
-  }
+test.each([
+  ['[faults.md](faults.md#kinds)', undefined, '[Title](faults.md#kinds)'],
+  ['`[a](b.md)`', undefined, '`[a](b.md)`'],
+  ['[the kernel](../sim/a.ts)', undefined, 'the kernel (`sim/a.ts`)'],
+  ['[the kernel](../sim/a.ts)', 'https://r', '[the kernel](https://r/blob/HEAD/sim/a.ts)'],
+])('translates %s, with the repository %s', (link, repository, expected) => {
+  const context = { ...options, repository, titleOf: () => 'Title', addExample: () => undefined };
+  expect(withSiteLinks('docs/go.md', link, context)).toBe(expected);
 });
 
-test('HTML in Markdown is escaped', () => {
-  const { body, title } = renderMarkdown(
-    '# A `<b>`\n\nx <script>alert(1)</script> [y](z.md)\n',
-    () => ({ href: 'q' }),
-  );
-  expect(title).toBe('A `<b>`');
-  expect(body.text).toContain('x &lt;script&gt;alert(1)&lt;/script&gt; <a href="q">y</a>');
-  expect(body.text).not.toContain('<b>');
+test('the site offers the package, and a run for each bug of the gallery', () => {
+  expect(files.get('docs/installation.md')).toContain('<a href="../faultlab.tgz" download>');
+  const runs = files.get('docs/gallery.md')!.match(/\]\(\.\.\/runs\//g)!;
+  expect(runs).toHaveLength(viewedRuns().size - 1);
 });
 
-test('the gallery has a sentence for every system, and a picture if it has a lesson', () => {
-  const home = files.get('index.html')!;
+test('every system is listed with a sentence, and with a picture if it has a lesson', () => {
+  const list = files.get('systems/index.md')!;
   expect(packs.filter(({ topic = '' }) => !TOPICS.includes(topic))).toEqual([]);
   expect(packs.filter(({ summary = '' }) => !/^[A-Z][^.]+\.$/.test(summary))).toEqual([]);
-  const pictures = home.match(/<svg class="run-picture"[^]*?<\/svg>/g)!;
+  const pictures = list.match(/<svg class="run-picture"[^]*?<\/svg>/g)!;
   expect(new Set(pictures).size).toBe(packs.filter(({ lessons }) => lessons?.length).length);
 });
 
@@ -74,19 +71,4 @@ test('every figure says what to learn from it, and its panels name its curves', 
     const names = curves.map(({ name }) => name);
     expect(names).toEqual(expect.arrayContaining(panels.flatMap((panel) => panel.curves)));
   }
-});
-
-test('links to pages of the manual show titles instead of file names', () => {
-  const texts = [...files.values()].flatMap((text) => text.match(/>[\w/-]+\.md<\/a>/g) ?? []);
-  expect(texts).toEqual([]);
-});
-
-test('the search ranks headings first, tolerates a typo, and returns plain text', () => {
-  const sections = sectionsOf(files);
-  const search = createSearch(sections);
-  expect(search('exit codes')[0]!.href).toBe('docs/sweeps.html#exit-codes');
-  expect(search('perfeto')[0]!.href).toBe('docs/metrics.html#export-to-perfetto');
-  expect(search('frangipani')[0]!.href).toMatch(/^systems\/frangipani/);
-  expect(search('raft xylophone')).toEqual([]);
-  expect(sections.filter(({ text }) => /&#?\w+;|<\/(p|td|code)>/.test(text))).toEqual([]);
 });

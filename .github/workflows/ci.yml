@@ -45,7 +45,7 @@ jobs:
             command: npx vitest run --project slow
           - suite: browser
             node: 24
-            command: FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser
+            command: npm run site && FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

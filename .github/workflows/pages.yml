@@ -8,6 +8,7 @@ on:
 
 permissions:
   contents: read
+  pages: read
 
 concurrency:
   group: pages
@@ -24,7 +25,11 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci --no-audit --no-fund
-      - run: npm run site
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npm run site -- --base "$BASE/" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+        env:
+          BASE: ${{ steps.pages.outputs.base_path }}
       - uses: actions/upload-pages-artifact@v5
         with:
           path: .faultlab/site

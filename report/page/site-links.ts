@@ -1,16 +1,18 @@
 /** The links of the site's navigation bar, with paths relative to the root of the site. */
 export const SITE_LINKS: readonly (readonly [label: string, href: string])[] = [
   ['Faultlab', 'index.html'],
-  ['Playground', 'play.html'],
-  ['Systems', 'index.html#systems'],
-  ['Figures', 'figures.html'],
-  ['Check a history', 'check.html'],
   ['Manual', 'docs/index.html'],
   ['API', 'api/index.html'],
-  ['Search', 'search.html'],
+  ['Playground', 'play.html'],
+  ['Systems', 'systems/index.html'],
+  ['Figures', 'figures.html'],
+  ['Check a history', 'check.html'],
 ];
 
-/** The CSS of the navigation bar, which the site's pages share with the check page. */
+/**
+ * The CSS of the navigation bar on the page that checks a history.
+ * @public because viewer/node-build.mjs imports it from the build
+ */
 export const SITE_BAR_STYLE: string = `
 .site-bar {
   flex: none; display: flex; flex-wrap: wrap; align-items: baseline; gap: .1em 1.5em;

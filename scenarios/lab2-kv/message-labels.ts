@@ -17,7 +17,7 @@ export const kvWords: MessagesView = {
   words: {
     get: ({ key }: GetArgs) => `get ${key}`,
     'get.reply': (reply: ReplicatedGetReply) =>
-      reply.err === 'OK' ? `${reply.value}, version ${reply.version}` : reply.err,
+      reply.err === 'OK' ? `${labelOfValue(reply.value)}, version ${reply.version}` : reply.err,
     put: ({ key, version }: PutArgs) => `put ${key}, version ${version}`,
     'put.reply': ({ err }: ReplicatedPutReply, sent: Sent<PutArgs, Server>): MessageLabel => {
       const { to, request, sender } = sent;
@@ -36,3 +36,11 @@ export const kvWords: MessagesView = {
     },
   },
 };
+
+/** A longer value, such as a configuration of lab 5, would cover the nodes. */
+const MAX_VALUE_LENGTH = 24;
+
+function labelOfValue(value: unknown): string {
+  const text = String(value);
+  return text.length > MAX_VALUE_LENGTH ? `${text.length} characters` : text;
+}

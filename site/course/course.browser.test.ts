@@ -19,13 +19,13 @@ import { problemsIn } from '../../viewer/testing/node-axe.ts';
 import { describePages } from '../../viewer/testing/node-pages.ts';
 import { DATA_ID } from './course-data.ts';
 import { writeCourse } from './node-build.ts';
-import { serveCourse, type ServedCourse } from './node-serve.ts';
+import { serveSite, type ServedSite } from '../node-serve.ts';
 
 const example = (lab: string): string =>
   readFileSync(packageFile(`examples/${lab}-async.ts`), 'utf8');
 
 let folder: string;
-let served: ServedCourse;
+let served: ServedSite;
 let page: Page;
 
 async function replaceCode(text: string): Promise<void> {
@@ -49,8 +49,11 @@ describePages('the course page', (pages) => {
       execFileSync('npm', ['run', 'install:course'], { cwd: packageFile('.') });
     folder = mkdtempSync(join(tmpdir(), 'faultlab-course-'));
     await writeCourse(folder);
-    served = await serveCourse(folder);
-    page = await pages.open(`${served.url}#first-exercise`, { width: 1280, height: 720 });
+    served = await serveSite(folder);
+    page = await pages.open(`${served.url}course/index.html#first-exercise`, {
+      width: 1280,
+      height: 720,
+    });
   });
   afterAll(() => {
     served.close();

@@ -137,7 +137,13 @@ function chooseLabelled(visible: readonly VisibleMessage[]): Set<VisibleMessage>
   return new Set([...broadcasts.values()].slice(0, MAX_LABELS));
 }
 
-/** Places the messages. A message in flight whose label would cover another label becomes a dot. */
+/** The area in the middle of a node that holds its name, in px. */
+const NAME_SIZE = { width: 40, height: 12 };
+
+/**
+ * Places the messages. A message in flight becomes a dot while its label would cover another label,
+ * or during playback the name of a node.
+ */
 function placeMarks(props: MarksProps): Mark[] {
   const { visible, arrangement, obstacles, nodeBoxes, isStill, named } = props;
   const endOf = (id: string): End => ({
@@ -146,6 +152,7 @@ function placeMarks(props: MarksProps): Mark[] {
   });
   const labelled = chooseLabelled(visible);
   const labels: Box[] = [];
+  const names = Array.from(arrangement.places.values(), ({ x, y }) => ({ x, y, ...NAME_SIZE }));
   const paths = visible.map(({ message: { from, to } }, i) =>
     pathOf([endOf(from), endOf(to)], obstacles, arrangement, laneOf(visible, i)),
   );
@@ -183,6 +190,7 @@ function placeMarks(props: MarksProps): Mark[] {
         4 * rank,
     );
     if (progress !== undefined && overlapOf(box, labels) > width * 4) return dot;
+    if (progress !== undefined && !isStill && overlapOf(box, names) > 0) return dot;
     labels.push(box);
     return { ...dot, x: box.x, y: box.y, text, width };
   });

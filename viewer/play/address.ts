@@ -33,6 +33,8 @@ export interface Address {
   readonly challenge?: string | undefined;
   /** The playback position, in ms of virtual time. */
   readonly t?: string | undefined;
+  /** If present, playback continues from `t` instead of pausing there. */
+  readonly play?: string | undefined;
   readonly view?: string | undefined;
   /**
    * An encoded {@link SharedRun}. It is last in the URL, so a truncated link loses only the run.
@@ -42,7 +44,7 @@ export interface Address {
 
 const KEYS: readonly (keyof Address)[] = [
   ...(['system', 'scenario', 'bug', 'lesson', 'step', 'stop', 'challenge'] as const),
-  ...(['t', 'view', 'run'] as const),
+  ...(['t', 'play', 'view', 'run'] as const),
 ];
 
 /** Maps the names of URL parameters in version 0.2.0 to their current names. */

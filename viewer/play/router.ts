@@ -2,6 +2,7 @@
 import { attemptSpec } from '../../harness/live/challenge.ts';
 import { stepIndex } from '../../harness/live/lesson.ts';
 import { prefixOfBug } from '../../report/page/playground-config.ts';
+import { prefersReducedMotion } from '../cluster/player.ts';
 import { FREE_PLAY, isSameSpec, specOf } from './activity.ts';
 import {
   decodeRun,
@@ -72,6 +73,7 @@ export class Router {
       for (const problem of problems) session.notify(problem);
       if (!session.hasRun) return;
       if (isOpen || isDefault) this.restoreCursor(address);
+      if (address.play !== undefined && !prefersReducedMotion()) session.player.play();
       this.place = formatAddress(await this.placeAddress());
     } finally {
       this.opening--;

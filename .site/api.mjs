@@ -1,5 +1,5 @@
-// Writes the API reference of the built package to the folder in the first argument, together with
-// names.json, which lists the exports for the site's search. `npm run site` calls this script.
+// Writes the API reference of the built package as Markdown, one page per module, to the folder in
+// the first argument. names.json in that folder gives the address of each module and export.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Application, Comment, CommentTag, Converter, ReflectionKind } from 'typedoc';
@@ -20,24 +20,31 @@ for (const [subpath, { types }] of Object.entries(exports)) {
   }
 }
 
-const app = await Application.bootstrap({
+const app = await Application.bootstrapWithPlugins({
   name: 'Faultlab API',
   // A name that several modules export is documented in the first of them.
   entryPoints: [...modules.keys()].toSorted(
     (a, b) => modules.get(a).length - modules.get(b).length,
   ),
-  tsconfig: '.typedoc/tsconfig.json',
-  readme: 'docs/api.md',
+  tsconfig: '.site/tsconfig.json',
+  readme: 'none',
+  plugin: [path.join(import.meta.dirname, 'node_modules/typedoc-plugin-markdown/dist/index.js')],
+  out,
+  router: 'module',
+  hidePageHeader: true,
+  hideBreadcrumbs: true,
+  // The plugin and VitePress number repeated headings differently, so links get their own anchors.
+  useHTMLAnchors: true,
+  anchorPrefix: 'ref-',
+  expandParameters: true,
+  parametersFormat: 'table',
+  sanitizeComments: true,
+  excludePrivate: true,
   // `npm run typecheck` has checked the sources.
   skipErrorChecking: true,
   disableSources: true,
   excludeExternals: true,
-  includeHierarchySummary: false,
-  useFirstParagraphOfCommentAsSummary: true,
-  headings: { readme: false },
-  navigation: { includeFolders: false },
   groupOrder: ['Functions', 'Classes', '*', 'References', DEPRECATED],
-  customCss: '.typedoc/style.css',
   sortEntryPoints: false,
   logLevel: 'Error',
 });
@@ -71,30 +78,19 @@ app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
 
 const project = await app.convert();
 if (project === undefined) process.exit(1);
-const exported = project.children
-  .flatMap(({ children = [] }) => children)
-  .filter((one) => !one.kindOf(ReflectionKind.Reference));
-
-// Link each module and exported name on the first page to its own page.
-project.readme = project.readme.map((part) => {
-  const target = [...project.children, ...exported].find(({ name }) => part.text === `\`${name}\``);
-  return target ? { kind: 'inline-tag', tag: '@linkcode', text: target.name, target } : part;
-});
-
-const names = [];
-app.renderer.on('endPage', (page) => {
-  const { model, url } = page;
-  // TypeDoc's own navigation links must be absolute, but the site works from any folder.
-  const manual = `${'../'.repeat(url.split('/').length)}docs/index.html`;
-  page.contents = page.contents.replace(
-    '<div id="tsd-toolbar-links">',
-    `$&<a href="${manual}">Manual</a>`,
-  );
-  if (!exported.includes(model)) return;
-  const { summary } = model.comment ?? model.signatures?.[0].comment ?? {};
-  const text = Comment.combineDisplayParts(summary).replaceAll(/`|\{@link (\S+)\}/g, '$1');
-  names.push({ href: `api/${url}`, page: model.parent.name, heading: model.name, text });
-});
-await app.generateDocs(project, out);
+// The renderer discards its router when it has finished.
+let router;
+app.renderer.on('beginRender', () => (router = app.renderer.router));
+await app.generateOutputs(project);
+const names = project.children.flatMap((module) =>
+  [module, ...(module.children ?? [])]
+    .filter((one) => !one.kindOf(ReflectionKind.Reference) && router.hasUrl(one))
+    .map((one) => ({
+      module: module.name,
+      name: one.name,
+      kind: ReflectionKind[one.kind],
+      url: `api/${router.getFullUrl(one)}`,
+    })),
+);
 writeFileSync(path.join(out, 'names.json'), JSON.stringify(names));
 if (app.logger.hasErrors()) process.exit(1);
