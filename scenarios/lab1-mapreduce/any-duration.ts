@@ -1,7 +1,7 @@
 import { partitionOf, type Application } from '../../mapreduce/index.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
-import { Cluster, mapReduceLayers } from './cluster.ts';
+import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';
 import { inputsOf } from './inputs.ts';
 import { TaskObserver } from './task-observer.ts';
 
@@ -10,6 +10,8 @@ const TASKS = 4;
 const REDUCES = 2 * TASKS;
 const POLL_MS = 50;
 const LIMIT_MS = 200_000;
+/** Long enough to expose a worker that gives up after a fixed number of attempts. */
+const OUTAGE_MS = 120_000;
 
 /** Keys that belong to different reduce tasks. */
 const KEYS = Array.from({ length: TASKS }, (_, task) => {
@@ -24,13 +26,13 @@ const countFiles: Application = {
 };
 
 /**
- * The first attempt of a task often outlasts the task timeout, and every other attempt takes most
- * of that timeout. Idle workers ask for work all the time, so a task that the coordinator releases
- * early is started again at once.
+ * The coordinator is unreachable at first, for a long time. The first attempt of a task often
+ * outlasts the task timeout, and every other attempt takes most of that timeout. Idle workers ask
+ * for work all the time, so a task that the coordinator releases early is started again at once.
  */
 export const anyDuration: Scenario = defineScenario({
   name: 'mapreduce/any-duration',
-  description: 'tasks take a little less or much more than the timeout, while workers are idle',
+  description: 'after a long outage, tasks take a little less or much more than the timeout',
   layers: mapReduceLayers,
   checks: [outputsAreWrittenOnce],
   atLeast: { 'maps done again': 1 },
@@ -70,7 +72,10 @@ export const anyDuration: Scenario = defineScenario({
         }),
     });
   },
-  async run(_t, cluster) {
+  async run(t, cluster) {
+    const outage = t.inject({ kind: 'cut', to: COORDINATOR });
+    await t.sleep(OUTAGE_MS);
+    t.heal(outage);
     await cluster.expectDone(LIMIT_MS);
     await cluster.checkOutput(countFiles);
   },

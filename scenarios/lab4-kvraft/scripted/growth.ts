@@ -2,6 +2,8 @@ import type { Scenario } from '../../../harness/define/scenario.ts';
 import { expectBoundedGrowth, randomText, storedBytes } from '../../../harness/workload/growth.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
+export const GROWTH_CHECK = 'snapshots keep the stored bytes independent of the history';
+
 const VALUE_BYTES = 200;
 const KEYS = ['a', 'b', 'c'];
 
@@ -15,7 +17,7 @@ export const kvRaftGrowth: Scenario = scriptedScenario({
     const client = addClient('c0');
     const random = t.world.streams.stream('values');
     let puts = 0;
-    return expectBoundedGrowth(t, 'snapshots keep the stored bytes independent of the history', {
+    return expectBoundedGrowth(t, GROWTH_CHECK, {
       size: 'the number of puts to the same keys',
       sizes: [60, 360],
       costs: {

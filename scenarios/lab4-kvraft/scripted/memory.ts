@@ -2,7 +2,9 @@ import { z } from 'zod';
 import type { KvClerk, ReplicatedKvLayers } from '../../../kvsrv/index.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
+import { storedBytes } from '../../../harness/workload/growth.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
+import { GROWTH_CHECK } from './growth.ts';
 
 /** Number of puts in the warm-up and between two heap measurements. */
 const PUTS = 2000;
@@ -21,6 +23,8 @@ const ROUNDS = 3;
  * leaked map entry on a server takes several hundred.
  */
 const MAX_BYTES_PER_PUT = 250;
+/** Ends the run early if the servers store their history, which would make it take minutes. */
+const MAX_STORED_BYTES = 500 * VALUE_BYTES;
 /** Speed is not tested here, so a put may wait for two heartbeats. */
 const MAX_MS_PER_PUT = 250;
 
@@ -41,11 +45,11 @@ export const kvMemory: Scenario = defineScenario({
     const replicas = addKvServers(t, { servers: 3, maxRaftState: 10 * VALUE_BYTES, view: false });
     t.addClient('c0', async (env) => {
       const clerk = addClerk(t, env, replicas.ids);
-      await put(clerk, 0);
+      await put(t, clerk, 0);
       let least = Infinity;
       for (let round = 1; round <= ROUNDS; round++) {
         const before = t.heapBytes();
-        await put(clerk, round * PUTS);
+        await put(t, clerk, round * PUTS);
         const after = t.heapBytes();
         // The heap cannot always be measured. Continue with the puts anyway, so that the run has
         // the same events in both cases.
@@ -58,9 +62,17 @@ export const kvMemory: Scenario = defineScenario({
   },
 });
 
-async function put(clerk: KvClerk, version: number): Promise<void> {
-  for (let i = 0; i < PUTS; i++)
-    await clerk.put('k', `${version + i}`.padEnd(VALUE_BYTES, '.'), version + i);
+async function put(t: Tester<unknown, unknown>, clerk: KvClerk, first: number): Promise<void> {
+  for (let version = first; version < first + PUTS; version++) {
+    await clerk.put('k', `${version}`.padEnd(VALUE_BYTES, '.'), version);
+    const bytes = storedBytes(t, 's0');
+    t.expectWithin(GROWTH_CHECK, bytes <= MAX_STORED_BYTES, () => ({
+      kind: 'the stored bytes exceed the limit',
+      message:
+        `s0 stores ${bytes} bytes after ${version + 1} puts of ${VALUE_BYTES} bytes to one key; ` +
+        `the limit is ${MAX_STORED_BYTES}`,
+    }));
+  }
 }
 
 function judge(t: Tester<unknown, ReplicatedKvLayers>, bytes: number): void {

@@ -106,7 +106,7 @@ const key = whole.split(' ')[0];`,
       rule: 'rule 9 of lab 1',
       bug: 'a worker exits after a failed RPC',
       changes: [["work?.kind === 'exit'", "work === undefined || work.kind === 'exit'"]],
-      shows: ['mapreduce/chaos-shared', 1],
+      shows: ['mapreduce/any-duration', 1],
       cites: 'rule 8 of lab 1',
     },
     {
