@@ -392,6 +392,11 @@ export class World implements FaultWorld {
     return this.faults.inForce;
   }
 
+  /** The faults that {@link confineFaults} has kept past their planned end, with their real end. */
+  get prolongedFaults(): Faults['prolonged'] {
+    return this.faults.prolonged;
+  }
+
   /** The active periods, in µs, of the faults that affected something. */
   get faultTimes(): Faults['timesInForce'] {
     return this.faults.timesInForce;

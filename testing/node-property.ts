@@ -179,7 +179,9 @@ async function describe(
 ): Promise<string> {
   const run = await withCommand(scenario, found, options);
   const { plan, result } = run;
-  const shrunk = ['The shrunk plan:', ...planLines(plan)].map((line) => `   ${plain(line)}`);
+  const shrunk = ['The shrunk plan:', ...planLines(plan, run.prolongedFaults)].map(
+    (line) => `   ${plain(line)}`,
+  );
   const timeline = await timelineOf(scenario, run, options);
   const lines = [failureText(run, options.seed, timeline), '', ...shrunk];
   if (hasAimedFaults(plan)) {

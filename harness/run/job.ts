@@ -156,6 +156,7 @@ export interface JobReport {
   readonly unmatchedOverrides: number;
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
+  readonly prolongedFaults?: Run['prolongedFaults'];
   /** The names of all nodes at the end of the run. */
   readonly nodeIds?: readonly string[];
   /** The faults that the protocol tolerates. Undefined if the run was killed. */
@@ -254,6 +255,7 @@ export async function runJob(
     result: { ...run.result, wallMs: Math.round(clockMs() - startedAt) },
     unmatchedOverrides,
     idleFaults,
+    prolongedFaults: run.prolongedFaults,
     nodeIds: run.nodeIds,
     limits: run.limits,
     history: isTraced ? run.history : [],

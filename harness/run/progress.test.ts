@@ -1,5 +1,6 @@
 /** Tests `t.keepHealthy`, `t.eventually` and the time limit, which together check progress. */
 import { expect, test } from 'vitest';
+import { planLines } from '../../report/text/shrink.ts';
 import type { Env, FaultAction } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario } from '../define/scenario.ts';
@@ -7,17 +8,17 @@ import type { HealthyNodes, Tester } from '../define/tester.ts';
 import type { RunResult } from '../judge/result.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
-import { runPlan } from './run-plan.ts';
+import { runPlan, type Run } from './run-plan.ts';
 
 type T = Tester<unknown, unknown>;
 
 const NODES = ['a', 'b', 'c'];
 
-async function resultOf(
+async function runOf(
   setup: (t: T) => void,
   run: (t: T) => Promise<void>,
   change: Partial<Plan> = {},
-): Promise<RunResult> {
+): Promise<Run> {
   const scenario = defineScenario({
     name: 'progress',
     description: 'a test',
@@ -26,7 +27,11 @@ async function resultOf(
     run,
   });
   const plan = { ...makePlan(scenario, '1', { profile: 'lan' }), ...change };
-  return (await runPlan(scenario, plan, { host: nodeHost() })).result;
+  return await runPlan(scenario, plan, { host: nodeHost() });
+}
+
+async function resultOf(...args: Parameters<typeof runOf>): Promise<RunResult> {
+  return (await runOf(...args)).result;
 }
 
 /** Returns the links that carry messages after `keepHealthy` at 20 ms, and then after `heal`. */
@@ -78,6 +83,25 @@ test.for([
 
 test('keepHealthy does not prolong the faults of a plan with endsOnTime', async () => {
   expect(await workingLinks({ kind: 'cut' }, { endsOnTime: true })).toEqual([ALL_LINKS, ALL_LINKS]);
+});
+
+test.for([
+  ['until the failure', 100, false, 'from 10 ms  crash c, kept until the failure by keepHealthy'],
+  ['until heal', 100, true, '10-120 ms  crash c, kept until then by keepHealthy'],
+  ['no longer than planned', 20, true, '10-60 ms  crash c'],
+] as const)('a plan is printed with a fault that lasts %s', async ([, ms, heals, text]) => {
+  const run = async (t: T): Promise<void> => {
+    await t.sleep(20);
+    t.keepHealthy(['a', 'b']);
+    await t.sleep(ms);
+    if (heals) t.heal();
+    await t.sleep(100);
+    t.expect('done', false, () => 'never');
+  };
+  const faults: FaultAction[] = [{ id: 'f', kind: 'crash', node: 'c', atMs: 10, untilMs: 60 }];
+  const { plan, prolongedFaults } = await runOf(addIdleNodes, run, { faults });
+
+  expect(planLines(plan, prolongedFaults).at(-1)).toBe(`  ${'f'.padEnd(12)}  ${text}`);
 });
 
 const addIdleNodes = (t: T): void => t.addNodes([...NODES, 'client'], () => {});

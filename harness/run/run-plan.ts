@@ -100,6 +100,8 @@ export interface Run {
   readonly idleFaults: readonly string[];
   /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
+  /** The faults that `t.keepHealthy` has kept past their planned end, with their real end. */
+  readonly prolongedFaults?: World['prolongedFaults'] | undefined;
   /**
    * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
    * unless `recordFates` was set.
@@ -164,6 +166,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     unmatchedOverrides: tester.world.network.overrides.unmatched,
     idleFaults: tester.world.idleFaults,
     unmatchedTargets: tester.world.unmatchedTargets,
+    prolongedFaults: tester.world.prolongedFaults,
     fates: tester.world.network.fates ?? [],
     outputs: [...tester.outputs],
     spans: tester.timeline(),

@@ -2,6 +2,7 @@ import pc from 'picocolors';
 import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
 import { compact } from '../../harness/define/compact.ts';
 import type { Plan } from '../../harness/define/plan.ts';
+import type { Run } from '../../harness/run/run-plan.ts';
 import type { PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { clean } from './fold.ts';
@@ -37,7 +38,11 @@ export function sizeText(size: PlanSize): string {
 }
 
 /** Formats the sizes of a plan before and after shrinking, and everything that remains in it. */
-export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: number): string {
+export function shrunkBlock(
+  { plan, before, after, runs }: Shrunk,
+  maxRuns: number,
+  prolonged?: Run['prolongedFaults'],
+): string {
   const rows = sizeRows(before).map(([noun, count]) => [
     `  ${noun}s`,
     `${before[count]}`,
@@ -49,18 +54,27 @@ export function shrunkBlock({ plan, before, after, runs }: Shrunk, maxRuns: numb
     `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
     pc.dim(heading),
     ...sizes,
-    ...planLines(plan),
+    ...planLines(plan, prolonged),
   ];
   return lines.join('\n');
 }
 
-/** Lists the network profile, the faults and the operations of a shrunk plan. */
-export function planLines(plan: Plan): string[] {
+/**
+ * Lists the network profile, the faults and the operations of a shrunk plan.
+ * @param prolonged the faults that lasted longer in the plan's run than the plan says
+ */
+export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): string[] {
+  const faults = plan.faults.map((action) => {
+    const real = prolonged.find(({ id }) => id === action.id);
+    if (real === undefined) return faultLine(action);
+    const end = real.untilMs === undefined ? 'until the failure' : 'until then';
+    return `${faultLine({ ...action, untilMs: real.untilMs })}, kept ${end} by keepHealthy`;
+  });
   const clients = plan.clients.flatMap(clientLines);
   const hidden = clients.splice(MAX_CLIENT_LINES).length;
   return [
     `  network profile: ${plan.profile}`,
-    ...section('Remaining faults:', plan.faults.map(faultLine)),
+    ...section('Remaining faults:', faults),
     ...section('Remaining message faults:', plan.overrides.map(overrideLine)),
     ...section('Remaining operations:', clients),
     ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),

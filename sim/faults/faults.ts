@@ -52,6 +52,8 @@ export class Faults {
   private readonly active = new Map<string, ActiveFault>();
   /** Ids of the actions whose `untilMs` no longer applies. */
   private readonly frozen = new Set<string>();
+  /** Ids of the frozen actions that were still active at their `untilMs`. */
+  private readonly overdue = new Set<string>();
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
@@ -102,6 +104,7 @@ export class Faults {
       if (until === undefined) continue;
       const end = (): void => {
         if (!this.frozen.has(action.id)) this.lift(action.id);
+        else if (this.active.has(action.id)) this.overdue.add(action.id);
       };
       kernel.schedule('action', undefined, until, end, label);
     }
@@ -121,6 +124,17 @@ export class Faults {
   /** Number of faults that are currently active. */
   get inForce(): number {
     return this.active.size;
+  }
+
+  /**
+   * The actions that {@link confine} has kept past their planned end, with the time in ms at which
+   * they did end. That time is undefined for an action that is still active.
+   */
+  get prolonged(): readonly { readonly id: string; readonly untilMs: number | undefined }[] {
+    return [...this.overdue].map((id) => {
+      const { untilUs } = this.times.get(id)!;
+      return { id, untilMs: untilUs === Infinity ? undefined : untilUs / 1000 };
+    });
   }
 
   /** The active periods of the actions that affected something. */
