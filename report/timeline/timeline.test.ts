@@ -90,6 +90,7 @@ test('a lower layer is left out, unless the subject has one of its names', async
 
 test.each([
   ['binary', new Uint8Array(300), '<300 bytes>'],
+  ['Go state', 'ĀāĂ'.repeat(10), '<30 bytes>'],
   ['huge', 'x'.repeat(1_000_000), '<1000000 bytes>'],
 ])('a %s file is shown by its size', async (_, content, size) => {
   const lines = await timelineOf((env) => env.disk.save('blob', content), [null]);

@@ -8,17 +8,23 @@ export interface Difference {
   readonly value: unknown;
 }
 
-/** Stands for content that the trace has only by its size. */
+/** Stands for content that is shown only by its size. */
 export class Sized {
   readonly bytes: number;
+  /** Tells contents of the same size apart. Undefined if the trace has only the size. */
+  readonly content: string | undefined;
 
-  constructor(bytes: number) {
+  constructor(bytes: number, content?: string) {
     this.bytes = bytes;
+    this.content = content;
   }
 }
 
 /** Matches the checksums with which a record on a disk may start. */
 const CHECKSUM = /^([\da-f]{8} )+(?=[[{])/;
+
+/** Matches binary data, also if its bytes have been moved to the range from U+0100 for the disk. */
+const BINARY = /\0|[\u0100-\u01ff]{8}/;
 
 /** Matches a string that can be printed without quotes. */
 const WORD = /^(?!(true|false|null|none)$)[a-z/][\w./:@#+-]*$/i;
@@ -36,7 +42,8 @@ export function isComposite(value: unknown): value is Readonly<Record<string, un
 
 /** Decodes the text of a file. Lines become a list, and JSON becomes data, also inside strings. */
 export function decoded(text: string): unknown {
-  if (text.endsWith('\n')) return text.slice(0, -1).split('\n').map(decoded);
+  if (text.endsWith('\n') && !text.includes('\0'))
+    return text.slice(0, -1).split('\n').map(decoded);
   try {
     return JSON.parse(text.replace(CHECKSUM, ''), revived);
   } catch {
@@ -45,12 +52,14 @@ export function decoded(text: string): unknown {
     const end = (prefix?.length ?? 0) + Number(length);
     const rest = text[end] === '{' ? decoded(text.slice(end)) : undefined;
     if (isComposite(rest)) return { ...rest, attachment: decoded(text.slice(prefix!.length, end)) };
+    if (BINARY.test(text)) return new Sized(text.length, text);
     return text.includes('\n') ? text.split('\n').map(decoded) : text;
   }
 }
 
 function revived(_: string, part: unknown): unknown {
-  if (typeof part === 'string') return /^([\da-f]{8} )?[[{]/.test(part) ? decoded(part) : part;
+  if (typeof part === 'string')
+    return /^([\da-f]{8} )?[[{]/.test(part) || BINARY.test(part) ? decoded(part) : part;
   // A Map is saved as a list of pairs.
   const isPair = (one: unknown): boolean =>
     Array.isArray(one) && one.length === 2 && typeof one[0] === 'string';
@@ -110,7 +119,9 @@ function emptyLike(value: unknown): unknown {
 
 export function isEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
-  // Two contents of the same size may differ.
+  // Two unknown contents of the same size may differ.
+  if (a instanceof Sized && b instanceof Sized)
+    return a.content !== undefined && a.content === b.content;
   if (!isComposite(a) || !isComposite(b)) return false;
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => isEqual(a[key], b[key]));
