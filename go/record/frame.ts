@@ -31,6 +31,12 @@ export interface Call {
   readonly values: readonly Cell[];
 }
 
+/** A message, write or result that the program has passed to the simulator. */
+export interface Output {
+  /** The ID of the step that produced it, if that is known. */
+  step: number | undefined;
+}
+
 /** Matches the values that change only through an assignment to their own cell. */
 const SCALAR = /^(-?\d+|true|false|".*)$/;
 
@@ -38,6 +44,12 @@ export class Frame {
   /** The ID of the frame's `function` step, and of its latest step. */
   entry: number | undefined = undefined;
   lastStep: number | undefined = undefined;
+  /** The ID of the latest step that has returned a value, or set a field of the last parameter. */
+  resultStep: number | undefined = undefined;
+  /** The ID of the latest step, if it has started to wait. */
+  waitStep: number | undefined = undefined;
+  /** The outputs of the pending statement, whose step does not exist yet. */
+  readonly outputs: Output[] = [];
   /** The site that has begun and not yet ended. */
   pending: number | undefined = undefined;
   /** The frame that has called the function, and the site of that call. */
@@ -69,6 +81,7 @@ export class Frame {
     this.pending = site;
     for (const map of [this.results, this.reported, this.received]) if (map.size > 0) map.clear();
     this.reads = [];
+    this.outputs.length = 0;
   }
 
   /** Stores the value of an expression. For a read, looks up the writer before it can change. */

@@ -7,12 +7,14 @@
  * - `E site result`: the operation of a site is complete.
  * - `X 0 panic`: the function exits, with or without a panic.
  * - `G 0`: lines have been left out.
+ * - `R 0 text`: code without hooks has taken this value from a channel, and outputs it next.
+ * - `O number frame`: an output, while the goroutine is in this frame, or in none if that is 0.
  */
 import type { Read, Write } from '../../harness/explain/recording.ts';
 import type { StepLog } from '../../harness/explain/step-log.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Operation, RecordedCode } from './code-tables.ts';
-import { Frame, type Call, type ProcessMemory } from './frame.ts';
+import { Frame, type Call, type Output, type ProcessMemory } from './frame.ts';
 
 /** The destination of the steps of all processes of a run. */
 export class StepOutput {
@@ -32,7 +34,11 @@ export class StepOutput {
   }
 }
 
-const LETTERS = 'FSBVEXG';
+const LETTERS = 'FSBVEXGRO';
+
+/** The senders of at most this many values on channels are remembered. */
+const SENDS_MAX = 1000;
+
 const ZERO = '0'.charCodeAt(0);
 
 /** Returns the first site that some lines name, or undefined if they name none. */
@@ -58,6 +64,11 @@ export class StepReader {
   /** The lines that are being read, and the offset of the line after the current one. */
   private text = '';
   private next = 0;
+  private readonly outputs = new Map<number, Output>();
+  /** The step that has last sent each value on a channel, by the value's text. */
+  private readonly sends = new Map<string | undefined, number>();
+  /** The step that has produced the value which code without hooks has just got. */
+  private handedOver: number | undefined = undefined;
 
   constructor(code: RecordedCode, output: StepOutput) {
     this.code = code;
@@ -85,10 +96,21 @@ export class StepReader {
     }
   }
 
+  /** Returns the steps that produced the outputs since the last call, by the outputs' numbers. */
+  takeOutputs(): ReadonlyMap<number, Readonly<Output>> {
+    const outputs = new Map(this.outputs);
+    this.outputs.clear();
+    this.handedOver = undefined;
+    return outputs;
+  }
+
   /** @param rest the fields after the number, separated by tabs */
   private readLine(letter: string, number: number, rest: string | undefined): void {
-    const { frame } = this;
-    if (letter === 'F') this.announce(number, rest!.split('\t').map(Number));
+    const { frame, handedOver } = this;
+    this.handedOver = undefined;
+    if (letter === 'R') this.handedOver = this.sends.get(rest);
+    else if (letter === 'O') this.addOutput(number, Number(rest), handedOver);
+    else if (letter === 'F') this.announce(number, rest!.split('\t').map(Number));
     else if (letter === 'S') this.frame = this.frames.get(number);
     else if (letter === 'G') {
       this.memory.completeFrom = this.output.nextId;
@@ -104,6 +126,13 @@ export class StepReader {
       if (frame.pending !== undefined) this.end(frame, frame.pending);
       frame.begin(number);
     }
+  }
+
+  private addOutput(number: number, frameId: number, handedOver: number | undefined): void {
+    const frame = this.frames.get(frameId);
+    const output = { step: frameId === 0 ? handedOver : frame?.waitStep };
+    this.outputs.set(number, output);
+    if (output.step === undefined && frame?.pending !== undefined) frame.outputs.push(output);
   }
 
   private announce(id: number, [site = 0, caller = 0, outer = 0, receiver = 0]: number[]): void {
@@ -148,7 +177,11 @@ export class StepReader {
     else if (kind === 'assignment') texts = [writes[0]?.old ?? '?', writes[0]?.value ?? '?'];
     else if (kind === 'return') texts = [this.passResult(frame, operation, cells)];
     else if (kind === 'resume') frame.results.set(site, new Cell(id));
-    if (channel !== undefined) frame.cellOf(channel).send(cells[0]!);
+    if (channel !== undefined) {
+      frame.cellOf(channel).send(cells[0]!);
+      if (this.sends.size >= SENDS_MAX) this.sends.clear();
+      this.sends.set(cells[0]!.text, id);
+    }
     if (lock !== undefined && kind === 'resume') frame.cellOf(lock).part('holder').assign(id);
     // A goroutine that resumes at once has found the lock free.
     else if (lock !== undefined && !this.text.startsWith(`E${site + 1}\n`, this.next)) {
@@ -306,9 +339,16 @@ export class StepReader {
     }
     // The statement that has panicked stays the last step.
     if (isPanic) caller?.begin(undefined);
+    else if (caller === undefined) this.handedOver = frame.resultStep;
     frame.begin(undefined);
     frame.caller = undefined;
     if (this.code.operations[site]!.hasClosure !== true) this.frames.delete(frame.id);
+  }
+
+  /** Returns true if a field of the last parameter is written, which is how a handler replies. */
+  private setsReply({ site }: Frame, writes: readonly Write[]): boolean {
+    const reply = this.code.operations[site]!.targets?.at(-1)?.name;
+    return reply !== undefined && writes.some(({ name }) => name.startsWith(`${reply}.`));
   }
 
   private add(
@@ -321,6 +361,11 @@ export class StepReader {
     const { output } = this;
     const id = (frame.lastStep = output.nextId++);
     const values = texts.filter((text) => text !== undefined);
+    const { kind } = this.code.sites[site]!;
+    frame.waitStep = kind === 'wait' ? id : undefined;
+    if (kind === 'return' ? values.length > 0 : this.setsReply(frame, writes))
+      frame.resultStep = id;
+    for (const one of frame.outputs.splice(0)) one.step = id;
     output.log.add([output.firstSite + site, ...values], {
       id,
       parent: frame.entry,

@@ -23,7 +23,7 @@ var full = Reply{0, -300, 1<<62 + 1, true, 0.5, map[uint8]string{7: "é"}, [2]*O
 	[]byte{1, 2}, []interface{}{nil, "x", Op{1}, 2}, 3}`;
 
 test.skipIf(!hasGo)(
-  'only a run for the viewer has the fields of Go messages',
+  'a traced run has the fields of Go messages',
   async () => {
     const module = [
       ['type Reply struct{}', REPLY],
@@ -31,16 +31,10 @@ test.skipIf(!hasGo)(
       ['reply *Reply) {', 'reply *Reply) { *reply = full'],
     ].reduce((folder, [from, to]) => edited(folder, 'raft1/raft.go', from!, to!), fixedLeader);
     const target = await open(module, 'raft/basic-agree');
-    const job = { from: { seed: '1' }, isTraced: true };
-    const reports = [await target.run(job), await target.run({ ...job, isPictured: true })];
-    const [bytes, fields] = reports.map(
-      ({ trace }) =>
-        Trace.from(trace).records.find(({ label }) => label === 'Apply.reply')!.payload,
-    );
+    const { trace } = await target.run({ from: { seed: '1' }, isTraced: true });
+    const reply = Trace.from(trace).records.find(({ label }) => label === 'Apply.reply')!;
 
-    expect(reports[1]!.result.digest).toBe(reports[0]!.result.digest);
-    expect(bytes).toBeTypeOf('string');
-    expect(fields).toEqual({
+    expect(reply.payload).toEqual({
       zero: 0,
       negative: -300,
       big: '4611686018427387905',

@@ -1,4 +1,4 @@
-/** Decodes the RPCs of a finished run for the viewer. ../shims/codec defines their format. */
+/** Decodes the RPCs of a finished run for its reports. ../shims/codec defines their format. */
 import type { TraceColumns } from '../../sim/index.ts';
 import { hashString } from '../../sim/kernel/digest.ts';
 import type { Bytes } from './node-instance.ts';

@@ -336,9 +336,16 @@ export class GoProcess implements LockWatcher {
 
   /** Applies the messages, saves and other effects that the program queued while it was running. */
   private applyEffects(): void {
+    // The handler of a frame may call into the program again.
+    const outerStep = this.program.recorder?.log.outputStep;
+    this.setOutputStep(undefined);
     if (this.violation !== undefined) throw this.violation.error;
     if (this.system !== undefined) this.executeFileCalls(this.system);
-    for (const frame of this.program.takeFrames()) this.handleFrame(frame);
+    for (const frame of this.program.takeFrames()) {
+      this.setOutputStep(frame.step);
+      this.handleFrame(frame);
+      this.setOutputStep(undefined);
+    }
     const { exitCode } = this.program;
     const printed = this.printed.splice(0);
     this.env.log(() => outputBeforeExit(printed));
@@ -356,6 +363,12 @@ export class GoProcess implements LockWatcher {
     this.env.log(this.slowHandlerLine);
     this.setTimer();
     this.afterEntry?.();
+    this.setOutputStep(outerStep);
+  }
+
+  private setOutputStep(step: number | undefined): void {
+    const { recorder } = this.program;
+    if (recorder !== undefined) recorder.log.outputStep = step;
   }
 
   /** Executes the queued file calls. Each result resumes the program, which may queue more. */

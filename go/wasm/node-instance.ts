@@ -1,4 +1,5 @@
 /** Runs a compiled Go program as a WebAssembly instance whose clocks and I/O are simulated. */
+import type { StepLog } from '../../harness/explain/step-log.ts';
 import type { StepReader } from '../record/step-reader.ts';
 import { Script } from 'node:vm';
 import { OPEN_FLAGS, type FileCall } from './file-call.ts';
@@ -13,6 +14,8 @@ export interface Frame {
   readonly id: number;
   readonly n: number;
   readonly parts: readonly Bytes[];
+  /** In a recorded run, the ID of the step that produced the frame, if that is known. */
+  readonly step?: number | undefined;
 }
 
 /** Binary data as a string with one character per byte, which is cheaper than a typed array. */
@@ -115,6 +118,8 @@ export interface ProgramRecorder {
   /** Returns false if the running event's code is not needed. */
   isWanted(): boolean;
   warn(node: string, text: string): void;
+  /** The recording's log, which has to know whose output the simulator is handling. */
+  readonly log: Pick<StepLog, 'outputStep'>;
 }
 
 /** A program compiled to machine code, from which any number of instances can be started. */
@@ -247,9 +252,11 @@ export class Instance {
     if (size === 0) return NO_FRAMES;
     memory.writeUInt32LE(0, this.mailbox + MAILBOX.outLen);
     let at = memory.readUInt32LE(this.mailbox + MAILBOX.outPtr);
-    const end = at + size;
+    const [start, end] = [at, at + size];
+    const outputs = this.recorder?.steps.takeOutputs();
     const frames: Frame[] = [];
     while (at < end) {
+      const step = outputs?.get(at - start)?.step;
       const op = memory.readUInt32LE(at);
       const id = memory.readUInt32LE(at + 4);
       const n = memory.readInt32LE(at + 8);
@@ -261,7 +268,7 @@ export class Instance {
         parts.push(memory.latin1Slice(at + 4, next));
         at = next;
       }
-      frames.push({ op, id, n, parts });
+      frames.push({ op, id, n, parts, step });
     }
     return frames;
   }

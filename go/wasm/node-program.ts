@@ -108,6 +108,7 @@ function connect(recorder: RecordingSink, code: RecordedCode): () => ProgramReco
   const output = new StepOutput(recorder.log, firstSite, FIRST_STEP_ID);
   return () => ({
     steps: new StepReader(code, output),
+    log: recorder.log,
     isWanted() {
       const { log } = recorder;
       if (log.event < FIRST_EVENTS && !log.isPaused) log.isOpen = true;

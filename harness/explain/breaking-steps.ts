@@ -31,6 +31,9 @@ export function breakingSteps(
     const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
     if (change !== undefined) return [{ step: change, remark: 'the change that breaks the rule' }];
     if (fields.length > 0) return [];
+    const rejected = event === result.event ? graph.step(graph.recording.rejectedStep) : undefined;
+    if (rejected !== undefined)
+      return [{ step: rejected, remark: 'the check fails on its output' }];
     const last = event === result.event ? graph.step(graph.recording.failedStep) : steps.at(-1);
     if (event === result.event && graph.recording.isInCall === true)
       return last === undefined ? [] : [{ step: last, remark: 'the check fails in this call' }];

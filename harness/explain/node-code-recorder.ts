@@ -42,7 +42,7 @@ export class CodeRecorder {
   private readonly recorder: StepRecorder<Frame>;
   private readonly recordedPackages: readonly string[];
   private readonly saves: number[] = [];
-  private failure: Pick<Recording, 'failedStep' | 'isInCall'> = {};
+  private failure: Pick<Recording, 'failedStep' | 'isInCall' | 'rejectedStep'> = {};
   private readonly skippedPackages = new Set<string>();
 
   constructor(
@@ -63,6 +63,7 @@ export class CodeRecorder {
       if (call?.callee !== undefined && call.args!.some((one) => typeof one === 'function')) return;
       const failedStep = call?.frame.stepOfCall(call) ?? this.recorder.lastAdded;
       this.failure = { failedStep, isInCall: call !== undefined };
+      if (this.log.outputStep !== undefined) this.failure = { rejectedStep: this.log.outputStep };
     };
   }
 

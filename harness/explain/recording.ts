@@ -132,6 +132,8 @@ export interface Recording {
   readonly failedStep?: number | undefined;
   /** True if that step is a call during which the check failed. */
   readonly isInCall?: boolean | undefined;
+  /** The ID of the step on whose queued message, write or result the check failed. */
+  readonly rejectedStep?: number | undefined;
   /** The IDs of the calls that wrote to a disk. */
   readonly saves?: readonly number[] | undefined;
   /** True if the code under test builds on another layer, such as Raft. */

@@ -19,6 +19,11 @@ export class StepLog {
   isPaused = true;
   /** The number of the running event. */
   event = 0;
+  /**
+   * The ID of the step whose message, write or result the simulator is handling. Only a recorder
+   * sets it whose program queues its outputs, so that a check fails after the step has ended.
+   */
+  outputStep: number | undefined = undefined;
   /** Called when the running code writes to a disk, and when it makes a check fail. */
   onSave: (() => void) | undefined = undefined;
   onFailure: (() => void) | undefined = undefined;
@@ -72,6 +77,7 @@ export class StepLog {
   begin(event: number, node: string | undefined): void {
     this.flush();
     this.event = event;
+    this.outputStep = undefined;
     this.node = node;
     if (this.observers.length > 0) this.observers = [];
     this.isPaused = false;

@@ -124,7 +124,7 @@ export class ScenarioTarget {
     warnings.push(...(report.result.warnings ?? []));
     const warned = warnings.length > 0 ? { warnings } : {};
     const { lowerLayerNames, relatedFields } = this.pack ?? {};
-    const decoders = job.isPictured === true ? this.code : [];
+    const decoders = job.isTraced || job.isPictured === true ? this.code : [];
     return {
       ...report,
       trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),

@@ -62,7 +62,7 @@ export interface UserCode {
    * @throws UserCodeError if the run has failed because Faultlab does not support this code
    */
   rejectUnsupported?(result: RunResult): void;
-  /** Returns a trace for the viewer, with the code's binary messages replaced by their fields. */
+  /** Returns a trace with the code's binary messages replaced by their fields. */
   decodeMessages?(trace: TraceColumns): TraceColumns;
   /**
    * Records code that is not JavaScript, until the returned function is called.

@@ -14,6 +14,7 @@ var steps [1 << 20]byte
 // The simulator reads the steps after each call into the program, and resets their length.
 func init() {
 	mailbox.stepsPtr = address(unsafe.Pointer(&steps))
+	onSend, onReceive = recorder.Output, recorder.Received
 	recorder.IsOn = func() bool {
 		return mailbox.skipsSteps == 0 && int(mailbox.stepsLen) < len(steps)/2
 	}

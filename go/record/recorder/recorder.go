@@ -186,6 +186,24 @@ func (f *Frame) Value(expression int, value any) bool {
 	return true
 }
 
+// Received records a value that code without hooks has taken from a channel.
+func Received(value reflect.Value) {
+	if IsOn() && !hasGap {
+		lines = appendText(append(lines[:0], "R0\t"...), value, 0)
+		finish()
+	}
+}
+
+// Output records that the running goroutine has produced the output with the given number.
+func Output(number int) {
+	if IsOn() && !hasGap {
+		lines = lines[:0]
+		appendNumber('O', number)
+		appendNumber('\t', (*Frame)(innermost()).idOrZero())
+		finish()
+	}
+}
+
 // Peek calls a function that evaluates an expression which the program itself does not evaluate at
 // this point. The program must not see a panic of that function.
 func (f *Frame) Peek(evaluate func()) (done bool) {

@@ -4,6 +4,7 @@
 package host
 
 import (
+	"reflect"
 	"strconv"
 	"strings"
 	"syscall/js"
@@ -195,6 +196,21 @@ func event() bool {
 // sent is the number of frames that have been queued so far.
 var sent uint32
 
+// Only a build that records the solution's code sets these hooks. See ../../record/host.
+var (
+	// onSend receives the offset of each frame that is queued.
+	onSend func(offset int)
+	// onReceive receives each value that a shim has taken from a channel of the solution.
+	onReceive func(value reflect.Value)
+)
+
+// Received records that the next frame passes on a value from a channel of the solution.
+func Received(value reflect.Value) {
+	if onReceive != nil {
+		onReceive(value)
+	}
+}
+
 // Send queues a frame for the simulator.
 func Send(op, id uint32, n int, parts ...[]byte) {
 	size := 16
@@ -202,6 +218,9 @@ func Send(op, id uint32, n int, parts ...[]byte) {
 		size += 4 + len(part)
 	}
 	at := int(mailbox.outLen)
+	if onSend != nil {
+		onSend(at)
+	}
 	if at+size > len(out) {
 		resize(&out, 2*(at+size))
 	}

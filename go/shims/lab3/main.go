@@ -102,6 +102,7 @@ func (s *service) apply(m reflect.Value) bool {
 			return false
 		}
 		s.lastApplied = index
+		host.Received(m)
 		host.Send(host.Apply, uint32(term), index, snapshot)
 		return true
 	}
@@ -110,6 +111,8 @@ func (s *service) apply(m reflect.Value) bool {
 		return false
 	}
 	s.lastApplied = index
-	host.Send(host.Apply, 0, index, nil, host.CommandText(m.FieldByName("Command").Interface()))
+	command := host.CommandText(m.FieldByName("Command").Interface())
+	host.Received(m)
+	host.Send(host.Apply, 0, index, nil, command)
 	return true
 }
