@@ -30,8 +30,12 @@ async function runOf(
   return await runPlan(scenario, plan, { host: nodeHost() });
 }
 
-async function resultOf(...args: Parameters<typeof runOf>): Promise<RunResult> {
-  return (await runOf(...args)).result;
+async function resultOf(
+  setup: (t: T) => void,
+  run: (t: T) => Promise<void>,
+  change?: Partial<Plan>,
+): Promise<RunResult> {
+  return (await runOf(setup, run, change)).result;
 }
 
 /** Returns the links that carry messages after `keepHealthy` at 20 ms, and then after `heal`. */
