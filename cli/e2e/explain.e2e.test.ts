@@ -84,7 +84,10 @@ test('a reply before the fsync is shown with the write that the crash lost', asy
   writeFileSync(server, readFileSync(server, 'utf8').replace('await log.sync();', ''));
   const { out } = await run(['sweep', path.join(folder, 'orders.scenario.ts'), '--bail'], { cwd });
 
-  expect(out).toMatch(/orders\.log\S* loses .*\{key:.*<- crash/);
+  expect(out).toContain('order ann-0 is stored 0 times');
+  expect(out).toContain('orders.log[0] = {key:ann-0 ');
+  // The file has never been synced, so the crash loses all of it.
+  expect(out).toMatch(/orders\.log is deleted, and held .*\{key:.*<- crash/);
 });
 
 test('a wrong reply leads to the write of its value, and names constants', async () => {
