@@ -95,7 +95,11 @@ addBenchmark(
 addBenchmark('grade', 'compare grades of wrong and correct code', () => import('./grade.ts'))
   .addArgument(new Argument('[parts...]', 'the parts to grade').choices(labParts).default(labParts))
   .option('--count <n>', 'number of seeds per test', parsePositiveInteger, 10);
-addBenchmark('course-page', 'measure the course page', () => import('./course-page.ts'));
+addBenchmark(
+  'course-page',
+  'measure the size of the course page',
+  () => import('./course-page.ts'),
+);
 addBenchmark('edit', 'time `faultlab play` from a save to the new run', () => import('./edit.ts'));
 addBenchmark('sweep', 'measure the overhead of `faultlab sweep`', () => import('./sweep.ts'));
 addBenchmark(

@@ -44,7 +44,7 @@ export async function unzipSources(zip: Blob): Promise<Files> {
   const entries = (await reader.getEntries().catch(damaged))
     .filter((entry) => !entry.directory)
     .filter(({ filename }) => !IGNORED_FOLDER.test(filename))
-    .filter(({ filename }) => SOURCE.test(filename.split('/').at(-1)!));
+    .filter(({ filename }) => SOURCE.test(filename.replace(/^.*\//, '')));
   const bytes = entries.reduce((total, { uncompressedSize }) => total + uncompressedSize, 0);
   if (entries.length > MAX_FILES || bytes > MAX_SOURCE_BYTES)
     throw new Error(
