@@ -157,8 +157,8 @@ test('grading one file prints a table, a score, the violation and the next comma
     /^ score \d\d?: \d of 11 tests pass \(\d of 3 official, [0-5] of 8 extra\)$/m,
   );
   expect(out).not.toContain('clean runs');
-  expect(out).toMatch(/must hold +a server votes once per term/);
-  expect(out.match(/must hold/g)).toHaveLength(1);
+  expect(out).toMatch(/rule\s+\d\s+of\s+lab\s+3A/);
+  expect(out).not.toMatch(/must hold|consider/);
   expect(out).toMatch(/source +Raft §5\.2/);
   const replay = /^ Next: npx faultlab view (\S+)/m.exec(out)![1]!;
   expect((await grade(['replay', replay])).out).toContain('VIOLATION');

@@ -35,7 +35,10 @@ export function failureLines(
   width: number,
 ): string[] {
   const detailed = kinds.slice(0, explained).flatMap((kind, i) => {
-    const firstWithHint = kinds.findIndex(({ hint }) => hint?.questions === kind.hint?.questions);
+    const firstWithHint = kinds.findIndex(
+      ({ hint, smallest }) =>
+        smallest.rule === undefined && hint?.questions === kind.hint?.questions,
+    );
     return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
   });
   const quiet = kinds[0]?.baseline;
@@ -76,13 +79,17 @@ function kindLines(kind: FailureKind, number: number, hintedAt: number, width: n
     ...field('seen in', `${counted(count, 'run')} of ${testNames(tests)}`, width),
   ];
   if (where !== undefined) lines.push(...field('at', where, width));
-  if (hint !== undefined && hintedAt < number) {
+  const read = kind.handout === undefined ? [] : field('read', kind.handout, width);
+  if (smallest.rule !== undefined) {
+    // A hint is shared by several checks and guesses at their cause, but the cited rule is a fact.
+    lines.push(...(hint === undefined ? [] : field('source', hint.source, width)), ...read);
+  } else if (hint !== undefined && hintedAt < number) {
     lines.push(...field('must hold', `see failure ${hintedAt}`, width));
   } else if (hint !== undefined) {
     lines.push(
       ...field('must hold', hint.guarantee, width),
       ...field('source', hint.source, width),
-      ...(kind.handout === undefined ? [] : field('read', kind.handout, width)),
+      ...read,
       ...(hint.tests.length > 0 && !test.isOfficial
         ? field('tested by', hint.tests.join(', '), width)
         : []),

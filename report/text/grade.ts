@@ -172,8 +172,12 @@ function partLines(
   const width = Math.max(0, ...parts.map(({ part }) => part.length));
   return [
     ...parts.map(({ part, counted: passed, tests }) => {
-      const names = failed.filter((row) => row.part === part).map(({ test }) => test);
-      const problems = names.length === 0 ? '' : `  ${pc.red('failures in')} ${testNames(names)}`;
+      const rows = failed.filter((row) => row.part === part);
+      const kind = rows.some(({ failures }) => failures.length > 0)
+        ? 'failures'
+        : 'stricter failures';
+      const names = testNames(rows.map(({ test }) => test));
+      const problems = rows.length === 0 ? '' : ` pass; ${pc.red(`${kind} in`)} ${names}`;
       const stubs = unwritten.filter((row) => row.part === part);
       const needed = stubs.map(({ failures }) => failures[0]!.unwrittenPart!);
       const state = passed === 0 ? 'is not written yet' : 'is unfinished';

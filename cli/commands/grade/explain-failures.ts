@@ -43,7 +43,11 @@ export async function explainFailures(
   const ordered = kinds
     .map((kind): FailureKind => {
       const hint = hintForRun(packs, kind.smallest);
-      return { ...kind, hint, handout: handoutFor(job.file, kind.test.part, hint) };
+      return {
+        ...kind,
+        hint,
+        handout: handoutFor(job.file, kind.test.part, kind.smallest.rule ?? hint),
+      };
     })
     .toSorted(
       (a, b) =>

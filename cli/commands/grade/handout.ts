@@ -11,11 +11,15 @@ export function labPart(part: string): LabPart | undefined {
 
 /**
  * Returns the path and anchor of a part's handout, or undefined if the solution's folder lacks it.
- * @param hint the hint for a failure in that part. If its rule is from an earlier part, the result
- *   points there.
+ * @param rule the rule that a failure in that part cites, or else its hint. If it is from an
+ * earlier   part, the result points there.
  */
-export function handoutFor(solution: string, part: string, hint?: Hint): string | undefined {
-  const handout = labPart(hint?.part !== undefined && hint.part < part ? hint.part : part)?.handout;
+export function handoutFor(
+  solution: string,
+  part: string,
+  rule?: Pick<Hint, 'part'>,
+): string | undefined {
+  const handout = labPart(rule?.part !== undefined && rule.part < part ? rule.part : part)?.handout;
   if (handout === undefined) return undefined;
   const folder = isFolder(solution) ? solution : dirname(solution);
   return existsSync(join(folder, handout.split('#')[0]!)) ? join(folder, handout) : undefined;

@@ -78,15 +78,15 @@ function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: 
     body: [pc.bold(`${word}  ${test.name}  seed ${seed}`), ...reason],
     advice: [
       ...(hint === undefined ? [] : wrap(`Rule: ${hint.guarantee}`, '', width)),
-      ...handoutLines(job, test.part, hint),
+      ...handoutLines(job, test.part, result.rule ?? hint),
       `Next: npx faultlab ${command} ${words.map(quoted).join(' ')}`,
     ],
   };
 }
 
 /** Names the handout of a part, and that of the part which states the broken rule. */
-function handoutLines({ file }: GradeJob, part: string, hint?: Hint): string[] {
-  const [own, ofRule] = [handoutFor(file, part), handoutFor(file, part, hint)];
+function handoutLines({ file }: GradeJob, part: string, rule?: Pick<Hint, 'part'>): string[] {
+  const [own, ofRule] = [handoutFor(file, part), handoutFor(file, part, rule)];
   return [
     ...(own === undefined ? [] : [`Read: ${clean(own)}`]),
     ...(ofRule === undefined || ofRule === own ? [] : [`The rule is from ${clean(ofRule)}`]),
