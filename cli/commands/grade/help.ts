@@ -14,7 +14,7 @@ every seed, counted as follows:
     Faultlab's stricter checks, it keeps the point, but the report says that a bug was found.
   - A lab's test earns a point only if the component that it tests is your own code.
   - For a system of the reading list, all checks of the events that it reports count as one test.
-  - A solution that lacks the main idea of its protocol, such as replication, scores at most 50.
+  - A system or a part of a lab that lacks its main idea earns at most half of its points.
 
 If you grade several solutions at once, each gets a score and a report in .faultlab/grade.
 A solution that cannot be run gets no score. For one solution, --reporter gradescope=FILE writes
