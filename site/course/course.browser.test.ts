@@ -67,6 +67,13 @@ describePages('the course page', (pages) => {
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
     expect(await problemsIn(page)).toEqual([]);
 
+    const lines = await page.locator('.cm-line').allInnerTexts();
+    await page.locator('.cm-line:has(+ .values)').first().click();
+    await page.keyboard.press('End');
+    await page.keyboard.type('x');
+    await page.keyboard.press('Backspace');
+    expect(await page.locator('.cm-line').allInnerTexts()).toEqual(lines);
+
     await page.getByRole('button', { name: 'Watch this run' }).click();
     await page.frameLocator('iframe').getByText('This run fails').waitFor();
 

@@ -52,9 +52,8 @@ export function CodePane({ course }: { readonly course: Course }): VNode {
       <p class="foot">
         <span>{note}</span>
         <span>
-          {visits.length > 0
-            ? 'Click an underlined value to ask why'
-            : 'Esc, then Tab, leaves the editor'}
+          {visits.length > 0 && 'Click an underlined value to ask why. '}
+          Esc, then Tab, leaves the editor.
         </span>
       </p>
     </section>

@@ -52,7 +52,9 @@ export function decorationsOf(
     .map((one) => {
       const { text, to } = doc.line(one.line);
       const widget = new ValuesWidget(one.values, text.search(/\S|$/), ask);
-      return Decoration.widget({ widget, block: true, side: 1 }).range(to);
+      // If a block ends a line instead of starting the next, typing there deletes the line break.
+      const [side, at] = to < doc.length ? [-1, to + 1] : [1, to];
+      return Decoration.widget({ widget, block: true, side }).range(at);
     });
   if (line <= doc.lines)
     ranges.push(Decoration.line({ class: 'cited' }).range(doc.line(line).from));
