@@ -110,9 +110,10 @@ export class Changes {
           (one) =>
             one.cause === cause && !one.fact.nodes.includes(node) && isEqual(one.parts, distinct),
         );
-      // A line has the time of its first change, so a node's later change must not move up to it.
+      // A line has the time of its first change, so it must not pass a later change of its nodes.
+      const nodes = [node, ...(twin?.fact.nodes ?? [])];
       const isNext =
-        facts.findLast((one) => one === twin || one.fact.nodes.includes(node)) === twin;
+        facts.findLast(({ fact }) => fact.nodes.some((id) => nodes.includes(id))) === twin;
       if (twin !== undefined && isNext && !this.past.subject.events.includes(event)) {
         twin.fact.nodes.push(node);
         continue;

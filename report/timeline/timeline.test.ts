@@ -139,3 +139,27 @@ test('checksummed records, JSON in strings and saved maps are compared as data',
     { path: ['state', 'k'], old: 'a', value: 'b' },
   ]);
 });
+
+test('equal changes share a line only if the first node has not changed again', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  for (const [id, startMs] of [
+    ['a', 10],
+    ['b', 30],
+  ] as const) {
+    world.addNode(id, async (env) => {
+      env.show({ isHolder: false });
+      await env.sleep(startMs);
+      env.show({ isHolder: true });
+      await env.sleep(10);
+      env.show({ isHolder: false });
+    });
+  }
+  await world.run();
+  const result = { verdict: 'violation' } as RunResult;
+
+  const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
+
+  const takers = lines.filter(({ text }) => text.includes('false -> true'));
+  expect(takers.map(({ nodes }) => nodes)).toEqual([['a'], ['b']]);
+});
