@@ -100,7 +100,8 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(out).toMatch(/raft1\/raft\.go:\d+ in Raft\.Start, on s0[^]*> +\d+ \| .*applyCh <-/);
     expect(out).toMatch(/rf\.last \+= step.*\n.*rf\.last: 1 -> 3/);
     const report = /^FAIL[^]*?Repeat:[^]*?--seed .*/m.exec(out)![0].split('\n');
-    expect(report.length).toBeLessThanOrEqual(30);
+    expect(out).toContain('Timeline (seconds):');
+    expect(report.length).toBeLessThanOrEqual(40);
     expect(report.filter(({ length }) => length > 100)).toEqual([]);
     expect(code).toBe(1);
     const folder = /View: npx faultlab view (.*)/.exec(out)![1]!;
