@@ -81,7 +81,9 @@ describe('a history that starts from a non-empty state', () => {
 
   test('is rejected if that state is invalid for the model', async () => {
     const { code, err } = await check('h.jsonl', history, ' --model cas-register --initial [[1]]');
-    expect(err).toMatch(/--initial: input\.value: expected a string, a finite number or null, got/);
+    expect(err).toMatch(
+      /--initial: initial state: expected a string, a finite number or null, got/,
+    );
     expect(code).toBe(64);
   });
 });

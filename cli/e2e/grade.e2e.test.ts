@@ -99,11 +99,13 @@ test('every file gets its output and its CSV row, even if other files are broken
     expect(row(csv, name)).toBeDefined();
   }
   // module.ts keeps state in a module variable. It gets a warning, but still scores 100.
-  expect(row(csv, 'module.ts')).toMatch(/^module\.ts,[0-9a-f]{12},100,8,8,8 of 8,,"keeps state/);
+  expect(row(csv, 'module.ts')).toMatch(
+    /^module\.ts,[0-9a-f]{12},100,11,11,11 of 11,,"keeps state/,
+  );
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
-  expect(readFileSync(report, 'utf8')).toContain('10 clean runs: too few');
+  expect(readFileSync(report, 'utf8')).toContain('12 clean runs: too few');
   expect(row(csv, 'date.ts')).toMatch(
-    /^date\.ts,[0-9a-f]{12},0,0,8,0 of 8,"TestInit\w+, seed 1: leak: /,
+    /^date\.ts,[0-9a-f]{12},0,0,11,0 of 11,"TestInit\w+, seed 1: leak: /,
   );
   expect(row(csv, 'text.ts')).toMatch(/^text\.ts,,,,,,,,"text\.ts: makeRaft: expected a function/);
 });
