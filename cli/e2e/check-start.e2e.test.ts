@@ -65,6 +65,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'harness/judge/result.ts',
     'harness/judge/stored-check-names.ts',
     'harness/judge/verdict.ts',
+    'harness/shorten.ts',
     'harness/workers/node-idle-threads.ts',
     'report/export/json.ts',
     'report/export/shiviz-regexp.ts',

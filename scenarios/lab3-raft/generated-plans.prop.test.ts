@@ -33,7 +33,7 @@ describe('the property finds a buggy variant and shrinks its plan', () => {
     ['R2', /Durable Promises/, { faults: 1, intents: 1 }],
     ['R8', /Match Index|State Machine Safety/, { faults: 1, intents: 3 }],
     ['R13', /Commit Rule/, { faults: 1, intents: 1 }],
-    ['R31', /apply order/, { faults: 0, intents: 0 }],
+    ['R31', /delivers each index once/, { faults: 0, intents: 0 }],
   ])('%s, by %s', async (id, check, most) => {
     const code = { layers: registry.bug(id).layers, code: { specimen: id } };
     const details = await fc.check(passing(chaos, raftPlans(chaos), { code }), {

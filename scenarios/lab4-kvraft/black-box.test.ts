@@ -72,14 +72,14 @@ describe('black-box checks', () => {
     {
       what: 'hands an entry over twice',
       make: raftWithChangedApplies((_id, message) => [message, message]),
-      check: 'entries are applied in index order, without gaps',
-      says: /^s\d applies command 1 after 1$/,
+      check: 'Raft delivers each index once, and in order',
+      says: /^s\d called apply with index 1; expected index 2$/,
     },
     {
       what: 'leaves an entry out',
       make: raftWithChangedApplies((_id, message) => (message.index === 3 ? [] : [message])),
-      check: 'entries are applied in index order, without gaps',
-      says: /^s\d applies command 4 after 2$/,
+      check: 'Raft delivers each index once, and in order',
+      says: /^s\d called apply with index 4; expected index 3$/,
     },
     {
       what: 'hands over what others do not',
@@ -98,8 +98,8 @@ describe('black-box checks', () => {
           ? [message, { kind: 'snapshot', index: 4, term: 1, snapshot: '4 []' }]
           : [message],
       ),
-      check: 'entries are applied in index order, without gaps',
-      says: /^s\d applies snapshot 4 after 9$/,
+      check: 'Raft delivers each index once, and in order',
+      says: /^s\d called apply with a snapshot up to index 4, after index 9$/,
     },
   ])('a Raft that $what is caught', SLOW, async ({ make, check, says }) => {
     const { result } = await runScenario(chaos, 1, { layers: { makeRaft: make }, faults: [] });
