@@ -14,6 +14,8 @@ import { refreshed } from './invariants/polled-view.ts';
 /** The services of a run that the observer needs. */
 export interface ObserverHost {
   readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+  /** True if servers write their own files. Reading an unused persister would change the run. */
+  readonly hasOwnFiles: boolean;
   /** Returns true once a server has restarted, which tests before part 3C do not demand. */
   mustPersist(): boolean;
 }
@@ -29,16 +31,16 @@ interface Arrival {
 
 /**
  * Returns the observers' host for the servers `ids`. The course's own tests have no such checks.
- * @param usesPersister false if a server may lose its state, or may write its own files
+ * `isDurable` is false if a server may lose its state.
  */
 export function observerHost(
   t: Pick<Tester<unknown, unknown>, 'expect' | 'world' | 'params'>,
   ids: readonly string[],
-  usesPersister: boolean,
+  { isDurable, hasOwnFiles }: { readonly isDurable: boolean; readonly hasOwnFiles: boolean },
 ): ObserverHost | undefined {
   if (hasCourseRules(t.params)) return undefined;
   const hasRestarted = (id: string): boolean => (t.world.machine(id).life?.incarnation ?? 0) > 1;
-  return { t, mustPersist: () => usesPersister && ids.some(hasRestarted) };
+  return { t, hasOwnFiles, mustPersist: () => isDurable && !hasOwnFiles && ids.some(hasRestarted) };
 }
 
 const PERSISTED = 'a server persists its state before others depend on it';
@@ -71,7 +73,8 @@ export class BoundaryObserver {
 
   /** Wraps the two ports through which Raft reaches its disk and its service. */
   ports(persister: Persister, apply: Apply): { persister: Persister; apply: Apply } {
-    this.delivered = (persister.readSnapshot() ?? '') === '' ? 0 : undefined;
+    const isFresh = !this.host.hasOwnFiles && (persister.readSnapshot() ?? '') === '';
+    this.delivered = isFresh ? 0 : undefined;
     return { persister: this.persister(persister), apply: this.apply(apply) };
   }
 

@@ -147,8 +147,8 @@ export class Cluster {
     };
     const isStrict = options.promises !== 'figure 3';
     const starts = isStrict ? new StartCheck(beyondCourse(t)) : undefined;
-    const usesPersister = watch.checksDurability && storage === 'persister';
-    const boundary = isStrict && !mayRepeat ? observerHost(t, this.ids, usesPersister) : undefined;
+    const saving = { isDurable: watch.checksDurability, hasOwnFiles: storage === 'disk' };
+    const boundary = isStrict && !mayRepeat ? observerHost(t, this.ids, saving) : undefined;
     this.watchers = { watch, outside: this.outside, boundary, starts, heard, looksInside: view };
     const { isSynchronous = false } = this.makeOf(t.declaredLayers());
     for (const [i, id] of this.ids.entries()) {

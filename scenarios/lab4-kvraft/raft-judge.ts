@@ -37,7 +37,7 @@ export class RaftJudge {
   ) {
     this.t = t;
     this.outside = new BlackBoxJudge(beyondCourse(t), this.appliedCommands);
-    const boundary = observerHost(t, ids, usesPersister);
+    const boundary = observerHost(t, ids, { isDurable: true, hasOwnFiles: !usesPersister });
     this.watchers = { watch: new Watch(t, ids), outside: this.outside, boundary, looksInside };
   }
 
