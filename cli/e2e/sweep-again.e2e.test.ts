@@ -2,12 +2,15 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync, mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, test, onTestFinished } from 'vitest';
+import { beforeEach, expect, test, onTestFinished } from 'vitest';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
 let cwd = '';
-beforeEach(() => (cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-again-'))));
-afterEach(() => rmSync(cwd, { recursive: true, force: true }));
+beforeEach(() => {
+  cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-again-'));
+  // These hooks run in reverse order, so a test has stopped its command before the folder goes.
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+});
 
 const seedsOf = (out: string): string[] =>
   out.split('\n').flatMap((line) => {
