@@ -1,7 +1,7 @@
 /** Decides whether the runs of a test show that the protocol's main idea is missing. */
 import type { Pack } from '../define/pack.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
-import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../run/scenario-tester.ts';
+import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../run/run-checks.ts';
 import {
   gradedTests,
   layersOf,

@@ -17,7 +17,7 @@ export function withFaultNotes(
   return notes.length === 0 ? finding : { ...finding, note: notes.join(' ') };
 }
 
-function confinementNote({ confinement, world }: ScenarioTester): string | undefined {
+function confinementNote({ faults: { confinement }, world }: ScenarioTester): string | undefined {
   if (confinement === undefined || world.faultsInForce === 0) return undefined;
   const { atMs, faulty } = confinement;
   const frozen = world.plan.endsOnTime === true ? '' : ' The faults that remained had no end.';

@@ -57,7 +57,7 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
   const isViolation = failure.kind === 'violation';
   return {
     verdict: isViolation ? 'violation' : 'crash',
-    class: isViolation ? (tester.failedClass ?? 'safety') : undefined,
+    class: isViolation ? (tester.checks.failedClass ?? 'safety') : undefined,
     check: failure.rule,
     message: failure.message,
     kind: failure.problemKind,
@@ -74,7 +74,7 @@ function judge(scenario: Scenario, tester: ScenarioTester): Finding | undefined 
   const run = finished(tester);
   let inconclusive: Finding | undefined;
   for (const check of scenario.checks) {
-    if (!tester.isCounted(check.name)) continue;
+    if (!tester.checks.isCounted(check.name)) continue;
     const found = judgeOne(check, run, tester.cluster);
     if (found === undefined) continue;
     const finding = { check: check.name, ...found };

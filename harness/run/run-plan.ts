@@ -177,7 +177,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
       nodes: tester.plannedNodes,
       budget,
       crashes: scenario.crashLimits?.(params),
-      ownCrashes: tester.ownCrashes,
+      ownCrashes: tester.faults.ownCrashes,
     },
     nodeIds: world.nodeIds(),
     healedMs: world.healedMs,

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { FailureKind } from '../../../harness/grade/grade-rows.ts';
 import { hintForRun } from '../../../harness/grade/grading.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
-import { ESSENTIAL_ONLY } from '../../../harness/run/scenario-tester.ts';
+import { ESSENTIAL_ONLY } from '../../../harness/run/run-checks.ts';
 import { SKIPPED_FAULTS } from '../../../harness/workload/rpc-faults.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { describeThrown } from '../../../sim/index.ts';

@@ -1,0 +1,67 @@
+import { InvariantViolation, type Problem } from '../../sim/index.ts';
+import type { Implementation } from '../define/implementation.ts';
+import { hasCourseRules } from '../define/params.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { storedCheckName } from '../judge/stored-check-names.ts';
+import type { ViolationClass } from '../judge/verdict.ts';
+import { checkCondition } from './check-condition.ts';
+import type { RunOutput } from './run-output.ts';
+
+/** The parameter that turns off all safety and performance checks that are not essential. */
+export const ESSENTIAL_ONLY = 'essentialOnly';
+
+/** In a run with {@link ESSENTIAL_ONLY}, counts the distinct essential checks that were made. */
+export const ESSENTIAL_COUNTER = 'essential checks';
+
+/** Decides which checks count in a run, and fails the run if an assertion does not hold. */
+export class RunChecks {
+  /** Stored names of the checks that are turned off in this run. */
+  private readonly uncounted: ReadonlySet<string>;
+  /** With {@link ESSENTIAL_ONLY}, whether each essential check was made, by its stored name. */
+  private readonly essential: Map<string, boolean> | undefined;
+  /** Class of the assertion that failed, if any. */
+  failedClass: ViolationClass | undefined = undefined;
+  private readonly output: RunOutput;
+
+  constructor(scenario: Scenario, plan: Plan, implementation: Implementation, output: RunOutput) {
+    const stricter = hasCourseRules(plan.params) ? scenario.stricter : [];
+    const observers = implementation.isKnownBug === true ? scenario.observers : [];
+    this.uncounted = new Set([...(stricter ?? []), ...(observers ?? [])].map(storedCheckName));
+    const essential = (scenario.essentialChecks ?? []).map(storedCheckName);
+    this.essential =
+      plan.params[ESSENTIAL_ONLY] === true
+        ? new Map(essential.map((name) => [name, false]))
+        : undefined;
+    this.output = output;
+  }
+
+  /**
+   * Returns false if a check that is about to be made is turned off in this run. A liveness check
+   * stays on with {@link ESSENTIAL_ONLY}, because later checks rely on that progress.
+   */
+  isCounted(check: string, kind: ViolationClass = 'safety'): boolean {
+    const name = storedCheckName(check);
+    const wasMade = this.essential?.get(name);
+    if (wasMade === false) {
+      this.essential!.set(name, true);
+      this.output.count(ESSENTIAL_COUNTER);
+    }
+    if (this.essential !== undefined && wasMade === undefined) return kind === 'liveness';
+    return !this.uncounted.has(name);
+  }
+
+  /** @throws InvariantViolation if the check counts and does not hold */
+  assert(kind: ViolationClass, check: string, holds: boolean, problem: () => Problem): void {
+    this.output.evidence.hasAsserted = true;
+    if (typeof holds !== 'boolean') checkCondition(check, holds, problem);
+    if (holds && this.essential === undefined) return;
+    if (!this.isCounted(check, kind) || holds) return;
+    this.failedClass ??= kind;
+    const { kernel } = this.output.world;
+    const violation = new InvariantViolation(check, problem());
+    // Record the violation before throwing, in case node code catches the exception.
+    kernel.thrown(kernel.current, violation);
+    throw violation;
+  }
+}

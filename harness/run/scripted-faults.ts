@@ -1,0 +1,76 @@
+import { PlanError, type World } from '../../sim/index.ts';
+import type { HealthyNodes, InjectedFault } from '../define/tester.ts';
+import { faultyNodes } from './healthy-nodes.ts';
+import type { PassEvidence } from './pass-evidence.ts';
+
+/** Starts and ends the faults that a scenario scripts. `Tester` documents the methods. */
+export class ScriptedFaults {
+  /** Set while {@link keepHealthy} confines the faults to some nodes. */
+  confinement: { readonly atMs: number; readonly faulty: readonly string[] } | undefined =
+    undefined;
+  /** The nodes that were kept down after each call of {@link crash}, until the world healed. */
+  readonly ownCrashes: string[][] = [];
+  /** The nodes that {@link crash} is keeping down. */
+  private readonly crashed = new Set<string>();
+  /** Number of injected faults that were given a generated ID. */
+  private unnamedFaults = 0;
+  private readonly world: World;
+  private readonly evidence: PassEvidence;
+
+  constructor(world: World, evidence: PassEvidence) {
+    this.world = world;
+    this.evidence = evidence;
+  }
+
+  crash(nodes: string | readonly string[]): void {
+    for (const id of [nodes].flat()) {
+      if (this.crashed.has(id)) continue;
+      this.crashed.add(id);
+      this.evidence.isHealedAtStart = false;
+      this.world.holdDown(id);
+    }
+    if (this.world.healedMs === undefined) this.ownCrashes.push([...this.crashed]);
+  }
+
+  restart(nodes: string | readonly string[]): void {
+    this.crash(nodes);
+    for (const id of [nodes].flat()) if (this.crashed.delete(id)) this.world.letUp(id);
+  }
+
+  partition(...groups: readonly (readonly string[])[]): string {
+    if (groups.length === 0 || !groups.every((group) => Array.isArray(group))) {
+      throw new PlanError("partition: expected lists of nodes, as in partition(['a'], ['b', 'c'])");
+    }
+    const rest = this.world.targets().filter((id) => !groups[0]!.includes(id));
+    return this.inject({
+      kind: 'partition',
+      groups: groups.length > 1 ? groups : [...groups, rest],
+    });
+  }
+
+  inject(fault: InjectedFault): string {
+    const { id = `${fault.kind} ${++this.unnamedFaults}` } = fault;
+    this.evidence.isHealedAtStart = false;
+    this.world.begin({ ...fault, id });
+    return id;
+  }
+
+  heal(faultId?: string): void {
+    if (faultId !== undefined) return this.world.lift(faultId);
+    this.evidence.isHealedAtStart ||= this.world.now() === 0;
+    this.confinement = undefined;
+    this.world.heal();
+    this.restart([...this.crashed]);
+  }
+
+  keepHealthy(nodes: HealthyNodes): string[] {
+    const { world } = this;
+    const faulty = faultyNodes(world, nodes);
+    this.evidence.isHealedAtStart ||= this.world.now() === 0;
+    world.confineFaults(faulty);
+    this.restart([...this.crashed].filter((id) => !faulty.includes(id)));
+    this.confinement =
+      faulty.length === 0 ? undefined : { atMs: this.world.now(), faulty: faulty.toSorted() };
+    return world.targets().filter((id) => !faulty.includes(id));
+  }
+}
