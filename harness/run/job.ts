@@ -21,6 +21,7 @@ import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { PlanOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
 import { runPlan, type Picture, type Run, type RunOptions } from './run-plan.ts';
+import { withConsoleIn } from './traced-console.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Implementation } from '../define/implementation.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -208,8 +209,6 @@ export interface Killed {
 export interface Platform extends Pick<RunOptions, 'host' | 'heapBytes' | 'readInput'> {
   /** Returns wall-clock time in ms. Used only for reports, never inside a run. */
   readonly clockMs: () => number;
-  /** Implements {@link Job.tracesConsole}. */
-  readonly withConsoleIn?: <T>(trace: Trace, work: () => Promise<T>) => Promise<T>;
 }
 
 /** The scenario and code to run, and the callbacks that monitor the run. */
@@ -225,7 +224,7 @@ export async function runJob(
   { scenario, steps, ...code }: JobRun,
   plan: Plan,
   job: Omit<Job, 'from'>,
-  { clockMs, withConsoleIn, ...platform }: Platform,
+  { clockMs, ...platform }: Platform,
 ): Promise<JobReport & { readonly plan: Plan }> {
   const { isTraced, isMetered, traceLevel = 'full', ...shared } = job;
   const calls: EnvCall[] = [];
@@ -246,9 +245,7 @@ export async function runJob(
     heapBytes: isTraced ? () => undefined : platform.heapBytes,
   };
   const work = (): Promise<Run> => runPlan(scenario, plan, options);
-  const run = await (job.tracesConsole === true && withConsoleIn
-    ? withConsoleIn(trace, work)
-    : work());
+  const run = await (job.tracesConsole === true ? withConsoleIn(trace, work) : work());
   const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;
   return {
     plan: run.plan,

@@ -8,7 +8,6 @@ import type { Registry } from '../define/registry.ts';
 import { loadTarget } from '../user-code/node-load-target.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import type { TargetSpec } from './job.ts';
-import { withConsoleIn } from './node-console.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
 import { ScenarioTarget, type TargetPlatform } from './target.ts';
@@ -65,10 +64,9 @@ const PLATFORM: TargetPlatform = {
   clockMs: () => performance.now(),
   heapBytes: collectedHeapBytes,
   readInput,
-  withConsoleIn,
   async newRecorder(job) {
     // Import the parser lazily, because only a failure needs it.
-    const { CodeRecorder } = await import('../explain/node-code-recorder.ts');
+    const { CodeRecorder } = await import('../explain/code-recorder.ts');
     const pathOf = (folder: string, name: string): string => relative('.', resolve(folder, name));
     return new CodeRecorder(job, { pathOf, read: readText });
   },

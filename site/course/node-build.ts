@@ -64,9 +64,7 @@ export async function writeCourse(site: string): Promise<void> {
   const [[page], [grader, runner], [types]] = await Promise.all([
     bundle(output, ['ui/main.tsx'], { minify: true }),
     // Hints are chosen by the names of functions in a stack, so the simulator keeps its names.
-    bundle(output, ['grader/grader.ts', 'runner/runner.ts'], {
-      alias: { 'node:util': own('app/runner/inspect.ts') },
-    }),
+    bundle(output, ['grader/grader.ts', 'runner/runner.ts']),
     bundle(output, ['types/types.ts'], { minify: true }),
   ]);
   const assets: Assets = {
@@ -103,7 +101,7 @@ function hashOf(content: string | Uint8Array): string {
 async function bundle(
   output: Output,
   entries: readonly string[],
-  options: BuildOptions,
+  options: BuildOptions = {},
 ): Promise<string[]> {
   const { outputFiles } = await build({
     entryPoints: entries.map((entry) => own(`app/${entry}`)),

@@ -1,8 +1,7 @@
 /** Loads the student's bundles in a worker. */
 import { Registry } from '../../../../harness/define/registry.ts';
-import { CodeRecorder } from '../../../../harness/explain/node-code-recorder.ts';
+import { CodeRecorder } from '../../../../harness/explain/code-recorder.ts';
 import type { TargetSpec } from '../../../../harness/run/job.ts';
-import { withConsoleIn } from '../../../../harness/run/node-console.ts';
 import { ScenarioTarget, type TargetPlatform } from '../../../../harness/run/target.ts';
 import { bindTarget } from '../../../../harness/user-code/bind-target.ts';
 import { compileBundle, type Bundle } from '../../../../harness/user-code/compile.ts';
@@ -30,7 +29,6 @@ const host = browserHost();
 const platform: TargetPlatform = {
   host: () => host,
   clockMs: performance.now.bind(performance),
-  withConsoleIn,
   newRecorder: async (job) => new CodeRecorder(job, { pathOf: projectPath, read: () => '' }),
 };
 

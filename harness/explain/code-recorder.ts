@@ -7,8 +7,8 @@ import {
 import { describeThrown } from '../../sim/index.ts';
 import type { Job } from '../run/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
-import { Frame } from './javascript/node-frame.ts';
-import { StepRecorder } from './javascript/node-step-recorder.ts';
+import { Frame } from './javascript/frame.ts';
+import { StepRecorder } from './javascript/step-recorder.ts';
 import type { Recording, Site, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';

@@ -7,11 +7,11 @@
  * records them as its reads. A method that wraps an expression returns that expression's value.
  */
 import { Condition, Mutex } from '../../../sim/node/mutex.ts';
-import { isPlainPromise, propertyValue, UNREADABLE, valueText } from '../node-value-text.ts';
+import { isPlainPromise, propertyValue, UNREADABLE, valueText } from '../value-text.ts';
 import type { Site, Write } from '../recording.ts';
-import { accessOf, entryOf, isPlainArray, keysWritten, type Access } from './node-collections.ts';
-import { Call, type Binding, type Operand, type Slot, type Target } from './node-operands.ts';
-import type { StepRecorder } from './node-step-recorder.ts';
+import { accessOf, entryOf, isPlainArray, keysWritten, type Access } from './collections.ts';
+import { Call, type Binding, type Operand, type Slot, type Target } from './operands.ts';
+import type { StepRecorder } from './step-recorder.ts';
 import { isObject, type LastWrite } from './writers.ts';
 
 const COMPARE: Readonly<Record<string, (a: number, b: number) => boolean>> = {

@@ -1,5 +1,5 @@
 /** Formats a value for a recording, without running a getter, a proxy's trap or `toString`. */
-import { types } from 'node:util';
+import { types } from '../introspection.ts';
 
 /** An object's text is cut after the entry that passes this many characters. */
 const WIDTH = 110;

@@ -1,10 +1,10 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
-import { inspect } from 'node:util';
-import { isPlainPromise, valueText } from '../node-value-text.ts';
+import { isKnownToBePending } from '../../introspection.ts';
+import { isPlainPromise, valueText } from '../value-text.ts';
 import type { Read, Site, Write } from '../recording.ts';
 import type { StepLog } from '../step-log.ts';
-import { entryName } from './node-collections.ts';
-import type { Call, Operand } from './node-operands.ts';
+import { entryName } from './collections.ts';
+import type { Call, Operand } from './operands.ts';
 import { isObject, Writers } from './writers.ts';
 
 /** A step keeps this many of its values, reads and writes. */
@@ -90,9 +90,7 @@ export class StepRecorder<Frame> {
 
   /** Returns the steps whose promise is pending. A `then` would have hidden its rejection. */
   unsettled(): number[] {
-    const isPending = (promise: object): boolean =>
-      /^Promise \{\s+<pending>/.test(inspect(promise, { depth: 0, customInspect: false }));
-    return this.results.filter(([, promise]) => isPending(promise)).map(([step]) => step);
+    return this.results.filter(([, promise]) => isKnownToBePending(promise)).map(([step]) => step);
   }
 
   /** Formats the arguments of a call. */

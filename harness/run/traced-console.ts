@@ -1,5 +1,8 @@
-import { formatWithOptions } from 'node:util';
 import type { Trace } from '../../sim/index.ts';
+import { formatLogLine } from '../introspection.ts';
+
+/** Every platform has a console, although the language does not define one. */
+declare const console: object;
 
 const METHODS = ['log', 'info', 'debug', 'warn', 'error'] as const;
 
@@ -8,7 +11,7 @@ export async function withConsoleIn<T>(trace: Trace, work: () => Promise<T>): Pr
   const write = (...args: unknown[]): void => {
     const [running] = trace.length === 0 ? [] : trace.of(trace.at(trace.length - 1).event);
     const { event = 0, timeUs = 0, node, incarnation } = running ?? {};
-    const text = formatWithOptions({ breakLength: Infinity }, ...args);
+    const text = formatLogLine(args);
     trace.record({
       event,
       cause: event,

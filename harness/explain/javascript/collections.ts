@@ -1,6 +1,6 @@
 /** Classifies the calls of built-in collections by the receiver's actual type and method. */
-import { types } from 'node:util';
-import { propertyValue } from '../node-value-text.ts';
+import { types } from '../../introspection.ts';
+import { propertyValue } from '../value-text.ts';
 
 /**
  * - `lookup` reads, and `entry` writes, the entry whose key is the first argument.

@@ -1,5 +1,5 @@
 /** The parts of an expression that a frame keeps while the expression is evaluated. */
-import type { Access } from './node-collections.ts';
+import type { Access } from './collections.ts';
 
 /** A property of an object, or an entry of a collection. */
 export interface Slot {

@@ -1,0 +1,52 @@
+/** Examines the values of user code on any platform. Node.js can see more than a browser can. */
+
+/** Tests the kind of a value. In Node.js, no test runs any of the user's code. */
+interface TypeTests {
+  isMap(value: unknown): value is Map<unknown, unknown>;
+  isSet(value: unknown): value is Set<unknown>;
+  isPromise(value: unknown): value is Promise<unknown>;
+  isNativeError(value: unknown): value is Error;
+  /** Always false in a browser. If a trap changes a recorded run, the run's digest shows that. */
+  isProxy(value: unknown): boolean;
+}
+
+interface NodeUtil {
+  readonly types: TypeTests;
+  inspect(value: unknown, options: object): string;
+  formatWithOptions(options: object, ...values: unknown[]): string;
+}
+
+const { process: host } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
+const util = host?.getBuiltinModule?.('node:util') as NodeUtil | undefined;
+
+export const types: TypeTests = util?.types ?? {
+  isMap: (value) => value instanceof Map,
+  isSet: (value) => value instanceof Set,
+  isPromise: (value) => value instanceof Promise,
+  isNativeError: (value) => value instanceof Error,
+  isProxy: () => false,
+};
+
+/** Returns true if a promise is known to be pending. A browser does not reveal that. */
+export function isKnownToBePending(promise: object): boolean {
+  const text = util?.inspect(promise, { depth: 0, customInspect: false });
+  return /^Promise \{\s+<pending>/.test(text ?? '');
+}
+
+/** Formats the arguments of `console.log` as one line. */
+export function formatLogLine(values: readonly unknown[]): string {
+  return (
+    util?.formatWithOptions({ breakLength: Infinity }, ...values) ?? values.map(textOf).join(' ')
+  );
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === 'string' || value instanceof Error) return String(value);
+  const plain = (_key: string, one: unknown): unknown =>
+    one instanceof Map || one instanceof Set ? [...one] : one;
+  try {
+    return JSON.stringify(value, plain) ?? String(value);
+  } catch {
+    return Object.prototype.toString.call(value);
+  }
+}
