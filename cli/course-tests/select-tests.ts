@@ -1,4 +1,5 @@
 /** Finds the tests that the arguments of `faultlab test` select. */
+import { TEST_PACKAGES, type TestPackage } from '../../go/course/course-packages.ts';
 import {
   missingTestFiles,
   readTestSuite,
@@ -49,14 +50,6 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
     return { suite, tests: suite.tests.filter(({ lab }) => own.has(lab)) };
   });
   const all = available.flatMap(({ tests }) => tests);
-  if (all.length === 0) {
-    const where = filter.tests ?? path;
-    const missing = missingTestFiles(available[0]?.suite ?? suiteOf(modules[0]!, filter.tests));
-    throw new UsageError(
-      `${where} has no _test.go files that can run${missing && ` (missing: ${missing})`}. ` +
-        useGrade(path),
-    );
-  }
   const isKnown = (lab: string): boolean => all.some((test) => namesOf(test).includes(lab));
   const { edition } = modules[0]!;
   // The edition's own names take precedence over the current ones.
@@ -65,7 +58,11 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
       [lab.toLowerCase(), currentLabName(lab)].find(isKnown) ??
       numberIn(edition, lab.toLowerCase()),
   );
-  rejectUnknownLabs(labs, all, path);
+  const unknown = labs.filter((lab) => !isKnown(lab));
+  if (all.length === 0 || unknown.length > 0) {
+    const suite = available[0]?.suite ?? suiteOf(modules[0]!, filter.tests);
+    throw new UsageError(whyNoTests(path, filter.tests ?? path, suite, all, unknown));
+  }
   const isSelected = (test: CourseTest): boolean =>
     pattern.test(test.name) &&
     (labs.length === 0 || labs.some((lab) => namesOf(test).includes(lab)));
@@ -116,23 +113,40 @@ function numberIn(edition: Edition, name: string): string {
   return lab === 0 || number === labNumberIn(edition, lab + 1) ? name : String(number);
 }
 
-function rejectUnknownLabs(
-  labs: readonly string[],
-  all: readonly CourseTest[],
+/**
+ * @param where the folder with the test files
+ * @param all the tests that can run
+ * @param unknown the values of `--lab` that select none of those tests
+ */
+function whyNoTests(
   path: string,
-): void {
-  const unknown = labs.find((lab) => !all.some((test) => namesOf(test).includes(lab)));
-  if (unknown === undefined) return;
-  if (unknown === '1' || unknown === 'mr') {
-    throw new UsageError(
-      `--lab ${unknown}: there is no mr/mr_test.go. Until 2025, the course tested lab 1 with a ` +
-        `shell script, which cannot run on a virtual clock. ${useGrade(path)}`,
+  where: string,
+  suite: TestSuite,
+  all: readonly CourseTest[],
+  unknown: readonly string[],
+): string {
+  const { edition } = suite.module;
+  const isNamed = ({ lab, folder }: TestPackage): boolean =>
+    unknown.some((name) => name === folder || Number.parseInt(name) === labNumberIn(edition, lab));
+  const named = TEST_PACKAGES.filter(({ lab }) => lab !== 2 || edition >= 2024).filter(isNamed);
+  const labs = [...new Set(named.map(({ lab }) => lab))];
+  const missing = missingTestFiles(suite, unknown.length > 0 ? labs : undefined);
+  if (labs.includes(1) && edition < 2026) {
+    return (
+      'there is no mr/mr_test.go. Until 2025, the course tested lab 1 with a shell script, ' +
+      `which cannot run on a virtual clock. ${useGrade(path, [1])}`
+    );
+  }
+  if (all.length === 0 || missing !== '') {
+    const selected = unknown.length > 0 ? ' for the selected labs' : '';
+    return (
+      `${where} has no _test.go files that can run${selected}` +
+      `${missing && ` (missing: ${missing})`}. ${useGrade(path, labs)}`
     );
   }
   const known = new Set([...all.map(({ part }) => part), ...all.map(({ folder }) => folder)]);
-  throw new UsageError(
-    `--lab: this edition has no tests for "${unknown}". Choose from ${[...known].join(', ')}.`,
-  );
+  const choices = [...known].join(', ');
+  return `--lab: this edition has no tests for "${unknown[0]}". Choose from ${choices}.`;
 }
 
 /** Returns the values of `--lab` that select a test, in lower case. */
@@ -148,6 +162,8 @@ function parsePattern(text: string): RegExp {
   }
 }
 
-function useGrade(path: string): string {
-  return `Use "faultlab grade ${quoted(path)}", which runs Faultlab's ports of the tests.`;
+/** @param labs the labs to select, in the current numbering. Default: all */
+function useGrade(path: string, labs: readonly number[] = []): string {
+  const option = labs.length === 0 ? '' : ` --lab ${labs.map((lab) => LAB_NAMES[lab - 1]).join()}`;
+  return `Use "faultlab grade ${quoted(path)}${option}", which runs Faultlab's ports of the tests.`;
 }

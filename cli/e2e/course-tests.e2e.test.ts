@@ -138,6 +138,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     [{}, ['--debug'], '--debug needs one test, but 6 are selected'],
     [{}, ['--stop-at', '1s'], 'need --debug'],
     [{ 'raft/test_test.go': 'package raft' }, [], 'has no _test.go files'],
+    [{ 'raft/test_test.go': 'package raft' }, ['--lab', '2B'], ' --lab raft", which runs'],
     [{ 'go.mod': 'module 6.824\ngo 1.999' }, [], 'Install Go 1.999 or newer'],
     [{}, ['--lab', '3C'], 'Choose from 2A, 2B, 2D, raft'],
     [{}, ['--lab', 'kv'], 'Choose from 2A, 2B, 2D, raft'],
