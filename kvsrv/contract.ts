@@ -74,6 +74,20 @@ export interface MakeKvServer {
 export interface KvClerk {
   get(key: string): Promise<GetReply>;
   put(key: string, value: string, version: Version): Promise<PutOutcome>;
+  /**
+   * Returns the requests about the key of the operation that has just returned, or undefined if
+   * they cannot be decoded. Only the adapter for Go defines it, because a clerk in Go has its own
+   * connections.
+   */
+  readonly lastRequests?: (() => readonly ClerkRequest[] | undefined) | undefined;
+}
+
+/** One request of a clerk. */
+export interface ClerkRequest {
+  readonly server: string;
+  readonly args: Partial<PutArgs> | undefined;
+  /** Undefined while the call is pending, and after it has failed. */
+  readonly reply: { readonly err?: unknown; readonly isMaybe?: unknown } | undefined;
 }
 
 /** Options that limit how long a key/value clerk retries. */

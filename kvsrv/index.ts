@@ -5,6 +5,7 @@
  */
 export type {
   ClerkOptions,
+  ClerkRequest,
   GetArgs,
   GetReply,
   KvClerk,

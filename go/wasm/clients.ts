@@ -1,4 +1,4 @@
-import type { KvClerk, KvLayers, PutOutcome } from '../../kvsrv/index.ts';
+import type { ClerkRequest, KvClerk, KvLayers, PutOutcome } from '../../kvsrv/index.ts';
 import { perRun } from '../../harness/define/per-run.ts';
 import {
   configText,
@@ -9,6 +9,8 @@ import {
   type Tried,
 } from '../../shardkv/index.ts';
 import { invariant, type Env, type Peer } from '../../sim/index.ts';
+import type { Edition } from '../build/edition.ts';
+import { ClerkRequests } from './clerk-requests.ts';
 import { GoProcess, type Start } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
 import { watchRetries } from './retry-watch.ts';
@@ -32,11 +34,15 @@ const firstConfigOf = perRun(() => ({ isStored: false }));
 class Client {
   private readonly env: Env;
   private readonly process: GoProcess;
+  /** Undefined up to 2024, when a versioned put is emulated with several other operations. */
+  private readonly requests: ClerkRequests | undefined;
   private made = 0;
 
-  constructor(env: Env, start: Start) {
+  constructor(env: Env, start: Start, edition: Edition) {
     this.env = env;
     this.process = new GoProcess(env, start);
+    this.requests = edition < 2025 ? undefined : new ClerkRequests();
+    this.process.onRequest = this.requests?.record;
   }
 
   /** Fails the run if this client keeps retrying one unresponsive server and tries no other. */
@@ -55,13 +61,19 @@ class Client {
    */
   clerk(servers: string): KvClerk {
     const id = this.make('clerk', servers);
+    let last: readonly ClerkRequest[] | undefined = [];
+    const operate = (op: string, key: string, ...rest: string[]): Promise<string> => {
+      const end = this.requests?.start(key);
+      return this.ask(op, id, [key, ...rest], end && (() => void (last = end())));
+    };
     return {
+      lastRequests: () => last,
       get: async (key) => {
-        const [err, version, value] = decodeGetReply(await this.ask('get', id, key));
+        const [err, version, value] = decodeGetReply(await operate('get', key));
         return { err: err as 'OK' | 'ErrNoKey', version: Number(version), value };
       },
       put: async (key, value, version) => {
-        const outcome = await this.ask('put', id, key, value, String(version));
+        const outcome = await operate('put', key, value, String(version));
         invariant(!outcome.startsWith(PUT_FAILED), 'Put replaces the value', () => {
           return `${this.env.id} ${outcome.slice(PUT_FAILED.length)}`;
         });
@@ -104,7 +116,7 @@ class Client {
     // controller has no state. So this adapter makes the call if the scenario has not.
     let isInitialized = false;
     const initialize = async (request: string, ...parts: string[]): Promise<void> => {
-      await this.ask(request, id, ...parts);
+      await this.ask(request, id, parts);
       isInitialized = true;
     };
     return {
@@ -118,7 +130,7 @@ class Client {
       },
       changeConfigTo: async (config) => {
         if (!isInitialized) await initialize('initController');
-        await this.ask('changeConfigTo', id, JSON.stringify(config));
+        await this.ask('changeConfigTo', id, [JSON.stringify(config)]);
         if (choosesOwners) return { err: 'OK' };
         const outcome = inferOutcome(config, await query());
         // After a failed change, call InitController again before the next one. A controller that
@@ -140,11 +152,18 @@ class Client {
     return id;
   }
 
-  private ask(question: string, id: number, ...parts: string[]): Promise<string> {
+  /** @param onReturn called at once when the function returns, before the promise resolves */
+  private ask(
+    question: string,
+    id: number,
+    parts: readonly string[] = [],
+    onReturn?: () => void,
+  ): Promise<string> {
     return new Promise((resolve) => {
-      this.process.invoke(question, id, parts.map(utf8), ({ parts: [answer = ''] }) =>
-        resolve(decodeUtf8(answer)),
-      );
+      this.process.invoke(question, id, parts.map(utf8), ({ parts: [answer = ''] }) => {
+        onReturn?.();
+        resolve(decodeUtf8(answer));
+      });
     });
   }
 }
@@ -177,13 +196,12 @@ export interface ClientLayers {
 /**
  * Returns the factories for a Go program's clerks, locks and controllers. All objects that are
  * created on one node share one Go process.
- * @param choosesOwners true if the controller assigns shards to groups itself, as up to 2024
  */
-export function clientsOf(start: Start, choosesOwners: boolean = false): ClientLayers {
+export function clientsOf(start: Start, edition: Edition): ClientLayers {
   const clients = new WeakMap<Env, Client>();
   const stores = new WeakMap<Env, string>();
   const clientOf = (env: Env): Client => {
-    const client = clients.get(env) ?? new Client(env, start);
+    const client = clients.get(env) ?? new Client(env, start, edition);
     clients.set(env, client);
     return client;
   };
@@ -205,7 +223,7 @@ export function clientsOf(start: Start, choosesOwners: boolean = false): ClientL
       };
       return { get: refuse, put: refuse };
     },
-    ctrler: (env) => clientOf(env).ctrler(storeOf(env), choosesOwners),
+    ctrler: (env) => clientOf(env).ctrler(storeOf(env), edition < 2025),
     shardClerk: (env) => {
       const store = storeOf(env);
       return createdOnFirstUse(() => clientOf(env).clerk(store));
@@ -239,6 +257,7 @@ export const silentClerk: MakeGroupClerk = (env) => {
 function createdOnFirstUse(create: () => KvClerk): KvClerk {
   let clerk: KvClerk | undefined;
   return {
+    lastRequests: () => clerk?.lastRequests?.(),
     get: (key) => (clerk ??= create()).get(key),
     put: (key, value, version) => (clerk ??= create()).put(key, value, version),
   };

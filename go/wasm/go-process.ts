@@ -91,6 +91,8 @@ export class GoProcess implements LockWatcher {
   changed: LockWatcher['changed'] = undefined;
   /** Called with each RPC that may have promised something. See shims/host/outline.go. */
   onPromise: ((method: string, outline: string) => void) | undefined = undefined;
+  /** Called with each RPC that the program sends. It returns a listener for the reply. */
+  onRequest: ((to: string, args: unknown) => (reply: unknown) => void) | undefined = undefined;
   private readonly env: Env;
   private readonly program: Instance;
   private readonly receiver: Receiver | undefined;
@@ -432,12 +434,15 @@ export class GoProcess implements LockWatcher {
     const peer = this.peers.get(to) ?? this.env.peer(to);
     // A server in TypeScript exchanges plain objects. A server in Go exchanges encoded bytes.
     const isPlain = n === 1;
+    const message = isPlain ? parseFields(args[0]!) : args[0];
+    const onReply = this.onRequest?.(to, message);
     const done = (reply: unknown): void => {
       const hasReply = isPlain ? reply !== undefined : typeof reply === 'string';
+      if (hasReply) onReply?.(reply);
       const answer = isPlain ? utf8(JSON.stringify(reply ?? {})) : (reply as Bytes);
       this.enter(TO.answer, id, hasReply ? 1 : 0, [hasReply ? answer : '']);
     };
-    peer.request(wireName(method), isPlain ? parseFields(args[0]!) : args[0], done, AS_LABRPC);
+    peer.request(wireName(method), message, done, AS_LABRPC);
   }
 }
 

@@ -45,13 +45,13 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
   lab1: ({ start }, module) => ({
     ...mapReduceLayers(start, module.edition, outputPattern(module), coordinatorAddress(module)),
   }),
-  lab2: ({ start }) => {
-    const { clerk, lock } = clientsOf(start);
+  lab2: ({ start }, { edition }) => {
+    const { clerk, lock } = clientsOf(start, edition);
     return { makeKvServer: kvServerOf(start), makeKvClerk: clerk, makeLock: lock };
   },
-  'lab2-2024': ({ start }) => ({
+  'lab2-2024': ({ start }, { edition }) => ({
     makeKvServer: kvServerOf(start),
-    makeKvClerk: clientsOf(start).clerk,
+    makeKvClerk: clientsOf(start, edition).clerk,
   }),
   lab3: ({ start, fields }, { edition }) => ({
     // Up to 2021 a Raft may add its own data to the persisted snapshot, because the course's Raft
@@ -62,8 +62,8 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       hasSnapshots: edition > 2020,
     }),
   }),
-  lab4: (program) => {
-    const { clerk, lock } = clientsOf(program.start);
+  lab4: (program, { edition }) => {
+    const { clerk, lock } = clientsOf(program.start, edition);
     return {
       makeRaft: embeddedRaft,
       makeRsm: rsmOf(program),
@@ -72,15 +72,17 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       makeLock: lock,
     };
   },
-  'lab4-2024': (program) => ({
+  'lab4-2024': (program, { edition }) => ({
     makeRaft: embeddedRaft,
     makeReplicatedKvServer: replicatedKvServerOf(program),
     // Clerks up to 2024 have no versioned put. Faultlab emulates each put with an Append and a Get,
     // plus two more Gets per 20 versions, which makes 2.1 requests on average.
-    makeReplicatedKvClerk: Object.assign(clientsOf(program.start).clerk, { requestsPerPut: 2.1 }),
+    makeReplicatedKvClerk: Object.assign(clientsOf(program.start, edition).clerk, {
+      requestsPerPut: 2.1,
+    }),
   }),
   lab5: (program, module) => {
-    const { store, ctrler, shardClerk } = clientsOf(program.start);
+    const { store, ctrler, shardClerk } = clientsOf(program.start, module.edition);
     return {
       makeRaft: embeddedRaft,
       // As in the course, the student's server of lab 2 stores the configurations, if there is one.
@@ -92,7 +94,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
     };
   },
   'lab5-2024': (program, module) => {
-    const { store, ctrler, shardClerk } = clientsOf(program.start, true);
+    const { store, ctrler, shardClerk } = clientsOf(program.start, module.edition);
     return {
       makeRaft: embeddedRaft,
       makeReplicatedKvServer: replicatedKvServerOf(program, 'store'),

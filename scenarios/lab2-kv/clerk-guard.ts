@@ -1,8 +1,14 @@
-import type { ClerkOptions, KvClerk, PutArgs, PutOutcome } from '../../kvsrv/index.ts';
+import type {
+  ClerkOptions,
+  ClerkRequest,
+  KvClerk,
+  PutArgs,
+  PutOutcome,
+} from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
-type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'world'>;
+type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 
 /** The maximum number of requests that a clerk may send for one operation in `STORM_WINDOW_MS`. */
 const STORM_REQUESTS = 20;
@@ -12,14 +18,12 @@ const STORM_WINDOW_MS = 100;
 const REDIRECTS: ReadonlySet<unknown> = new Set(['ErrWrongLeader', 'ErrWrongGroup']);
 const REJECTIONS: ReadonlySet<unknown> = new Set(['ErrVersion', 'ErrNoKey']);
 
-/** One request of a clerk. */
-interface Attempt {
-  readonly server: string;
-  readonly args: Partial<PutArgs> | undefined;
+const PROVEN_RESULT = 'a clerk returns a definite result only if its replies prove it';
+
+interface Attempt extends ClerkRequest {
   /** The simulator's time, because the client's clock may jump backwards. */
   readonly sentMs: number;
-  /** Undefined while the call is pending, and after it has failed. */
-  reply: { readonly err?: unknown; readonly isMaybe?: unknown } | undefined;
+  reply: ClerkRequest['reply'];
 }
 
 /**
@@ -69,13 +73,18 @@ export class ClerkGuard {
     return {
       get: (key) =>
         this.operation(
+          clerk,
           () => clerk.get(key),
           (reply, attempts) => this.checkAnswered('get', key, reply?.err, attempts),
         ),
       put: (key, value, version) =>
         this.operation(
+          clerk,
           () => clerk.put(key, value, version),
-          (outcome, attempts) => this.checkPut({ key, value, version }, outcome, attempts),
+          (outcome, attempts) =>
+            clerk.lastRequests === undefined
+              ? this.checkPut({ key, value, version }, outcome, attempts)
+              : this.checkCoursePut({ key, value, version }, outcome, attempts),
         ),
     };
   }
@@ -104,19 +113,27 @@ export class ClerkGuard {
    * assigned to one of several concurrent operations, so those are not checked.
    */
   private async operation<T>(
+    clerk: KvClerk,
     work: () => Promise<T>,
-    check: (result: T, attempts: readonly Attempt[]) => void,
+    check: (result: T, attempts: readonly ClerkRequest[]) => void,
   ): Promise<T> {
     const own = (this.attempts = []);
     const wasIdle = this.running++ === 0;
     const result = await work().finally(() => this.running--);
-    // A clerk in Go has its own connections, so its requests are not seen here.
-    if (wasIdle && this.attempts === own && own.length > 0) check(result, own);
+    if (!wasIdle || this.attempts !== own) return result;
+    const requests = clerk.lastRequests === undefined ? own : clerk.lastRequests();
+    if (requests === undefined) this.t.skipCheck(PROVEN_RESULT, 'a request has no field Key');
+    else if (requests.length > 0) check(result, requests);
     return result;
   }
 
   /** Checks that an operation ended with a server's result, and not with a failure or redirect. */
-  private checkAnswered(op: string, key: string, err: unknown, attempts: readonly Attempt[]): void {
+  private checkAnswered(
+    op: string,
+    key: string,
+    err: unknown,
+    attempts: readonly ClerkRequest[],
+  ): void {
     const { id } = this.env;
     const isAnswered = attempts.some(
       ({ reply }) => reply !== undefined && !REDIRECTS.has(reply?.err),
@@ -135,12 +152,10 @@ export class ClerkGuard {
     }));
   }
 
-  private checkPut(put: PutArgs, outcome: PutOutcome, attempts: readonly Attempt[]): void {
+  private checkPut(put: PutArgs, outcome: PutOutcome, attempts: readonly ClerkRequest[]): void {
     const { t, env } = this;
-    const { key, value, version } = put;
-    const own = attempts.filter(
-      ({ args }) => args?.key === key && args.value === value && args.version === version,
-    );
+    const { key, value } = put;
+    const own = attempts.filter((attempt) => isAttemptOf(put, attempt));
     const deniesDone = outcome !== 'OK' && own.some(({ reply }) => reply?.err === 'OK');
     const doubtsRefusal =
       outcome === 'ErrMaybe' && attempts.length === 1 && REJECTIONS.has(own[0]?.reply?.err);
@@ -170,8 +185,26 @@ export class ClerkGuard {
     }
   }
 
+  /**
+   * Checks the put of a clerk in Go. The course lets that clerk abandon a call, use error codes of
+   * its own, and return `ErrNoKey` after an unanswered attempt.
+   */
+  private checkCoursePut(put: PutArgs, outcome: PutOutcome, all: readonly ClerkRequest[]): void {
+    this.checkAnswered('put', put.key, outcome, all);
+    const hasKnownErr = ({ reply = { err: 'OK' } }: ClerkRequest): boolean =>
+      reply.err === 'OK' || REDIRECTS.has(reply.err) || REJECTIONS.has(reply.err);
+    const isPlain = all.every(
+      (one) => isAttemptOf(put, one) && isAsInHandout(one) && hasKnownErr(one),
+    );
+    if (isPlain && outcome !== 'ErrNoKey') this.checkCertainty(put, outcome, all);
+  }
+
   /** Checks that the replies to a put prove the result, unless the result is `ErrMaybe`. */
-  private checkCertainty(put: PutArgs, outcome: PutOutcome, attempts: readonly Attempt[]): void {
+  private checkCertainty(
+    put: PutArgs,
+    outcome: PutOutcome,
+    attempts: readonly ClerkRequest[],
+  ): void {
     const { id } = this.env;
     const { key, value } = put;
     const isSent = attempts.some(({ reply }) => reply?.err === outcome);
@@ -181,7 +214,7 @@ export class ClerkGuard {
       ({ reply }) => reply === undefined || (reply.isMaybe === true && outcome === 'ErrVersion'),
     );
     const holds = outcome === 'ErrMaybe' || (isSent && (outcome === 'OK' || open === undefined));
-    this.t.expect('a clerk returns a definite result only if its replies prove it', holds, () => {
+    this.t.expect(PROVEN_RESULT, holds, () => {
       const returned = `${id}'s put of "${key}" with version ${put.version} returned ${outcome}`;
       const fate = open?.reply === undefined ? 'got no reply' : 'got a reply with isMaybe: true';
       return {
@@ -196,11 +229,15 @@ export class ClerkGuard {
   }
 }
 
+function isAttemptOf({ key, value, version }: PutArgs, { args }: ClerkRequest): boolean {
+  return args?.key === key && args.value === value && args.version === version;
+}
+
 /**
  * Returns true if a put's request and reply have only the fields in the handout. With others, such
  * as a session's ID, a clerk may know more than the checks do.
  */
-function isAsInHandout({ args = {}, reply }: Attempt): boolean {
+function isAsInHandout({ args = {}, reply }: ClerkRequest): boolean {
   const isPlainReply =
     reply === undefined ||
     REDIRECTS.has(reply?.err) ||

@@ -31,6 +31,7 @@ export class FirstConfigGate {
     return {
       get: (key) => this.whenOpen(env, () => clerk.get(key)),
       put: (key, value, version) => this.whenOpen(env, () => clerk.put(key, value, version)),
+      lastRequests: clerk.lastRequests,
     };
   }
 
