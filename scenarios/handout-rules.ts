@@ -2,10 +2,17 @@
  * Connects the labs' checks with the rules of their handouts. A check is listed under a rule only
  * if every failure of the check breaks that rule, because reports cite the rule as a fact.
  */
+import { z } from 'zod';
 import type { HandoutRule } from '../harness/define/handout-rule.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
+import { CHECK_RULES } from '../harness/run/run-checks.ts';
 import { withSkippableFaults } from '../harness/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
+
+const checkRulesField = z
+  .boolean()
+  .optional()
+  .describe('false lets a run continue after a call that breaks a rule of the handout');
 
 /** The name of a check. If the check covers several rules, also the `field` of its subject. */
 type RuleCheck = string | readonly [check: string, field: string];
@@ -42,5 +49,8 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
   }
   const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
     rules.get(`${check}/${String(field)}`) ?? rules.get(check);
-  return scenarios.map((scenario) => ({ ...withSkippableFaults(scenario), ruleOf, observers }));
+  return scenarios.map(withSkippableFaults).map((scenario) => {
+    const params = scenario.params.extend({ [CHECK_RULES]: checkRulesField });
+    return { ...scenario, params, ruleOf, observers };
+  });
 }

@@ -45,12 +45,12 @@ export function essentialFailure(packs: readonly Pack[], result: RunResult): str
 export async function decideEssentialChecks(
   host: TestHost,
   packs: readonly Pack[],
-  { scenario, isOfficial }: GradedTest,
+  { scenario, lab }: GradedTest,
   outcome: TestResults,
 ): Promise<EssentialResults> {
   const { results, stricter } = outcome;
-  // An official test is scored by the course's checks alone.
-  const counted = [...results, ...(isOfficial ? [] : (stricter?.results ?? []))];
+  // In a lab, the stricter checks cost no points.
+  const counted = [...results, ...(lab !== undefined ? [] : (stricter?.results ?? []))];
   const lacks = firstLack(packs, counted);
   if (lacks !== undefined) return { lacks };
   if (scenarioNamed(packs, scenario)?.essentialChecks !== undefined)

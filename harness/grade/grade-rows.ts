@@ -21,6 +21,8 @@ export interface GradeRow extends SeedTally {
   readonly isOfficial: boolean;
   /** True if the test ran under Go's race detector. */
   readonly isRaced?: boolean | undefined;
+  /** True if all checks of the test are stricter than the course's, so that it is not scored. */
+  readonly isUnscored?: boolean | undefined;
   /** The result with Faultlab's stricter checks enabled. Set only if that run fails. */
   readonly stricter?: Omit<GradeRow, 'stricter'> | undefined;
   /** The compiler's messages, if the test could not be built. */
@@ -162,6 +164,7 @@ export function rowOf(file: string, outcome: Outcome): GradeRow {
     part,
     isOfficial,
     ...(goTest === 'race' && { isRaced: true }),
+    ...(outcome.test.unscored === 'all' && { isUnscored: true }),
     ...(isRequired && { isRequired }),
     ...(unearned !== undefined && { unearned }),
     ...noRuns('seeds' in outcome ? outcome.seeds : 0),

@@ -26,6 +26,11 @@ export interface GradedTest {
   readonly isOfficial: boolean;
   /** Set for a test from the course's Go files. It is `race` if it runs with the race detector. */
   readonly goTest?: 'plain' | 'race' | undefined;
+  /**
+   * The checks of an extra scenario that cost no points, because only the course's rules bind the
+   * solution: those in {@link Scenario.observers}, or all of them. Default: every check counts.
+   */
+  readonly unscored?: 'observers' | 'all' | undefined;
   /** See {@link Scenario.isBaseline}. */
   readonly isBaseline?: boolean | undefined;
   /** A limit on the points of the test's unit that is known before any test runs. */

@@ -4,7 +4,7 @@ import { seedCount } from '../define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import { sum } from '../sum.ts';
 import { decideEssentialChecks } from './essential-checks.ts';
-import { scenarioLayers, type GradedTest } from './grading.ts';
+import { scenarioLayers, scenarioNamed, type GradedTest } from './grading.ts';
 import { failuresOfLaterRounds } from './later-rounds.ts';
 import { isHopeless, MAX_FAILURES } from './limits.ts';
 import { tallyOf, unwrittenPart, type RanOutcome, type SeedTally, type Unrun } from './outcome.ts';
@@ -76,6 +76,8 @@ export class GradeRunner {
       scenario,
       isOfficial,
       eventChecks,
+      observers:
+        test.unscored === 'observers' ? scenarioNamed(this.packs, scenario)?.observers : undefined,
       isDecided: (done) => this.isDecided(test, done),
       onResult: (result, options, done) => {
         if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);
@@ -125,11 +127,14 @@ export class GradeRunner {
     );
   }
 
-  /** Counts the runs of the test's component. In a lab, those of later parts do not count. */
+  /**
+   * Counts the runs of the test's component. In a lab, those of later parts do not count. A test
+   * that is not scored must not cost the points of others.
+   */
   private hasTooManyCostlyRuns({ component, lab, part }: GradedTest): boolean {
-    const own = [...this.costlyRuns].filter(
-      ([other]) => other.component === component && (lab === undefined || other.part <= part),
-    );
+    const own = [...this.costlyRuns]
+      .filter(([other]) => other.component === component && other.unscored !== 'all')
+      .filter(([other]) => lab === undefined || other.part <= part);
     return sum(own, ([, count]) => count) >= MAX_COSTLY_RUNS;
   }
 }

@@ -4,6 +4,7 @@ import type { SweepHeader } from '../files/sweep-file.ts';
 import type { RunResult } from '../judge/result.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
 import type { Job, JobReport, TargetInfo } from '../run/job.ts';
+import { CHECK_RULES } from '../run/run-checks.ts';
 import type { SweepSummary } from '../sweep/summary.ts';
 import { summarise } from '../sweep/tally.ts';
 
@@ -46,10 +47,11 @@ const COURSE_RULES: Leniency = {
   mayPass: ({ verdict }) => verdict === 'violation' || verdict === 'crash',
 };
 
-function leniencyOf({ isOfficial, eventChecks = [] }: TestSpec): Leniency {
+function leniencyOf({ isOfficial, eventChecks = [], observers }: TestSpec): Leniency {
   if (isOfficial) return COURSE_RULES;
-  const names = eventChecks.map(storedCheckName);
-  return { setting: 'checkEvents=false', mayPass: ({ check = '' }) => names.includes(check) };
+  const names = (observers ?? eventChecks).map(storedCheckName);
+  const setting = `${observers === undefined ? 'checkEvents' : CHECK_RULES}=false`;
+  return { setting, mayPass: ({ check = '' }) => names.includes(check) };
 }
 
 /** A test, its seeds, and the rules for stopping early. */
@@ -68,6 +70,8 @@ export interface TestSpec {
   readonly isOfficial: boolean;
   /** The names of the checks on reported events. They are scored apart from the test. */
   readonly eventChecks?: readonly string[] | undefined;
+  /** The names of the scenario's observers, if their failures do not decide the test. */
+  readonly observers?: readonly string[] | undefined;
   /**
    * Returns false once the time is up. The first seed runs in any case. Default: no time limit.
    * @param done the number of seeds that have finished
@@ -109,8 +113,8 @@ export async function runTest(host: TestHost, test: TestSpec): Promise<TestResul
 }
 
 /**
- * Repeats the failed seeds of an official test by the course's rules, and those of a system without
- * the checks on events, to tell whether only such a check has failed.
+ * Repeats the failed seeds of an official test by the course's rules, and those of another test
+ * without its observers or its checks on events, to tell whether only such a check has failed.
  * @param strict the results with all checks
  */
 export async function repeatLeniently(

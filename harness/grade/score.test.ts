@@ -33,6 +33,8 @@ const TEST: GradedTest = {
 const PASS = { verdict: 'pass', ran: 2, passed: 2 } as const;
 const FAIL = { verdict: 'violation', ran: 1, failed: ['1'] } as const;
 const EXTRA = { isOfficial: false };
+const LAB = { lab: 3 };
+const GO = { ...LAB, ...EXTRA, unscored: 'observers' } as const;
 
 const ran = (tally: Partial<SeedTally>, own: Partial<GradedTest> = {}): RanOutcome => ({
   kind: 'ran',
@@ -91,7 +93,14 @@ describe('the score, verdict and exit code of a grade', () => {
     ['lacks optional code', lacking(false), 'not implemented', '100 pass 0'],
     ['lacks required code', lacking(true), 'not implemented', '50 pass 0'],
     ['is required and fails', ran(FAIL, { isRequired: true }), 'failed', '50 violation 1'],
-    ['fails a stricter check', { ...passed, stricter: failed.tally }, bug, '100 pass 1'],
+    ['fails a stricter check', { ...ran(PASS, LAB), stricter: failed.tally }, bug, '100 pass 1'],
+    ['fails an observer', { ...ran(PASS, GO), stricter: failed.tally }, bug, '100 pass 1'],
+    [
+      'is not scored',
+      { ...ran(FAIL, { ...GO, unscored: 'all' }), lacks: 'x' },
+      'found a bug',
+      '100 pass 1',
+    ],
     ['reports correct events', withEvents, 'passed', '100 pass 0'],
     ['reports wrong events', { ...withEvents, stricter: failed.tally }, bug, '66 violation 1'],
     ['reports no events', ran({ ...PASS, checkedEvents: [] }, EXTRA), 'passed', '66 pass 0'],

@@ -44,7 +44,10 @@ export interface UnitScore extends Share {
 
 /** Returns the score of each unit, in the order of their first tests. */
 export function scoreUnits(outcomes: readonly Outcome[]): UnitScore[] {
-  const units = groupBy(outcomes, ({ test }) => `${test.component} ${labPartOf(test)}`);
+  const units = groupBy(
+    outcomes.filter(canCostPoints),
+    ({ test }) => `${test.component} ${labPartOf(test)}`,
+  );
   return [...units.values()].map((own) => {
     const { test } = own[0]!;
     const [component, part] = [test.component, labPartOf(test)];
@@ -65,6 +68,10 @@ export function scoreUnits(outcomes: readonly Outcome[]): UnitScore[] {
     const points = Math.min(counted, ...caps.map(({ score }) => (tests * score) / 100));
     return { component, part, counted, tests, points, caps, events };
   });
+}
+
+function canCostPoints({ test }: Outcome): boolean {
+  return test.unscored !== 'all';
 }
 
 function labPartOf({ lab, part }: GradedTest): string | undefined {
@@ -132,7 +139,7 @@ export function gradeOf(parts: GradeParts): Grade {
   const units = scoreUnits(outcomes);
   const all = total(units);
   const events = total(units.map((unit) => unit.events));
-  const scored = outcomes.filter(isScored);
+  const scored = outcomes.filter(canCostPoints).filter(isScored);
   const caps = units.flatMap((unit) => unit.caps);
   const lacks = caps.find((one) => one.lacks !== undefined)?.lacks;
   const cap = caps.find((one) => one.lacks === undefined);
@@ -162,14 +169,17 @@ export function gradeOf(parts: GradeParts): Grade {
 
 function verdictOf(parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
   const { outcomes, authorship, isNondeterministic, isInterrupted } = parts;
-  const rows = outcomes.filter(({ kind }) => WORTH[kind].hasVerdict).map((one) => rowOf('', one));
+  const all = outcomes.filter(({ kind }) => WORTH[kind].hasVerdict).map((one) => rowOf('', one));
+  const rows = all.filter(({ isUnscored }) => isUnscored !== true);
   // If Faultlab could not run an official test, it cannot say that the solution passes.
   const unsupported = outcomes.filter(
     ({ kind, test }) => kind === 'unsupported' && test.isOfficial,
   );
   const deciding = [...rows, ...unsupported.map((one) => rowOf('', one))];
   const verdicts = deciding.map(({ verdict }) => verdict);
-  const onEvents = rows.flatMap((row) => (row.isOfficial ? [] : (row.stricter?.verdict ?? [])));
+  const onEvents = rows.flatMap((row) =>
+    row.lab !== undefined ? [] : (row.stricter?.verdict ?? []),
+  );
   const verdict: Verdict = isNondeterministic
     ? 'nondeterministic'
     : rows.length === 0 || passedWithoutOwnCode(verdicts, authorship)
@@ -180,7 +190,7 @@ function verdictOf(parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
   const codes = [
     ...(hasCompileErrors && !isNondeterministic ? [] : [verdict]),
     ...compiled.map((row) => row.verdict),
-    ...rows.flatMap((row) => row.stricter?.verdict ?? []),
+    ...all.flatMap((row) => (row.isUnscored === true ? row : row.stricter)?.verdict ?? []),
   ].map(codeOf);
   const exitCode = worstExitCode(isInterrupted ? [...codes, ExitCode.interrupted] : codes);
   const hasOnlyCompileErrors = exitCode === ExitCode.asExpected && hasCompileErrors;

@@ -11,6 +11,9 @@ import type { RunOutput } from './run-output.ts';
 /** The parameter that turns off all safety and performance checks that are not essential. */
 export const ESSENTIAL_ONLY = 'essentialOnly';
 
+/** The parameter that turns off {@link Scenario.observers} if it is false. */
+export const CHECK_RULES = 'checkRules';
+
 /** In a run with {@link ESSENTIAL_ONLY}, counts the distinct essential checks that were made. */
 export const ESSENTIAL_COUNTER = 'essential checks';
 
@@ -26,7 +29,8 @@ export class RunChecks {
 
   constructor(scenario: Scenario, plan: Plan, implementation: Implementation, output: RunOutput) {
     const stricter = hasCourseRules(plan.params) ? scenario.stricter : [];
-    const observers = implementation.isKnownBug === true ? scenario.observers : [];
+    const isObserved = implementation.isKnownBug !== true && plan.params[CHECK_RULES] !== false;
+    const observers = isObserved ? [] : scenario.observers;
     this.uncounted = new Set([...(stricter ?? []), ...(observers ?? [])].map(storedCheckName));
     const essential = (scenario.essentialChecks ?? []).map(storedCheckName);
     this.essential =

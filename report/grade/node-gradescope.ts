@@ -37,7 +37,9 @@ export function gradescopeResults({ grade, rows, report, adapt, width }: Gradesc
   });
   const tests = (grade.error === undefined ? rows : []).map((row) => ({
     name: `${row.part}: ${row.test}`,
-    ...(isScored(row) ? result(Number(counts(row)), 1) : { score: 0, max_score: 0 }),
+    ...(isScored(row) && row.isUnscored !== true
+      ? result(Number(counts(row)), 1)
+      : { score: 0, max_score: 0 }),
     output: plain(explanationOf(row, grade, width)),
     tags: [row.part, row.isOfficial ? 'official' : 'extra'],
   }));

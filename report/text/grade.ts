@@ -125,9 +125,9 @@ export class GradeTable {
         ? ` ${test}\n ${' '.repeat(this.nameWidth)}`
         : ` ${test.padEnd(this.nameWidth)}`;
     const [result, strictly] = [row, stricter ?? row].map(resultText);
-    const strictness = row.isOfficial ? 'with stricter checks' : 'with the checks on events';
+    const strictness = row.lab !== undefined ? 'with stricter checks' : 'with the checks on events';
     const beside = strictly === result ? '' : `; ${strictness}: ${strictly}`;
-    const lines = [`${name}  ${result}${beside}`];
+    const lines = [`${name}  ${result}${beside}${row.isUnscored === true ? ' (not scored)' : ''}`];
     const first = firstFailure(row);
     if (first !== undefined) {
       this.failedRows.push(row);
@@ -173,7 +173,7 @@ function partLines(
   return [
     ...parts.map(({ part, counted: passed, tests }) => {
       const rows = failed.filter((row) => row.part === part);
-      const kind = rows.some(({ failures }) => failures.length > 0)
+      const kind = rows.some(({ failures, isUnscored }) => failures.length > 0 && !isUnscored)
         ? 'failures'
         : 'stricter failures';
       const names = testNames(rows.map(({ test }) => test));

@@ -21,6 +21,13 @@ const NOT_FOR_GO = [
   ...['kvraft/steady-load', 'kvraft/stuck-leader'],
 ];
 
+/** The tests, by name, whose limits or situations come from Faultlab's handouts. */
+const UNSCORED = [
+  ...['raft/election-chaos servers=4', 'raft/idle', 'raft/useless-requests'],
+  ...['raft/catch-up', 'raft/network-chaos', 'raft/catch-up-by-snapshot'],
+  ...['raft/growth', 'kvraft/growth', 'shardkv/growth'],
+];
+
 /**
  * The scenarios that Go runs in place of others. The course's lab 2 server cannot survive a crash,
  * and its clerk never gives up. A layer in Go cannot run on a scripted layer below it.
@@ -83,6 +90,10 @@ export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): 
     .toSorted((a, b) => rank(a) - rank(b))
     .filter(({ scenario }) => !NOT_FOR_GO.includes(scenario))
     .filter((test) => isInEdition(test, edition))
+    .map((test): GradedTest => {
+      if (test.isOfficial) return test;
+      return { ...test, unscored: UNSCORED.includes(test.name) ? 'all' : 'observers' };
+    })
     .flatMap((test) => {
       const schedule = test.schedule && 'switches';
       const weight = Math.max(1, test.weight);

@@ -12,6 +12,7 @@ A TypeScript solution always gets a score. The score is the percentage of tests 
 every seed, counted as follows:
   - An official test earns its point if it passes by the course's rules. If it fails one of
     Faultlab's stricter checks, it keeps the point, but the report says that a bug was found.
+  - In Go, a check that comes from Faultlab's handouts costs no points in any test.
   - A lab's test earns a point only if the component that it tests is your own code.
   - For a system of the reading list, all checks of the events that it reports count as one test.
   - A system or a part of a lab that lacks its main idea earns at most half of its points.
