@@ -117,7 +117,7 @@ export {
   type Restrictions,
 } from './system/restrictions.ts';
 export { anyMinority, anyOf, inEachGroup, type Outage, type OutageKind } from './system/outages.ts';
-export { type Cost, expectBoundedGrowth, type Growth } from './workload/growth.ts';
+export { type Cost, expectBoundedGrowth, type Growth, randomText } from './workload/growth.ts';
 export { type MessageFilter, nthMessage, runningNode, Traffic } from './system/traffic.ts';
 export type { CrashTolerance } from './system/standard-faults.ts';
 export { healToLan } from './system/cluster.ts';

@@ -6,12 +6,16 @@
 import type { Random } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 
-/** A cost that is measured from outside the code under test, in bytes or in virtual time. */
+/** A cost that is measured from outside the code under test, such as bytes, messages or virtual time. */
 export interface Cost {
   /** A noun phrase with the unit, such as `the size of the snapshot in bytes`. */
   readonly name: string;
   /** The maximum growth of the cost per unit that is added to the workload's size. */
   readonly maxSlope: number;
+  /** The check that this cost belongs to, if it differs from that of the other costs. */
+  readonly check?: string;
+  /** The kind of the failure, on which its signature depends. Default: `name` */
+  readonly kind?: string;
 }
 
 /** A workload with a size, and the costs that must not grow with that size. */
@@ -34,12 +38,12 @@ export async function expectBoundedGrowth<Key extends string>(
   const before = await growth.measure(small);
   const after = await growth.measure(large);
   for (const key of Object.keys(growth.costs) as Key[]) {
-    const { name, maxSlope } = growth.costs[key];
+    const { name, maxSlope, kind = name, check: own = check } = growth.costs[key];
     const [from, to] = [Math.round(before[key]), Math.round(after[key])];
     const limit = from + Math.round(maxSlope * (large - small));
     t.row({ cost: name, small: `${from}`, large: `${to}`, limit: `${limit}` });
-    t.expectWithin(check, to <= limit, () => ({
-      kind: name,
+    t.expectWithin(own, to <= limit, () => ({
+      kind,
       message:
         `when ${growth.size} grew from ${small} to ${large}, ${name} grew from ${from} to ` +
         `${to}; the limit is ${limit}`,

@@ -35,7 +35,7 @@ export const onlyTheLog: Lesson = {
         },
         { nodes: ['depositor', 'reader'], text: 'Customers. Ann deposits, and Bob reads.' },
       ],
-      windowMs: [173, 176],
+      windowMs: [803, 806],
       say:
         "The bank has 320 accounts in four pages. Ann's deposit changes one account. The writer " +
         'confirms it when four of the six storage nodes have the change.',
@@ -51,7 +51,7 @@ export const onlyTheLog: Lesson = {
       setup:
         'Try what a database does with an ordinary disk: after changing a row, write the page ' +
         'that contains it. Ann makes ten deposits.',
-      windowMs: [191.9, 195],
+      windowMs: [821.9, 825],
       say:
         'To change one number, the writer sends about 80 accounts, six times over. Real pages ' +
         'hold 16 KB, and the databases before Aurora sent their log as well.',
@@ -76,7 +76,7 @@ export const onlyTheLog: Lesson = {
           'The standby stores nothing. It would also have to send pages over the network.',
         'Each storage node, by itself': CORRECT,
       }),
-      windowMs: [191.9, 195],
+      windowMs: [821.9, 825],
       say:
         'A storage node is more than a disk: it applies the records to its own pages. The ' +
         'traffic now depends on the size of the change, and not on the size of a page.',
@@ -95,7 +95,7 @@ export const onlyTheLog: Lesson = {
       setup:
         'The writer crashes and restarts with empty memory. An ordinary database now repeats ' +
         'all changes since its last checkpoint, a saved state. This one has no checkpoint.',
-      windowMs: [669, 705],
+      windowMs: [1299, 1335],
       say:
         'The writer downloads hundreds of records from each node before it can serve Bob. The ' +
         'more it has written since a checkpoint, the longer it is down.',
@@ -119,7 +119,7 @@ export const onlyTheLog: Lesson = {
         'Every record since the last backup':
           'That is the replay that the storage nodes make unnecessary.',
       }),
-      windowMs: [669, 680],
+      windowMs: [1299, 1310],
       say:
         'The writer fetches only the last few records, to learn which one is the last durable ' +
         'record, and discards everything after it. It replays nothing, so a restart is quick.',
@@ -144,7 +144,7 @@ export const onlyTheLog: Lesson = {
         'All six, and compares them':
           'That would multiply the traffic that Aurora is built to avoid.',
       }),
-      windowMs: [701, 705],
+      windowMs: [1331, 1335],
       say:
         "Each node's replies tell the writer how complete that node's log is. So the writer " +
         'picks one node that has everything, and that node builds the page from its records.',

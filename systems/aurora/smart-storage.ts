@@ -1,5 +1,5 @@
 /** The scenario of the part `smart-storage`, which measures what crosses the network (§3, §4.3). */
-import { fleet, type Hint, type Step, type Tester, Traffic } from '../../harness/index.ts';
+import { expectBoundedGrowth, fleet, type Hint, type Step, Traffic } from '../../harness/index.ts';
 import { INITIAL_BALANCE, pageOf, type RedoRecord, type Volume } from './contract.ts';
 import { makeClient, REPLICAS, volumeOf, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';
@@ -10,9 +10,9 @@ const RECOVERY_CHECK = 'recovery reads only the end of the log';
 const SINGLE_READ_CHECK = 'a page is read from a node that is known to be complete';
 
 const ACCOUNTS = fleet('k', 320);
+/** The number of accounts that one transaction creates. */
+const BATCH = 16;
 const DEPOSITS = 10;
-/** The handout's limits. A page of this scenario has over 800 bytes, and its log over 30,000. */
-const MAX_BYTES = { perStore: 600, perRecovery: 15_000 };
 
 export type AuroraTester = Parameters<NonNullable<AuroraScenario['run']>>[0];
 
@@ -34,18 +34,6 @@ export async function transact(
   return values;
 }
 
-function expectAtMost(
-  t: Tester<unknown, unknown>,
-  check: string,
-  [name, amount, limit]: readonly [string, number, number],
-): void {
-  t.count(name, amount);
-  t.expectWithin(check, amount <= limit, () => ({
-    kind: check,
-    message: `${name}: ${amount}, but the limit is ${limit}`,
-  }));
-}
-
 /** Asks a storage node for a page, as of the last record that was sent to it. */
 async function storedPage(
   t: AuroraTester,
@@ -65,10 +53,66 @@ function laggingNodes(t: AuroraTester, { groups }: Volume): string[] {
   return groups.flat().filter((node) => t.plan.faults.some(({ id }) => id === `${node} lags`));
 }
 
+const deposit = (key: string): Step => ({ key, add: 1 });
+const READ = [ACCOUNTS.slice(0, 4).map((key) => ({ key }))];
+
+/**
+ * Measures deposits and a recovery on a small and on a large volume. Returns the balance of k0 that
+ * the last writer read. Only the large volume has a second deposit into k0.
+ * @param node a storage node that does not lag
+ */
+async function expectBoundedTraffic(
+  t: AuroraTester,
+  traffic: Traffic,
+  node: string,
+): Promise<number | undefined> {
+  let [loaded, balances] = [0, [] as readonly number[]];
+  await expectBoundedGrowth(t, REDO_CHECK, {
+    size: 'the number of accounts',
+    sizes: [2 * BATCH, ACCOUNTS.length],
+    // An account adds about 3 bytes to an average page, and 100 bytes to each copy of the log.
+    costs: {
+      commit: { name: 'the bytes per deposit and storage node', kind: REDO_CHECK, maxSlope: 1 },
+      recovery: {
+        name: 'the bytes of the recovery',
+        check: RECOVERY_CHECK,
+        kind: RECOVERY_CHECK,
+        maxSlope: 40,
+      },
+    },
+    async measure(accounts) {
+      const [prefix, first] = loaded === 0 ? ['early ', DEPOSITS] : ['', 0];
+      const batches = [];
+      for (; loaded < accounts; loaded += BATCH)
+        batches.push(ACCOUNTS.slice(loaded, loaded + BATCH).map(deposit));
+      await transact(t, `${prefix}loader`, batches);
+
+      await t.sleep(100);
+      let sinceMs = t.now();
+      const deposits = ACCOUNTS.slice(first, first + DEPOSITS).map((key) => [deposit(key)]);
+      await transact(t, `${prefix}depositor`, deposits);
+      const commit = traffic.bytes({ from: WRITERS, to: node, sinceMs }) / DEPOSITS;
+
+      await t.sleep(100);
+      sinceMs = t.now();
+      t.restart(WRITERS);
+      balances = await transact(t, `${prefix}reader`, READ);
+      const lagging = laggingNodes(t, volumeOf(t.params.groups));
+      const { length } = traffic.messages({ type: 'page', from: WRITERS, to: lagging, sinceMs });
+      t.expectWithin(SINGLE_READ_CHECK, length === 0, () => ({
+        kind: SINGLE_READ_CHECK,
+        message: `the new writer sent ${length} page reads to a node that lags`,
+      }));
+      return { commit, recovery: traffic.bytes({ type: ['fence.reply', 'store'], sinceMs }) };
+    },
+  });
+  return balances[0];
+}
+
 export const smartStorage: AuroraScenario = {
   name: 'aurora/traffic',
   part: 'smart-storage',
-  description: 'measures the bytes of a commit and of a recovery, on a volume with full pages',
+  description: 'the volume grows, but the bytes of a commit and of a recovery must not',
   defaults: { groups: 1 },
   checks: [],
   plan: (stream, _, turn = 0) => ({
@@ -82,40 +126,14 @@ export const smartStorage: AuroraScenario = {
     const volume = volumeOf(t.params.groups);
     const lagging = laggingNodes(t, volume);
     const traffic = new Traffic(t);
-    const deposit = (key: string): Step => ({ key, add: 1 });
-    const rows = Array.from({ length: ACCOUNTS.length / 16 }, (_, i) => 16 * i);
-    await transact(
-      t,
-      'loader',
-      rows.map((i) => ACCOUNTS.slice(i, i + 16).map(deposit)),
-    );
-
-    await t.sleep(100);
-    let sinceMs = t.now();
-    await transact(
-      t,
-      'depositor',
-      ACCOUNTS.slice(0, DEPOSITS).map((key) => [deposit(key)]),
-    );
     const place = pageOf('k0', volume);
     const node = volume.groups[place.group]!.find((id) => !lagging.includes(id))!;
-    const bytes = Math.round(traffic.bytes({ from: WRITERS, to: node, sinceMs }) / DEPOSITS);
-    expectAtMost(t, REDO_CHECK, ['bytes per deposit and storage node', bytes, MAX_BYTES.perStore]);
-
-    await t.sleep(100);
-    sinceMs = t.now();
-    t.restart(WRITERS);
-    const read = [ACCOUNTS.slice(0, 4).map((key) => ({ key }))];
-    const fromWriter = await transact(t, 'reader', read);
-    const moved = traffic.bytes({ type: ['fence.reply', 'store'], sinceMs });
-    expectAtMost(t, RECOVERY_CHECK, ['bytes of the recovery', moved, MAX_BYTES.perRecovery]);
-    const misses = traffic.messages({ type: 'page', from: WRITERS, to: lagging, sinceMs }).length;
-    expectAtMost(t, SINGLE_READ_CHECK, ['page reads sent to a node that lags', misses, 0]);
+    const fromWriter = await expectBoundedTraffic(t, traffic, node);
 
     await t.sleep(500);
     const balances = {
-      'the new writer': fromWriter[0],
-      'the read replica': (await transact(t, 'replica-reader', read, REPLICAS))[0],
+      'the new writer': fromWriter,
+      'the read replica': (await transact(t, 'replica-reader', READ, REPLICAS))[0],
       [`page ${place.page} on ${node}`]: (await storedPage(t, traffic, node, place))?.['k0'],
     };
     for (const [holder, balance] of Object.entries(balances)) {

@@ -25,7 +25,14 @@ const isStorage = (id: string): boolean => id.startsWith('s');
 const TRAFFIC_CLIENTS = new Set(['depositor', 'reader']);
 /** The number of a storage node's latest writes that are searched for the newest records. */
 const RECENT_WRITES = 12;
-const HIDDEN = new Set(['auditor', 'loader', 'replica-reader']);
+const HIDDEN = new Set([
+  'auditor',
+  'loader',
+  'replica-reader',
+  'early loader',
+  'early depositor',
+  'early reader',
+]);
 
 /** Describes a log record's change. A row that is no account stores a client's last result. */
 function changeText({ row, value }: RedoRecord): string {

@@ -1,44 +1,47 @@
 /** Checks from outside that a replica serves reads without any other node. */
-import { type Hint, Traffic } from '../../harness/index.ts';
+import { addTextClient, expectBoundedGrowth, type Hint, Traffic } from '../../harness/index.ts';
 import type { GroveScenario } from './scenarios.ts';
-import { serversOf } from './workload.ts';
+import { makeClient, serversOf } from './workload.ts';
 
 const READS_ARE_LOCAL = 'a replica serves a read without contacting another node';
 
-const READS = 300;
-/** The time for which the client is idle before it reads, in ms. The reads take about 300 ms. */
-const IDLE_MS = 2000;
+/** The time during which messages are counted, in ms. The reads take about 300 ms. */
+const WINDOW_MS = 1000;
 
-/**
- * Compares the messages that the replicas send to other servers and to the configuration service
- * during many reads with the rate of such messages while they are idle.
- */
+/** Counts the messages that the replicas send to each other and to the configuration service. */
 export const localReads: GroveScenario = {
   name: 'grove/local-reads',
   description: 'many reads must cause no messages beyond their replies',
   defaults: { administrators: 0 },
   plan() {
-    const reads = Array.from({ length: READS }, () => ({ op: 'get', key: 'k0', thinkMs: 0 }));
-    const intents = [{ op: 'append', key: 'k0', thinkMs: IDLE_MS }, ...reads];
+    const intents = [{ op: 'append', key: 'k0', thinkMs: WINDOW_MS }];
     return { profile: 'steady', clients: [{ id: 'c0', settings: {}, intents }] };
   },
   async run(t, cluster) {
-    const servers = serversOf(t.params);
-    const traffic = new Traffic(t, { from: servers, to: [...servers, 'config'] });
     await cluster.healAndFinish(0);
-    const reads = t.history.lines.filter(({ client }) => client === 'c0').slice(-READS);
-    // A shrunk plan may have lost most of the reads.
-    if (reads.length < READS || t.plan.faults.length > 0) return;
-    const [fromUs, untilUs] = [reads[0]!.invokedUs, reads.at(-1)!.completedUs ?? Infinity];
-    const perUs = (startUs: number, endUs: number): number =>
-      traffic.messages().filter(({ timeUs }) => timeUs >= startUs && timeUs < endUs).length /
-      (endUs - startUs);
-    const extraRate = perUs(fromUs, untilUs) - perUs(fromUs - 500 * IDLE_MS, fromUs);
-    const extra = Math.round(extraRate * (untilUs - fromUs));
-    t.expectWithin(READS_ARE_LOCAL, extra < READS / 4, () => ({
-      kind: 'reads cause messages',
-      message: `${READS} reads made the replicas send about ${extra} more messages than when idle`,
-    }));
+    if (t.plan.faults.length > 0) return;
+    const servers = serversOf(t.params);
+    await expectBoundedGrowth(t, READS_ARE_LOCAL, {
+      size: 'the number of reads',
+      sizes: [10, 310],
+      costs: {
+        sent: {
+          name: 'the number of messages between the servers in a second',
+          kind: 'reads cause messages',
+          maxSlope: 0.25,
+        },
+      },
+      async measure(length) {
+        const traffic = new Traffic(t, { from: servers, to: [...servers, 'config'] });
+        const intents = Array.from({ length }, () => ({ op: 'get', key: 'k0', thinkMs: 0 }));
+        const client = { id: `c${length}`, settings: {}, intents };
+        addTextClient(t, client, (env) => makeClient(env, t.params, t.layers(env)));
+        await t.sleep(WINDOW_MS);
+        const sent = traffic.messages().length;
+        await t.clientsDone();
+        return { sent };
+      },
+    });
   },
 };
 

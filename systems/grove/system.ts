@@ -10,7 +10,6 @@ import {
   textsAreLinearizable,
 } from '../../harness/index.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
-import { GroupClient } from '../parts/group-client.ts';
 import { bugs } from './bugs.ts';
 import { serveConfiguration } from './configuration.ts';
 import { crashPoints } from './contract.ts';
@@ -21,7 +20,7 @@ import { monitor, reconfigurationPoints } from './reconfigure.ts';
 import { groveLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
-import { type GroveSettings, groupOf, groveWorkload, serversOf } from './workload.ts';
+import { type GroveSettings, groupOf, groveWorkload, makeClient, serversOf } from './workload.ts';
 import { localReads, localReadsHint } from './local-reads.ts';
 
 /**
@@ -96,8 +95,7 @@ export const grove: Pack = defineSystem({
       crashPoints: reconfigurationPoints,
     },
   },
-  client: (env, { params, layers }) =>
-    new GroupClient(env, groupOf(params)).texts(layers.asked, 'read', 'write'),
+  client: (env, { params, layers }) => makeClient(env, params, layers),
   clientsRestart: true,
   timeouts: ({ leaseMs, silenceMs }) => ({ lease: leaseMs, silence: silenceMs }),
   // Inject no clock faults, because leases are safe only if clock error stays within `clockMs`.

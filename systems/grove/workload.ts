@@ -9,7 +9,10 @@ import {
   type TextClerk,
   type Workload,
 } from '../../harness/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { GroupClient } from '../parts/group-client.ts';
 import { type GroveGroup, reconfigure } from './reconfigure.ts';
+import type { GroveLayers } from './reference.ts';
 
 /** The parameters that describe the cluster. */
 export interface GroveSettings {
@@ -26,6 +29,10 @@ export type GroveParams = SystemParams<GroveSettings, ClientLoad>;
 /** Returns the settings that all nodes of a run share. */
 export function groupOf({ servers, leaseMs }: GroveSettings): GroveGroup {
   return { masters: ['config'], replicas: servers, leaseMs, repeatMs: 30 };
+}
+
+export function makeClient(env: Env, params: GroveSettings, { asked }: GroveLayers): TextClerk {
+  return new GroupClient(env, groupOf(params)).texts(asked, 'read', 'write');
 }
 
 /** Returns the names of all servers, including the spares. */

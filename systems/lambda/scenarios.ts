@@ -1,8 +1,10 @@
 /** The Lambda-specific scenarios. `defineSystem` adds the standard ones. */
 import {
   type ClientPlan,
+  expectBoundedGrowth,
   fleet,
   type Intent,
+  jobClient,
   type SystemParams,
   type SystemScenario,
   Traffic,
@@ -13,7 +15,7 @@ import { deletedImage } from './deleted-image.ts';
 import type { LambdaObserver } from './invariants.ts';
 import { AFTER_COPY, type OriginEvent } from './origin.ts';
 import { CACHE_TIMEOUT_MS, configOf, type LambdaLayers } from './reference.ts';
-import { BASE_CHUNKS, type ImageLoad, imageOf, publish, start } from './workload.ts';
+import { BASE_CHUNKS, type ImageJob, type ImageLoad, imageOf, publish, start } from './workload.ts';
 
 type LambdaParams = SystemParams<
   Readonly<Record<'caches' | 'rotateMs' | 'maxReads' | 'readPauseMs', number>>,
@@ -301,23 +303,49 @@ export const scenarios: readonly LambdaScenario[] = [
   },
   {
     name: 'lambda/sparse',
-    description: 'a function reads 6 of the 100 chunks of its image, and must not load them all',
+    description: 'an image grows, but the chunks that are loaded for six reads must not',
     part: 'on-demand',
-    defaults: { ...NO_ROTATION, dataChunks: 100 - BASE_CHUNKS, reads: 6 },
-    plan: script([publish(0), start(0, 0)]),
-    async run(t, cluster) {
-      const traffic = new Traffic(t, { type: 'getChunk' });
-      await cluster.audit();
-      // Wait for any loads that continue in the background.
-      await t.sleep(2000);
-      const names = traffic.messages().map(({ value }) => (value as { name: string }).name);
-      const [loaded, limit] = [new Set(names).size, 4 * (t.params.reads || Infinity)];
-      t.count('loaded chunks', loaded);
-      t.expectWithin('a worker loads only the chunks that are read', loaded <= limit, () => ({
-        kind: 'a worker loaded chunks that no function read',
-        message: `w0 loaded ${loaded} chunks for ${t.params.reads} reads; the limit is ${limit}`,
-      }));
-    },
+    defaults: NO_ROTATION,
+    plan: script([]),
+    run: (t) =>
+      expectBoundedGrowth(t, 'a worker loads only the chunks that are read', {
+        size: 'the number of chunks in a file',
+        sizes: [20, 140],
+        costs: {
+          loaded: {
+            name: 'the number of chunks that a worker loads',
+            kind: 'a worker loaded chunks that no function read',
+            maxSlope: 0.2,
+          },
+        },
+        async measure(dataChunks) {
+          await t.clientsDone();
+          const traffic = new Traffic(t, { type: 'getChunk' });
+          t.addClient(`c${dataChunks}`, async (env) => {
+            const positions = Array.from({ length: 6 }, () => env.random.below(dataChunks));
+            for (const [program, node] of [
+              ['publish', 'publisher'],
+              ['start', 'w0'],
+            ] as const) {
+              const id = `${program} ${dataChunks}`;
+              const job: ImageJob = {
+                id,
+                program,
+                seed: dataChunks,
+                width: 1,
+                dataChunks,
+                positions,
+              };
+              await t.record(env, job, () => jobClient(env, node)(job));
+            }
+          });
+          await t.clientsDone();
+          // Wait for any loads that continue in the background.
+          await t.sleep(2000);
+          const names = traffic.messages().map(({ value }) => (value as { name: string }).name);
+          return { loaded: new Set(names).size };
+        },
+      }),
   },
   {
     name: 'lambda/idle-function',

@@ -24,7 +24,14 @@ import { AFTER_COPY } from './origin.ts';
 import { CACHE_TIMEOUT_MS, configOf, lambdaLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
-import { BEFORE_REPLY, imageOf, imageWorkload, READS_CHECK, runFunction } from './workload.ts';
+import {
+  BEFORE_REPLY,
+  type ImageJob,
+  imageOf,
+  imageWorkload,
+  READS_CHECK,
+  runFunction,
+} from './workload.ts';
 import { serveStripes } from './zone.ts';
 
 export const lambda: Pack = defineSystem({
@@ -77,9 +84,9 @@ export const lambda: Pack = defineSystem({
       nodes: () => ['publisher'],
       start(env, { layers, params, observer }) {
         const publisher = layers.makeLambdaPublisher(env, configOf(params, observer.crypto));
-        serveJobs(env, ({ seed }, done) =>
+        serveJobs(env, ({ seed, dataChunks }: ImageJob, done) =>
           env.spawn('publish', async () => {
-            await publisher.publish(imageOf(seed, params.dataChunks));
+            await publisher.publish(imageOf(seed, dataChunks));
             done({ value: 'published' });
           }),
         );

@@ -9,6 +9,8 @@ import {
   type DrawStream,
   drawClients,
   drawTexts,
+  expectBoundedGrowth,
+  expectClientsDone,
   fleet,
   healToLan,
   type Intent,
@@ -309,8 +311,6 @@ const leaseLimits: RaftScenario = {
   run: healAt2s,
 };
 
-const READS = 40;
-
 const cheapReads: RaftScenario = {
   name: 'raft-beyond/cheap-reads',
   description: 'clients only read, so no server has anything to write to its disk',
@@ -320,15 +320,27 @@ const cheapReads: RaftScenario = {
     const servers = fleet('s', t.params.nodes);
     const diskWrites = (): number => servers.reduce((sum, id) => sum + t.world.disk(id).version, 0);
     await t.sleep(t.params.warmUpMs + t.params.chaosMs);
-    const before = diskWrites();
-    const intents = Array.from({ length: READS }, () => ({ op: 'get', key: 'k0', thinkMs: 0 }));
-    addTextClient(t, { id: 'c1', settings: {}, intents }, (env) => makeClient(env, t.params));
-    await cluster.healAndFinish();
-    // A log entry per read would cause a write on each server of a majority.
-    const writes = diskWrites() - before;
-    t.expectWithin('reads bypass the log', writes < READS, () => {
-      return `${READS} reads caused ${writes} disk writes`;
+    await expectBoundedGrowth(t, 'reads bypass the log', {
+      size: 'the number of reads',
+      sizes: [4, 44],
+      // A log entry per read would cause a write on each server of a majority.
+      costs: {
+        writes: {
+          name: 'the number of disk writes',
+          kind: '# reads caused # disk writes',
+          maxSlope: 1,
+        },
+      },
+      async measure(length) {
+        const before = diskWrites();
+        const intents = Array.from({ length }, () => ({ op: 'get', key: 'k0', thinkMs: 0 }));
+        const client = { id: `c${length}`, settings: {}, intents };
+        addTextClient(t, client, (env) => makeClient(env, t.params));
+        expectClientsDone(t, await t.inTime(t.params.convergeMs, t.clientsDone()));
+        return { writes: diskWrites() - before };
+      },
     });
+    await cluster.healAndFinish();
   },
 };
 

@@ -1,13 +1,15 @@
 /** The Ray scenarios, other than the fault-injection scenarios that every system gets. */
 import {
+  expectBoundedGrowth,
   fleet,
+  jobClient,
   type JobLoad,
   type SystemParams,
   type SystemScenario,
   Traffic,
 } from '../../harness/index.ts';
 import type { RayObserver } from './observer.ts';
-import { CALLS_PER_WORKER } from './programs.ts';
+import { CALLS_PER_WORKER, jobOf } from './programs.ts';
 import type { RayLayers } from './reference.ts';
 
 type RayParams = SystemParams<{ readonly workers: number; readonly timeoutMs: number }, JobLoad>;
@@ -197,24 +199,39 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
     name: 'ray/fan-out',
     description: 'each worker submits 100 tasks, which must not cause requests to the driver',
     defaults: { ...oneJob, program: 'fan-out' },
-    plan: () => ({ profile: 'steady' }),
+    plan: () => ({ profile: 'steady', clients: [] }),
     async run(t, cluster) {
-      const traffic = new Traffic(t, { to: 'driver' });
       await cluster.audit();
-      await t.clientsDone();
-      const handled = traffic.messages().filter(({ type }) => type !== 'heartbeat').length;
-      const calls = t.params.width * CALLS_PER_WORKER;
-      t.expectWithin('the worker that submits a task owns its future', handled < calls, () => ({
-        kind: 'the driver handles requests for tasks that workers submit',
-        message:
-          `the driver received ${handled} messages while the workers submitted ${calls} tasks; ` +
-          'tasks that workers submit should not involve the driver',
-      }));
-      const used = new Set([...cluster.observer.nodesByTask.values()].flat());
+      const calls = (t.params.width + 1) * CALLS_PER_WORKER;
+      await expectBoundedGrowth(t, 'the worker that submits a task owns its future', {
+        size: 'the number of tasks that workers submit',
+        sizes: [CALLS_PER_WORKER, calls],
+        costs: {
+          handled: {
+            name: 'the number of messages to the driver',
+            kind: 'the driver handles requests for tasks that workers submit',
+            maxSlope: 0.75,
+          },
+        },
+        async measure(tasks) {
+          const traffic = new Traffic(t, { to: 'driver' });
+          const width = tasks / CALLS_PER_WORKER;
+          const job = { id: `${tasks}`, program: 'fan-out', seed: 0, width };
+          t.addClient(`c${tasks}`, async (env) => {
+            await t.record(env, job, () => jobClient(env, 'driver')(job));
+          });
+          await t.clientsDone();
+          return { handled: traffic.messages().filter(({ type }) => type !== 'heartbeat').length };
+        },
+      });
+      const lastJob = [...cluster.observer.nodesByTask].filter(
+        ([task]) => jobOf(task) === `${calls}`,
+      );
+      const used = new Set(lastJob.flatMap(([, nodes]) => nodes));
       used.delete('driver');
       t.expectWithin(
         'the workers share the tasks of a job',
-        used.size > 1 || t.params.workers === 1 || t.params.width === 1,
+        used.size > 1 || t.params.workers === 1,
         () => {
           return `all ${calls} tasks of a job ran on ${[...used].join()}`;
         },

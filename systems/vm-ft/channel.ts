@@ -1,5 +1,11 @@
 /** Checks the logging channel from outside, without relying on the hosts' events or formats. */
-import { type Hint, type Tester, Traffic } from '../../harness/index.ts';
+import {
+  expectBoundedGrowth,
+  type Hint,
+  randomText,
+  type Tester,
+  Traffic,
+} from '../../harness/index.ts';
 import { makeClient } from './client.ts';
 import type { HostParams, HostScenario } from './scenarios.ts';
 
@@ -8,8 +14,6 @@ const SMALL_LOG = 'the log carries inputs, and not the state of the guest';
 const NO_CHECKPOINTS = "the shared disk holds the guest's blocks, and not its memory";
 
 const PAIR = ['h0', 'h1'];
-/** The size of the text that fills the guest's memory, in bytes. */
-const STATE_BYTES = 50_000;
 const REQUESTS = 10;
 
 type HostTester = Tester<HostParams, unknown>;
@@ -44,26 +48,39 @@ async function expectOutputHeld(t: HostTester, from: string, to: string): Promis
   await done;
 }
 
-async function expectSmallLog(t: HostTester): Promise<void> {
-  await append(t, 'filler', 'large', ['x'.repeat(STATE_BYTES), 'y']);
-  await t.sleep(t.params.timeoutMs);
-  const traffic = new Traffic(t, { from: PAIR, to: PAIR });
-  let written = 0;
-  const stop = t.world.disk('h0').overlay({
-    flushes: (ops) => ops.forEach(({ content }) => (written += content.length)),
+/** Checks that the cost of a few short appends is independent of the guest's size. */
+function expectSmallLog(t: HostTester): Promise<void> {
+  const random = t.world.streams.stream('filler');
+  return expectBoundedGrowth(t, SMALL_LOG, {
+    size: "the length of a text in the guest's memory",
+    sizes: [10, 50_000],
+    // One copy of the guest exceeds these limits.
+    costs: {
+      log: {
+        name: `the bytes between the hosts for ${REQUESTS} short appends`,
+        kind: 'the log is as large as the guest',
+        maxSlope: 0.5,
+      },
+      disk: {
+        name: `the bytes written to the disk for ${REQUESTS} short appends`,
+        check: NO_CHECKPOINTS,
+        kind: 'the guest is saved to the disk',
+        maxSlope: 0.5,
+      },
+    },
+    async measure(length) {
+      await append(t, `filler ${length}`, 'large', [randomText(random, length), 'y']);
+      await t.sleep(t.params.timeoutMs);
+      const traffic = new Traffic(t, { from: PAIR, to: PAIR });
+      let disk = 0;
+      const stop = t.world.disk('h0').overlay({
+        flushes: (ops) => ops.forEach(({ content }) => (disk += content.length)),
+      });
+      await append(t, `writer ${length}`, 'small', Array<string>(REQUESTS).fill('z'));
+      stop();
+      return { log: traffic.bytes(), disk };
+    },
   });
-  await append(t, 'writer', 'small', Array<string>(REQUESTS).fill('z'));
-  stop();
-  const bytes = Math.round(traffic.bytes() / REQUESTS);
-  t.expectWithin(SMALL_LOG, bytes < STATE_BYTES / 2, () => ({
-    kind: 'the log is as large as the guest',
-    message: `the hosts exchanged ${bytes} bytes per request, although each appended one byte`,
-  }));
-  const diskBytes = Math.round(written / REQUESTS);
-  t.expectWithin(NO_CHECKPOINTS, diskBytes < STATE_BYTES / 2, () => ({
-    kind: 'the guest is saved to the disk',
-    message: `the hosts wrote ${diskBytes} bytes to the disk for each append of one byte`,
-  }));
 }
 
 export const heldLog: HostScenario = {
