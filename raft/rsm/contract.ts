@@ -30,8 +30,8 @@ export type SubmitResult =
   | {
       readonly err: 'ErrWrongLeader';
       /**
-       * True if this server passed the request to Raft, so the request may have been executed or
-       * may still be. False if the request will certainly not be executed.
+       * True if the request may have been executed, or may still be. False if it has not been
+       * executed and never will be.
        */
       readonly isMaybe: boolean;
       /** Index of the probable leader among the peers, if known. */

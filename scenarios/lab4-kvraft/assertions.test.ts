@@ -192,7 +192,7 @@ const rsmCases: readonly BrokenCase[] = [
       void apply(message);
     }),
     check: 'requests are applied in log order',
-    says: /s\d applied index 1 after index 1/,
+    says: /s\d called doOp for index 1 more often than that entry has requests/,
   },
   {
     broken: 'a state machine layer that gives every request the same result',

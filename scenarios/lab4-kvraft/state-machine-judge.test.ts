@@ -6,6 +6,7 @@ import {
   makeRsm as reference,
   type MakeRsm,
   type RsmPorts,
+  type SubmitResult,
 } from '../../raft/index.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
@@ -21,6 +22,49 @@ test('the key table is cleared by a restart, but not by reading a snapshot', asy
   const sizes = keys.map(({ change }) => (change as readonly unknown[]).length);
   expect(sizes.filter((size) => size === 0)).toHaveLength(5);
   expect(sizes.filter((size) => size > 0).length).toBeGreaterThan(20);
+});
+
+/**
+ * Returns an RSM that puts the requests of 2 ms in one log entry.
+ * @param lost the number of requests at the end of a batch that followers do not execute
+ */
+function batchingRsm(lost: number): MakeRsm {
+  return (env, host, machine) => {
+    const rsm = reference(env, host, {
+      ...machine,
+      doOp(batch, index) {
+        const requests = batch as unknown[];
+        const count = Math.max(1, requests.length - (rsm.getState().isLeader ? 0 : lost));
+        return requests.slice(0, count).map((request) => machine.doOp(request, index));
+      },
+    });
+    let open: { requests: unknown[]; result: Promise<SubmitResult> } | undefined;
+    const flush = async (requests: unknown[]): Promise<SubmitResult> => {
+      await env.sleep(2);
+      open = undefined;
+      return await rsm.submit(requests);
+    };
+    return {
+      handlers: rsm.handlers,
+      getState: () => rsm.getState(),
+      async submit(request) {
+        const requests = open?.requests ?? [];
+        const position = requests.push(request) - 1;
+        const reply = await (open ??= { requests, result: flush(requests) }).result;
+        if (reply.err !== 'OK') return reply;
+        return { ...reply, result: (reply.result as unknown[])[position] };
+      },
+    };
+  };
+}
+
+test.each([
+  { lost: 0, expected: { verdict: 'pass' } },
+  { lost: 1, expected: { checkTitle: 'requests are applied in log order' } },
+])('a batching RSM whose followers skip $lost requests per entry', async ({ lost, expected }) => {
+  const scenario = new Registry(packs).scenario('rsm/any-raft');
+  const { result } = await runScenario(scenario, 1, { layers: { makeRsm: batchingRsm(lost) } });
+  expect(result).toMatchObject(expected);
 });
 
 test('an RSM that gives doOp no index passes, with skipped checks', async () => {

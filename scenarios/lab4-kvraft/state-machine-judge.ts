@@ -18,15 +18,17 @@ type Judge = Pick<
 >;
 
 /**
- * Records the first time that any server applied a given log index: the server's id, and the
- * request and its result as JSON.
+ * Records the first time that any server applied a request: the server's id, and the request and
+ * its result as JSON.
  */
 interface FirstApplication {
   readonly node: string;
   readonly request: string;
   readonly answer: string;
-  /** True once a call of `submit` has returned this index. */
+  /** True once a call of `submit` has returned this result. */
   isReturned?: boolean;
+  /** True once a server has continued from this request to a later log index. */
+  isLastOfEntry?: boolean;
 }
 
 /** The state machine of a server's current incarnation. */
@@ -36,6 +38,8 @@ interface RunningMachine {
    * Index of the last applied request, initially 0. Undefined right after a snapshot is restored.
    */
   last: number | undefined;
+  /** The number of requests that it has applied at that index. An entry may hold a batch. */
+  count: number;
 }
 
 /**
@@ -44,6 +48,8 @@ interface RunningMachine {
  */
 const EARLY_SNAPSHOT_DIVISOR = 4;
 
+const ORDER_CHECK = 'requests are applied in log order';
+
 function isSnapshotDue({ persister, maxRaftState }: RsmHost): boolean {
   return maxRaftState >= 0 && persister.stateSize() * EARLY_SNAPSHOT_DIVISOR >= maxRaftState;
 }
@@ -51,7 +57,10 @@ function isSnapshotDue({ persister, maxRaftState }: RsmHost): boolean {
 /** Checks that all replicas apply the same request and return the same result at each index. */
 export class StateMachineJudge {
   private readonly t: Judge;
-  private readonly firsts: FirstApplication[] = [];
+  /** The requests of each log index. */
+  private readonly firsts: FirstApplication[][] = [];
+  /** For each request as JSON, how many times it has been submitted but not yet applied. */
+  private readonly unapplied = new Map<string, number>();
   private readonly present = new Map<string, RunningMachine>();
   /** The hashes of all snapshots that the state machines have returned. */
   private readonly snapshots = new Set<number>();
@@ -80,8 +89,9 @@ export class StateMachineJudge {
    * true right after it has restored a snapshot, because its last applied index is then unknown.
    */
   hasAll(node: string): boolean {
-    const last = this.present.get(node)?.last;
-    return last === undefined || last === Math.max(0, this.firsts.length - 1);
+    const { last, count } = this.present.get(node) ?? {};
+    if (last === undefined) return true;
+    return last >= this.firsts.length - 1 && count === (this.firsts[last]?.length ?? 0);
   }
 
   /**
@@ -94,29 +104,23 @@ export class StateMachineJudge {
 
   /** Wraps `rsm` to check that each OK reply names an index at which that request was applied. */
   private judgedRsm(node: string, rsm: Rsm): Rsm {
-    const judge = (request: unknown, firstFree: number, result: SubmitResult): SubmitResult => {
-      if (result.err !== 'OK' || !this.hasIndices) return result;
-      const { index } = result;
-      const [asked, done] = [toJsonText(request), this.firsts[index]?.request ?? 'nothing'];
-      this.t.expect('a request returns the result of its own log entry', asked === done, () => {
-        const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
-        return {
-          kind: `${what}, where ${brief(done)} was carried out`,
-          message:
-            `${node} returned OK for ${brief(asked)} with index ${index}, but the request ` +
-            `applied at that index was ${brief(done)}`,
-        };
-      });
-      this.expectOwnEntry(node, index, firstFree);
-      return result;
+    /** Notes a new call, and returns the function that checks its result. */
+    const judgeOf = (request: unknown): ((result: SubmitResult) => SubmitResult) => {
+      const [asked, firstFree] = [toJsonText(request), this.firsts.length];
+      this.addUnapplied(asked, 1);
+      return (result) => {
+        if (result.err === 'OK') this.expectOwnEntry(node, asked, result.index, firstFree);
+        else if (result.isMaybe === false) this.addUnapplied(asked, -1);
+        return result;
+      };
     };
     // Copy the methods one by one. A spread would miss them if the user's Rsm is a class instance.
     return {
-      submit: async (request) => judge(request, this.firsts.length, await rsm.submit(request)),
+      submit: async (request) => judgeOf(request)(await rsm.submit(request)),
       ...(rsm.propose && {
         propose: (request, done) => {
-          const firstFree = this.firsts.length;
-          rsm.propose!(request, (result) => done(judge(request, firstFree, result)));
+          const judge = judgeOf(request);
+          rsm.propose!(request, (result) => done(judge(result)));
         },
       }),
       ...(rsm.readAt && {
@@ -127,12 +131,32 @@ export class StateMachineJudge {
     };
   }
 
+  private addUnapplied(request: string, change: number): void {
+    const count = (this.unapplied.get(request) ?? 0) + change;
+    if (count > 0) this.unapplied.set(request, count);
+    else this.unapplied.delete(request);
+  }
+
   /**
-   * Checks that a call has not taken the result of an equal request.
+   * Checks that a call has taken the result of neither another request nor an equal one.
+   * @param asked the call's request as JSON
    * @param firstFree the first index that no server had applied when the call started
    */
-  private expectOwnEntry(node: string, index: number, firstFree: number): void {
-    const first = this.firsts[index];
+  private expectOwnEntry(node: string, asked: string, index: number, firstFree: number): void {
+    if (!this.hasIndices) return;
+    const entry = this.firsts[index] ?? [];
+    const equal = entry.filter(({ request }) => request === asked);
+    const first = equal.find(({ isReturned }) => isReturned !== true) ?? equal[0];
+    this.t.expect('a request returns the result of its own log entry', first !== undefined, () => {
+      const done = entry.map(({ request }) => request).join(', ') || 'nothing';
+      const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
+      return {
+        kind: `${what}, where ${brief(done)} was carried out`,
+        message:
+          `${node} returned OK for ${brief(asked)} with index ${index}, but the request ` +
+          `applied at that index was ${brief(done)}`,
+      };
+    });
     if (first === undefined) return;
     const isOld = index < firstFree;
     const isOwn = !isOld && first.isReturned !== true;
@@ -159,7 +183,7 @@ export class StateMachineJudge {
     // Each request that is applied while Raft's state is large justifies one snapshot. That
     // snapshot may be taken by another task, after an earlier one has trimmed the log.
     let justified = 0;
-    const present: RunningMachine = { machine, last: 0 };
+    const present: RunningMachine = { machine, last: 0, count: 0 };
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
     const { read } = machine;
@@ -168,19 +192,17 @@ export class StateMachineJudge {
     return {
       doOp: (request, index) => {
         if (index === undefined) return this.applyUnchecked(machine, request);
-        this.t.expect('requests are applied in log order', index > last, () => ({
-          kind: `${node} carries out index ${index} after ${last}`,
-          message: `${node} applied index ${index} after index ${last}; indices must increase`,
-        }));
+        const position = this.positionOf(node, present, last, index, request);
         restores.executing(index);
         last = index;
         if (isSnapshotDue(host)) justified++;
         this.catchUp(node, present, index);
         present.last = index;
+        present.count = position + 1;
         const execute = (): unknown => carryOut(checked, node, index, request);
-        // All servers run the same code, so it is enough to observe the first that executes an
-        // index.
-        const isFirst = this.firsts[index] === undefined;
+        // All servers run the same code, so it is enough to observe the first that executes a
+        // request.
+        const isFirst = this.firsts[index]?.[position] === undefined;
         const answer = isFirst ? mutations.execute(request, index, execute) : execute();
         // A client would mistake an undefined result for a lost reply and retry forever.
         this.t.expectInTime(
@@ -195,7 +217,7 @@ export class StateMachineJudge {
               'machine returned no result',
           }),
         );
-        this.compare(node, index, request, answer);
+        this.compare(node, [index, position], request, answer);
         return answer;
       },
       snapshot: () => {
@@ -214,6 +236,43 @@ export class StateMachineJudge {
       },
       ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
     };
+  }
+
+  /**
+   * Checks the order of a request, and returns its position within its log entry. An index may
+   * repeat only for another submitted request, and equally often on all servers.
+   * @param last the last index that this incarnation has applied, even before a restored snapshot
+   */
+  private positionOf(
+    node: string,
+    present: RunningMachine,
+    last: number,
+    index: number,
+    request: unknown,
+  ): number {
+    const { count } = present;
+    const entry = this.firsts[present.last ?? 0] ?? [];
+    const isBatched =
+      index === present.last &&
+      entry[count - 1]?.isLastOfEntry !== true &&
+      (count < entry.length || this.unapplied.has(toJsonText(request)));
+    this.t.expect(ORDER_CHECK, index > last || isBatched, () => ({
+      kind: `${node} carries out index ${index} after ${last}`,
+      message:
+        index === last
+          ? `${node} called doOp for index ${index} more often than that entry has requests`
+          : `${node} applied index ${index} after index ${last}; indices must not decrease`,
+    }));
+    if (isBatched) return count;
+    this.t.expect(ORDER_CHECK, count >= entry.length, () => ({
+      kind: 'servers apply different numbers of requests at one index',
+      subject: { node: [node, entry[count]!.node], index: last },
+      message:
+        `at index ${last}, ${entry[count]!.node} called doOp ${entry.length} times, but ${node} ` +
+        `continued to index ${index} after ${count}`,
+    }));
+    if (entry.length > 0) entry.at(-1)!.isLastOfEntry = true;
+    return 0;
   }
 
   private applyUnchecked(machine: StateMachine, request: unknown): unknown {
@@ -255,9 +314,7 @@ export class StateMachineJudge {
     if (last !== undefined) return;
     this.t.reveal('keys', node, () => {
       const rows = new Map<string, RowChange>();
-      for (const first of this.firsts.slice(0, index)) {
-        if (first === undefined) continue;
-        const { request, answer } = first;
+      for (const { request, answer } of this.firsts.slice(0, index).flat()) {
         if (answer === 'nothing') continue;
         for (const row of rowsOf(JSON.parse(request), JSON.parse(answer))) rows.set(row.row, row);
       }
@@ -265,7 +322,12 @@ export class StateMachineJudge {
     });
   }
 
-  private compare(node: string, index: number, request: unknown, answer: unknown): void {
+  private compare(
+    node: string,
+    [index, position]: readonly [number, number],
+    request: unknown,
+    answer: unknown,
+  ): void {
     // Update the viewer's table of keys only after a write. A read changes no rows, and reporting
     // an empty list of rows would clear the table.
     if (isWrite(request, answer)) this.t.reveal('keys', node, () => rowsOf(request, answer));
@@ -274,7 +336,8 @@ export class StateMachineJudge {
       request: toJsonText(request),
       answer: toJsonText(answer),
     };
-    const first = (this.firsts[index] ??= mine);
+    const first = ((this.firsts[index] ??= [])[position] ??= mine);
+    if (first === mine) this.addUnapplied(mine.request, -1);
     const isAlike = first.request === mine.request && first.answer === mine.answer;
     this.t.expect('all replicas compute the same result for each request', isAlike, () => {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
