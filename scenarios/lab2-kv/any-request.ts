@@ -1,23 +1,29 @@
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { storedBytes } from '../../harness/workload/growth.ts';
 import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import { cutPowerWhileUnsynced, losesUnsyncedWrites } from '../../harness/workload/power-cuts.ts';
 import { sendAnyRequests, type VersionedClerk } from '../../harness/workload/versioned-kv.ts';
+import type { KvLayers } from '../../kvsrv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { kvIsLinearizable } from './checks.ts';
-import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
+import { addClerk, addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 
 const CLIENTS = ['c0', 'c1', 'c2'];
 const PUTS = 20;
+const FILLER = 'x'.repeat(10_000);
+const MAX_FILLER_PUTS = 300;
 
 /**
  * Runs clients that send every kind of request, while a fifth of their messages is lost. Then
- * restarts the service, and reads every key.
+ * reads every key.
+ * @param reencode makes the service encode and decode its data in every way that it has, such as in
+ *   a log, a snapshot or a shard's state. It ends with a restart
  */
 export async function tryAnyRequests(
   t: Tester<unknown, unknown>,
   makeClerk: (env: Env) => VersionedClerk,
-  restart: () => void,
+  reencode: () => void | Promise<void>,
 ): Promise<void> {
   for (const id of CLIENTS) {
     t.addClient(id, (env) => sendAnyRequests(makeClerk(env), env.random, PUTS));
@@ -25,8 +31,22 @@ export async function tryAnyRequests(
   const others = t.world.targets().filter((id) => !CLIENTS.includes(id));
   t.inject({ kind: 'loss', between: [CLIENTS, others], ppm: 200_000 });
   await t.clientsDone();
-  restart();
+  await reencode();
   await readBack(t, keysOf(t.history.lines), makeClerk);
+}
+
+/** Overwrites another key until the server's files stop growing, so that a log is compacted. */
+async function awaitCompaction(t: Tester<unknown, KvLayers>): Promise<void> {
+  t.addClient('filler', async (env) => {
+    const clerk = addClerk(t, env);
+    for (let puts = 0, before = -1; puts < MAX_FILLER_PUTS; puts++) {
+      await clerk.put('filler', FILLER, (await clerk.get('filler')).version);
+      const bytes = storedBytes(t, SERVER);
+      if (bytes <= before) return;
+      before = bytes;
+    }
+  });
+  await t.clientsDone();
 }
 
 export const kvAnyRequest: Scenario = defineScenario({
@@ -42,7 +62,11 @@ export const kvAnyRequest: Scenario = defineScenario({
     return tryAnyRequests(
       t,
       (env) => addRecordedClerk(t, env),
-      () => t.restart(SERVER),
+      async () => {
+        t.restart(SERVER);
+        await awaitCompaction(t);
+        t.restart(SERVER);
+      },
     );
   },
 });

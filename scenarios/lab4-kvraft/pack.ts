@@ -5,7 +5,7 @@ import type { Scenario } from '../../harness/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
 import { kvRaftGrowth } from './scripted/growth.ts';
 import { kvStuckLeader } from './scripted/stuck-leader.ts';
-import { kvRaftAnyRequest, kvRaftAnyVersion } from './scripted/any-version.ts';
+import { kvRaftAnyRequest, kvRaftAnySnapshot, kvRaftAnyVersion } from './scripted/any-version.ts';
 import { kvRaftChaos } from './chaos/chaos.ts';
 import { bugs } from './bugs/bugs.ts';
 import { courseFigures } from './course-figures.ts';
@@ -44,6 +44,7 @@ import { kvDeposedPut } from './scripted/deposed-put.ts';
 const others: readonly Scenario[] = [
   kvRaftAnyVersion,
   kvRaftAnyRequest,
+  kvRaftAnySnapshot,
   kvRaftGrowth,
   kvStuckLeader,
   rsmAnyRaft,
@@ -116,6 +117,7 @@ export const lab4: Pack = definePack({
     { scenario: 'rsm/any-raft', part: '4A' },
     { scenario: 'rsm/any-snapshot', part: '4C' },
     { scenario: 'kvraft/any-request', part: '4B' },
+    { scenario: 'kvraft/any-snapshot', part: '4C', weight: 0.3 },
     { scenario: 'kvraft/stuck-leader', part: '4B', weight: 0.3 },
     { scenario: 'kvraft/growth', part: '4C', weight: 0.1 },
     { scenario: 'kvraft/chaos-3', part: '4C', schedule: 'late-wakes' },

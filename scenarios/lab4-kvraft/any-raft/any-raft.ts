@@ -14,6 +14,8 @@ type Server = ScriptedRaft['servers'][number];
 
 const IDS = serverIds(3);
 const STEPS = 400;
+/** The number of times that a server gives one log index to two requests. */
+const REUSES = 6;
 /** How long a leader is a follower before it can be elected again, in ms. */
 const ELECTION_MS = 500;
 /** Time for the RSM to handle what Raft has delivered, in ms. It may poll or batch. */
@@ -71,12 +73,46 @@ class Driver {
       await this.step();
       await this.wait(this.random.pick([0, 0, 1, 20]));
     }
+    for (let i = 0; i < REUSES; i++) await this.reuseIndex();
     await this.elect();
     await this.commitOne();
   }
 
+  /**
+   * Lets a server start requests at the same indices in two terms, perhaps each time after a
+   * restart. Another server then commits those of the first term. Random steps rarely do all this.
+   */
+  private async reuseIndex(): Promise<void> {
+    const { random, raft } = this;
+    await this.elect();
+    await this.commitOne();
+    const [server, witness, rival] = random.shuffle([...raft.servers]) as [Server, Server, Server];
+    const [restarts, lost, reused] = [
+      random.chance(2, 3),
+      random.between(1, 2),
+      random.between(1, 2),
+    ];
+    const lead = async (leader: Server, requests: number): Promise<void> => {
+      await this.elect(leader);
+      for (let i = 0; i < requests; i++) await this.submit(leader);
+      await this.wait(20);
+    };
+    // The rival's entries replace these, which shortens the server's log to its earlier length.
+    await lead(server, lost);
+    if (restarts) await this.restart(server);
+    await lead(server, reused);
+    await raft.update(witness);
+    await lead(rival, lost);
+    await raft.update(server);
+    if (restarts) await this.restart(server);
+    await lead(server, reused);
+    await lead(witness, 1);
+    raft.commit(witness.log.length);
+    await raft.update(server);
+  }
+
   private async step(): Promise<void> {
-    const { random, raft, t } = this;
+    const { random, raft } = this;
     const server = random.pick(raft.servers);
     const leading = raft.servers.filter(({ isLeader }) => isLeader);
     const anyIndex = (): number =>
@@ -89,17 +125,20 @@ class Driver {
     else if (draw < 19) {
       await raft.depose(server);
       await this.wait(random.pick([0, RETURN_MS + 1]));
-    } else {
-      const { pending } = this.observer;
-      for (const call of pending) if (call.node === server.id) pending.delete(call);
-      t.restart(server.id);
-      await t.sleep(1);
-    }
+    } else await this.restart(server);
   }
 
-  private async elect(): Promise<void> {
+  private async restart({ id }: Server): Promise<void> {
+    const { pending } = this.observer;
+    for (const call of pending) if (call.node === id) pending.delete(call);
+    this.t.restart(id);
+    await this.t.sleep(1);
+  }
+
+  /** Elects the given server, or else a random one that can win. */
+  private async elect(chosen?: Server): Promise<void> {
     const { raft } = this;
-    const server = this.random.pick(raft.servers.filter((one) => raft.isElectable(one)));
+    const server = chosen ?? this.random.pick(raft.servers.filter((one) => raft.isElectable(one)));
     if (server.isLeader) await raft.depose(server);
     await this.wait(ELECTION_MS);
     await raft.elect(server);

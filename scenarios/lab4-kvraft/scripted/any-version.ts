@@ -17,16 +17,36 @@ export const kvRaftAnyVersion: Scenario = scriptedScenario({
   },
 });
 
-export const kvRaftAnyRequest: Scenario = scriptedScenario({
-  name: 'kvraft/any-request',
-  description: 'clients use unusual keys, values and versions, with lost messages and a restart',
-  servers: 3,
-  maxRaftState: -1,
-  atLeast: { OK: 10, ErrVersion: 5, ErrNoKey: 1, ErrMaybe: 1 },
-  script: ({ t, replicas }) =>
-    tryAnyRequests(
-      t,
-      (env) => addRecordedClerk(t, env, replicas.ids),
-      () => replicas.restart(),
-    ),
-});
+function anyRequest(name: string, description: string, maxRaftState: number): Scenario {
+  return scriptedScenario({
+    name,
+    description,
+    servers: 3,
+    maxRaftState,
+    atLeast: {
+      OK: 10,
+      ErrVersion: 5,
+      ErrNoKey: 1,
+      ErrMaybe: 1,
+      ...(maxRaftState > 0 && { 'snapshots taken': 10 }),
+    },
+    script: ({ t, replicas }) =>
+      tryAnyRequests(
+        t,
+        (env) => addRecordedClerk(t, env, replicas.ids),
+        () => replicas.restart(),
+      ),
+  });
+}
+
+export const kvRaftAnyRequest: Scenario = anyRequest(
+  'kvraft/any-request',
+  'clients use unusual keys, values and versions, with lost messages and a restart',
+  -1,
+);
+
+export const kvRaftAnySnapshot: Scenario = anyRequest(
+  'kvraft/any-snapshot',
+  'like kvraft/any-request, but the servers restart from snapshots',
+  1000,
+);

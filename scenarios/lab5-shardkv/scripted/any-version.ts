@@ -17,17 +17,30 @@ export const anyVersion: ScriptedTest = {
 
 export const anyRequest: ScriptedTest = {
   name: 'shardkv/any-request',
-  description: 'clients use unusual keys, values and versions, with lost messages and a move',
+  description: 'clients use unusual keys, values and versions, with lost messages and moves',
   groups: 2,
-  atLeast: { OK: 10, ErrVersion: 5, ErrNoKey: 1, ErrMaybe: 1, 'shards moved': 6 },
+  maxRaftState: 1000,
+  atLeast: {
+    OK: 10,
+    ErrVersion: 5,
+    ErrNoKey: 1,
+    ErrMaybe: 1,
+    'shards moved': 18,
+    'snapshots taken': 10,
+  },
   async script(run) {
     const { t, cluster } = run;
     const ctrler = new ScriptedCtrler(run, 'ctrler');
     await ctrler.initConfig(cluster.firstConfig());
-    const restart = (): void => cluster.groups.forEach((group) => group.restart());
-    await Promise.all([
-      tryAnyRequests(t, (env) => cluster.clerk(env), restart),
-      t.sleep(1500).then(() => ctrler.join(FIRST_GID + 1)),
-    ]);
+    const joined = t.sleep(1500).then(() => ctrler.join(FIRST_GID + 1));
+    const moveAllAndRestart = async (): Promise<void> => {
+      await joined;
+      await ctrler.change((config) => {
+        const shards = config.shards.map((gid) => (gid === FIRST_GID ? gid + 1 : FIRST_GID));
+        return { ...config, num: config.num + 1, shards };
+      });
+      for (const group of cluster.groups.values()) group.restart();
+    };
+    await Promise.all([tryAnyRequests(t, (env) => cluster.clerk(env), moveAllAndRestart), joined]);
   },
 };
