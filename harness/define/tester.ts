@@ -200,4 +200,10 @@ export interface Tester<P, L> {
    * Returns the heap size in bytes after garbage collection, or undefined if it is not available.
    */
   heapBytes(): number | undefined;
+  /**
+   * Returns the approximate size in bytes of the data that the code under test keeps in memory.
+   * Unlike the heap size, it is deterministic. Returns undefined in a browser.
+   * @param roots objects of that code, and at least one of its functions
+   */
+  retainedBytes(roots: readonly object[]): number | undefined;
 }

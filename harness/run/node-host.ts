@@ -1,5 +1,6 @@
 import { promiseHooks } from 'node:v8';
-import type { Host } from '../../sim/index.ts';
+import { retainedBytes } from './node-retained-bytes.ts';
+import type { RunOptions } from './run-plan.ts';
 
 // Capture the real scheduling functions at load time. The simulator's determinism guards, or a
 // test's fake timers, may replace the global ones later.
@@ -15,7 +16,7 @@ type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
 let lastRun: Promise<void> = Promise.resolve();
 
 /** Returns the simulator host for Node.js, which works in the main thread and in workers. */
-export function nodeHost(): Host {
+export function nodeHost(): RunOptions['host'] {
   let release: () => void = () => {};
   let others: RejectionListener[] = [];
   let own: RejectionListener = () => {};
@@ -34,6 +35,7 @@ export function nodeHost(): Host {
       void afterMicrotasks(tickAfterDrain);
     },
     yield: (next) => void macrotask(next),
+    retainedBytes,
 
     async runStarts(onStrayRejection) {
       const before = lastRun;

@@ -33,14 +33,14 @@ import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
-import { ScenarioTester, type ReadInput } from './scenario-tester.ts';
+import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
 import { isIdle } from './idle-run.ts';
 import { runToLimit } from './time-limit.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions {
-  readonly host: Host;
+  readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
   /** The code under test. Default: the reference implementation. */
   readonly implementation?: Implementation | undefined;
   readonly trace?: TraceSink | undefined;
@@ -269,6 +269,7 @@ async function execute(
   }
   const tester: ScenarioTester = new ScenarioTester(scenario, plan, world, implementation, {
     heapBytes,
+    retainedBytes: host.retainedBytes ?? unknownHeap,
     readInput,
     isPictured: options.isPictured === true,
   });

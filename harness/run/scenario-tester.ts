@@ -33,6 +33,7 @@ export type ReadInput = (file: string, from: number, to: number) => string;
 /** The host services that a scenario can use. */
 export interface HostPorts {
   readonly heapBytes: () => number | undefined;
+  readonly retainedBytes: (roots: readonly object[]) => number | undefined;
   readonly readInput: ReadInput;
   /** Whether to store the state that the scenario reveals for the viewer. */
   readonly isPictured: boolean;
@@ -50,6 +51,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
   readonly heapBytes: () => number | undefined;
+  readonly retainedBytes: (roots: readonly object[]) => number | undefined;
   readonly readInput: ReadInput;
   /** Set if the scenario rejected the user's input with {@link refuse}. */
   refusal: UserCodeError | undefined = undefined;
@@ -74,7 +76,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     plan: Plan,
     world: World,
     implementation: Implementation,
-    { heapBytes, readInput, isPictured }: HostPorts,
+    { heapBytes, retainedBytes, readInput, isPictured }: HostPorts,
   ) {
     super(world, isPictured);
     this.scenario = scenario;
@@ -88,6 +90,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity);
     this.maxEvents = eventLimit(implementation, ownLimitMs);
     this.heapBytes = heapBytes;
+    this.retainedBytes = retainedBytes;
     this.readInput = readInput;
   }
 

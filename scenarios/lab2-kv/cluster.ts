@@ -21,13 +21,22 @@ export const kvLayers: KvLayers = { makeKvServer, makeKvClerk, makeLock };
 /** The name of the only server of lab 2. */
 export const SERVER = 'server';
 
-/** Adds the server. With `isDurable`, it must not reveal a write that a crash could undo. */
+/**
+ * Adds the server. With `isDurable`, it must not reveal a write that a crash could undo.
+ * @returns a function that measures the memory of the running server, if the host can do that
+ */
 export function addServer<P>(
   t: Tester<P, KvLayers>,
   { isDurable = false }: { readonly isDurable?: boolean } = {},
-): void {
+): () => number | undefined {
   const durable = isDurable ? new DurableReplies(t, SERVER) : undefined;
-  t.addNode(SERVER, (env) => env.serve(observed(t, t.layers(env).makeKvServer(env), durable)));
+  let server: KvServer;
+  t.addNode(SERVER, (env) => {
+    server = t.layers(env).makeKvServer(env);
+    env.serve(observed(t, server, durable));
+  });
+  return () =>
+    t.retainedBytes([server, server.constructor, server.handlers.get, server.handlers.put]);
 }
 
 /** Wraps a server's handlers, to check their replies and to fill the viewer's table of keys. */

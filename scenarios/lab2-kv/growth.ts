@@ -6,31 +6,47 @@ const VALUE_BYTES = 1000;
 /** The number of puts at the end of a round during which the server's files are measured. */
 const MEASURED_PUTS = 5000;
 const PUTS_PER_SAMPLE = 20;
+/** Measuring memory is slow, so it is done only this often, and when the files have shrunk. */
+const PUTS_PER_MEMORY_SAMPLE = 2500;
+
+const MEMORY_CHECK = 'the memory holds nothing per client or request';
 
 export const kvGrowth: Scenario = defineScenario({
   name: 'kv/growth',
-  description: 'many clerks put to one key; the data on the disk must not grow with their number',
+  description: "many clerks put to one key; the server's data must not grow with their number",
   layers: kvLayers,
   setup: (t) => addServer(t),
-  run(t) {
+  run(t, memoryBytes) {
     const value = randomText(t.world.streams.stream('value'), VALUE_BYTES);
     let version = 0;
     return expectBoundedGrowth(t, 'the disk stores nothing per client or request', {
       size: 'the number of clerks that put to one key',
       sizes: [MEASURED_PUTS, 3 * MEASURED_PUTS],
-      costs: { stored: { name: "the size of the server's files in bytes", maxSlope: 10 } },
+      costs: {
+        stored: { name: "the size of the server's files in bytes", maxSlope: 10 },
+        memory: {
+          name: "the size of the server's data in memory",
+          check: MEMORY_CHECK,
+          maxSlope: 10,
+        },
+      },
       async measure(clerks) {
         // A log grows until it is compacted, so only its lowest point shows what the server keeps.
-        let stored = Infinity;
+        let [stored, memory] = [Infinity, Infinity];
         t.addClient(`clerks up to ${clerks}`, async (env) => {
           while (version < clerks) {
             await addClerk(t, env).put('k', value, version++);
             if (version <= clerks - MEASURED_PUTS || version % PUTS_PER_SAMPLE > 0) continue;
-            stored = Math.min(stored, storedBytes(t, SERVER));
+            const bytes = storedBytes(t, SERVER);
+            if (bytes < stored || version % PUTS_PER_MEMORY_SAMPLE === 0)
+              memory = Math.min(memory, memoryBytes() ?? Infinity);
+            stored = Math.min(stored, bytes);
           }
         });
         await t.clientsDone();
-        return { stored };
+        if (memory < Infinity) return { stored, memory };
+        t.skipCheck(MEMORY_CHECK, 'it needs the inspector of Node.js');
+        return { stored, memory: 0 };
       },
     });
   },

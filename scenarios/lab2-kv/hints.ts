@@ -136,7 +136,10 @@ export const hints: readonly Hint[] = [
     questions: ['If the server crashed right after this reply, what would it read from its disk?'],
   },
   {
-    checks: ['the disk stores nothing per client or request'],
+    checks: [
+      'the disk stores nothing per client or request',
+      'the memory holds nothing per client or request',
+    ],
     scenarios: ['kv/growth'],
     isEssential: true,
     guarantee:

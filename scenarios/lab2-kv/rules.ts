@@ -10,7 +10,11 @@ export const lab2Rules: readonly RuleList[] = [
     rules: {
       1: [],
       2: ['a write is durable before the server reveals it'],
-      3: ['the disk stores nothing per client or request', 'the server stores no state per client'],
+      3: [
+        'the disk stores nothing per client or request',
+        'the memory holds nothing per client or request',
+        'the server stores no state per client',
+      ],
     },
   },
   {
