@@ -79,7 +79,10 @@ function checksIn(folder: string): string[] {
     /(?<!\.test)\.ts$/.test(name),
   );
   const call = '(?:expect(?:InTime|Within|Done|Return|Ok|BoundedGrowth)?|presume|compare)';
-  const named = new RegExp(String.raw`\b${call}\(\s*(?:t,\s+)?(?:(['"])(.+?)\1|(\w+),)`, 'g');
+  const named = new RegExp(
+    String.raw`\b(?:${call}\(\s*(?:t,\s+)?|check: )(?:(['"])(.+?)\1|(\w+),)`,
+    'g',
+  );
   return files.flatMap((file) => {
     const source = readFileSync(new URL(file, root), 'utf8');
     // The name is either a literal or a string constant of the same file.

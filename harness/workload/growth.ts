@@ -6,7 +6,7 @@
 import type { Random } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 
-/** A cost that is measured from outside the code under test, such as bytes, messages or virtual time. */
+/** A cost that is measured from outside the code under test, such as bytes or virtual time. */
 export interface Cost {
   /** A noun phrase with the unit, such as `the size of the snapshot in bytes`. */
   readonly name: string;

@@ -110,7 +110,7 @@ export class StateMachineJudge {
       this.addUnapplied(asked, 1);
       return (result) => {
         if (result.err === 'OK') this.expectOwnEntry(node, asked, result.index, firstFree);
-        else if (result.isMaybe === false) this.addUnapplied(asked, -1);
+        else if (!result.isMaybe) this.addUnapplied(asked, -1);
         return result;
       };
     };
