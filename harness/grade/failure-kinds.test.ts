@@ -29,3 +29,12 @@ test('the first failing test comes first, before shorter and more frequent failu
   });
   expect(kinds.sorted().map(({ test: { name } }) => name)).toEqual(['Test0', 'Test2']);
 });
+
+test('the failures of one check are one kind, with the signature of its shortest run', () => {
+  const kinds = new FailureKinds(() => false);
+  ['stale read', 'lost write'].forEach((signature, i) => {
+    const result = { check: 'linearizable', signature, events: 100 - i, verdict: 'violation' };
+    kinds.add({ name: 'chaos' } as GradedTest, result as RunResult, 'mine.ts');
+  });
+  expect(kinds.sorted()).toMatchObject([{ count: 2, signature: 'lost write' }]);
+});

@@ -3,7 +3,10 @@ import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { FailureKind } from './grade-rows.ts';
 import { placeIn } from './outcome.ts';
 
-/** Groups the failures of all tests of one solution by their signature. */
+/**
+ * Groups the failures of all tests of one solution by their check, because one bug usually fails a
+ * check in several ways. Crashes share a check whatever their cause, so their signature decides.
+ */
 export class FailureKinds {
   private readonly kinds = new Map<string, FailureKind>();
   private readonly isEssential: (result: RunResult) => boolean;
@@ -20,19 +23,17 @@ export class FailureKinds {
     if (isAsExpected(result)) return;
     const { check = result.verdict, stack } = result;
     const signature = result.signature ?? result.verdict;
-    const before = this.kinds.get(signature);
+    const key = result.verdict === 'crash' ? signature : `${result.verdict}: ${check}`;
+    const before = this.kinds.get(key);
     const isSmaller = before === undefined || this.replaces(test, result, before);
     const baseline = before?.baseline ?? (test.isBaseline === true ? test.name : undefined);
     const tests = new Set([...(before?.tests ?? []), test.name]);
-    this.kinds.set(signature, {
-      signature,
+    this.kinds.set(key, {
+      ...(isSmaller ? { signature, smallest: result, test, file, where: placeIn(stack) } : before),
       check,
       count: (before?.count ?? 0) + 1,
       tests: [...tests],
       ...(baseline !== undefined && { baseline }),
-      ...(isSmaller
-        ? { smallest: result, test, file, where: placeIn(stack) }
-        : { smallest: before.smallest, test: before.test, file: before.file, where: before.where }),
     });
   }
 

@@ -56,8 +56,9 @@ export type RowStatus =
   | 'not implemented'
   | 'not run';
 
-/** All failures of a grade that have the same signature. */
+/** All failures of one check in a grade, or all crashes that have the same signature. */
 export interface FailureKind {
+  /** The signature of {@link smallest}. */
   readonly signature: string;
   readonly check: string;
   /** The number of runs that failed in this way. */
