@@ -128,7 +128,7 @@ test('on a terminal, each save gives one screen that says what to do next', asyn
     expect(screen().split('\n').length).toBeLessThanOrEqual(40);
 
     save('raft.ts', example('raft'));
-    await shows(/4A done[^]*Fixed: TestBasic4A[^]*tests pass[^]*Waiting/);
+    await shows(/4A done[^]*TestBasic4A now passes[^]*tests pass[^]*Waiting/);
 
     save('raft.ts', 'export const makeRaft = (;');
     await shows(/cannot load raft\.ts[^]*Waiting/);

@@ -48,7 +48,7 @@ function partStatus({ state, needs = '', passed, tests, isSampled }: PartProgres
     case 'blocked':
       return pc.dim(`needs ${/\d$/.test(needs) ? 'lab ' : ''}${needs}`);
     case 'unwritten':
-      return passed === 0 ? pc.dim('not started') : pc.yellow(`${share} to do`);
+      return passed === 0 ? pc.dim('to do') : pc.yellow(`${share} to do`);
     case 'failing':
       return pc.red(`${share} FAIL`);
     case 'untested':

@@ -19,6 +19,11 @@ export function gradeLine({ name, labs, reference = [] }: GradeJob, part?: strin
   ].join(' ');
 }
 
+/** An inconclusive run is not a pass, but it proves no bug either. */
+function hasFailed(result: RunResult): boolean {
+  return !isAsExpected(result) && result.verdict !== 'unknown';
+}
+
 /**
  * Repeats a failed run with the reference implementation in the earlier labs, and tries the first
  * test of each of their parts. Returns sentences on the results, or none if the test runs no code
@@ -48,9 +53,9 @@ export async function lowerLayerAdvice(
   if (again === undefined) return [];
   const ours = `Faultlab's ${new Intl.ListFormat('en').format(names)}`;
   // A pass says nothing about the cause, because other code also changes the timing of the run.
-  const advice = isAsExpected(again)
-    ? `To test lab ${test.lab} on ${ours}: ${gradeLine(swapped, test.part)}`
-    : `Your lab ${test.lab} has a bug of its own: it fails this seed even if it runs on ${ours}.`;
+  const advice = hasFailed(again)
+    ? `Your lab ${test.lab} has a bug of its own: it fails this seed even if it runs on ${ours}.`
+    : `To test lab ${test.lab} on ${ours}: ${gradeLine(swapped, test.part)}`;
   const labs = earlierLabs.map(({ lab }) => String(lab));
   const firstTests = gradedTests(
     packs,
@@ -63,7 +68,7 @@ export async function lowerLayerAdvice(
   for (const earlier of firstTests) {
     if (earlier.lab === failing.at(-1)?.lab) continue;
     const found = await run(job, earlier);
-    if (found !== undefined && !isAsExpected(found)) failing.push(earlier);
+    if (found !== undefined && hasFailed(found)) failing.push(earlier);
   }
   return [
     ...failing.map(({ part, name }) => `Your lab ${part} fails ${name} with this seed.`),

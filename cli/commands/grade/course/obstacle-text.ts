@@ -77,7 +77,10 @@ function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: 
   return {
     body: [pc.bold(`${word}  ${test.name}  seed ${seed}`), ...reason],
     advice: [
-      ...(hint === undefined ? [] : wrap(`Rule: ${hint.guarantee}`, '', width)),
+      // The reason cites the broken rule if it is known. A hint is shared by several checks.
+      ...(hint === undefined || result.rule !== undefined
+        ? []
+        : wrap(`Must hold: ${hint.guarantee}`, '', width)),
       ...handoutLines(job, test.part, result.rule ?? hint),
       `Next: npx faultlab ${command} ${words.map(quoted).join(' ')}`,
     ],

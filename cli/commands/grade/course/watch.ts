@@ -121,8 +121,9 @@ class Round {
       ...progress.unchecked().map((text) => `not checked: ${text}`),
     ].flatMap((note) => wrap(note, ' ', textWidth()).map(pc.yellow));
     const fixed = progress.fixed();
+    // An edit can change the timing of a seed without fixing the bug, so claim only the pass.
     if (fixed !== undefined)
-      notes.push(pc.green(` Fixed: ${fixed.test.name} now passes with seed ${fixed.seed}.`));
+      notes.push(pc.green(` ${fixed.test.name} now passes with seed ${fixed.seed}.`));
     screen.show({ table: [...courseTable(packs, progress), ...notes] });
     const current = progress.current();
     if (current?.obstacle === this.shown) return;
