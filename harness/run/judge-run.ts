@@ -14,7 +14,27 @@ export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding |
   const finding = findingOf(tester);
   if (finding !== undefined && finding.class !== 'liveness') return finding;
   const judged = judge(scenario, tester);
-  return finding === undefined || judged?.class === 'safety' ? judged : finding;
+  return finding === undefined || judged?.class === 'safety'
+    ? judged
+    : withOwnExit(finding, tester);
+}
+
+function exitedNode({ world }: ScenarioTester): string | undefined {
+  return world.nodeIds().find((id) => world.machine(id).ownExit !== undefined);
+}
+
+/** Adds to a liveness failure that a node has ended itself, which no fault in the plan shows. */
+function withOwnExit(finding: Finding, tester: ScenarioTester): Finding {
+  const id = exitedNode(tester);
+  if (id === undefined) return finding;
+  const { message: call, stack } = tester.world.machine(id).ownExit!;
+  const { message, kind = message } = finding;
+  return {
+    ...finding,
+    kind,
+    stack,
+    message: `${id} called ${call} and stayed down, and ${message}`,
+  };
 }
 
 /**
@@ -35,8 +55,9 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
     : `${tester.maxSimMs} ms of virtual time`;
   const isExtended = !isOverLimit && timeLimitMs(tester) > tester.maxSimMs;
   const since = isExtended ? " since the search's faults ended" : '';
+  const prefix = exitedNode(tester) === undefined ? 'deadlock: ' : '';
   const cause = isDeadlock
-    ? 'deadlock: the scenario is still waiting, but no message or timer is pending'
+    ? `${prefix}the scenario is still waiting, but no message or timer is pending`
     : `the run had not finished after ${limit}${since}`;
   // Saved regressions contain a signature that is built from this wording.
   const kind = isDeadlock

@@ -151,7 +151,10 @@ export class SimulatedProcess implements LoopOwner {
   /** Implements `process.exit`. */
   exitNow(code: number): never {
     this.end({ code, cause: 'process.exit' });
-    if (this.launch === undefined) this.world.crash(this.life.id);
+    if (this.launch === undefined) {
+      this.world.machine(this.life.id).ownExit = new Error(`process.exit(${code})`);
+      this.world.crash(this.life.id);
+    }
     throw CrashSignal.instance;
   }
 

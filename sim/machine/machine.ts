@@ -76,6 +76,8 @@ export class Machine {
   readonly id: string;
   /** If set, an uncaught disk error only crashes the node, and this function is then called. */
   afterDiskError: (() => void) | undefined = undefined;
+  /** If the node is down because its own code ended it, an error that names the call. */
+  ownExit: Error | undefined = undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly disk: DiskStore;
   readonly isImmune: boolean;
@@ -138,6 +140,7 @@ export class Machine {
     if (this.life !== undefined) return;
     const life = new Incarnation(this.kernel, this, ++this.lives, this.isSynchronous);
     this.life = life;
+    this.ownExit = undefined;
     life.recorder = this.recorder;
     const { hardware } = this;
     if (hardware !== undefined) life.hardware = this.hardwareOf(hardware);

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
+import { writeSources } from '../../nodejs/testing/run-sources.ts';
+import { runScenario } from '../../testing/run-scenario.ts';
+import { userModules } from '../node-catalogue.ts';
+import { reliablePut } from './kv-official.ts';
+
+const pathOf = writeSources({
+  'kv.js': 'export const makeKvClerk = () => ({ get() {}, put: () => process.exit(3) });',
+});
+
+test('a run that stalls after process.exit names that call, and no deadlock', async () => {
+  const implementation = await loadUserCode(pathOf('kv.js'), userModules);
+
+  const { result } = await runScenario(reliablePut, 1, { implementation });
+
+  expect(result.reason).toMatch(/^c0 called process\.exit\(3\) and stayed down, and the scenario/);
+  expect(result.stack).toContain('at Object.put');
+});
