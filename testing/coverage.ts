@@ -108,7 +108,7 @@ export class Coverage {
     }
   }
 
-  report(seed: string, replayed: RegressionReport, shortfall?: string): PropertyReport {
+  report(seed: string, replayed: RegressionReport, ending?: string): PropertyReport {
     const { runs, faults, probes, scenario } = this;
     const { activity, simMs, unchecked = [] } = this.tally.summary(false);
     const totalOf = (counter: string): number =>
@@ -132,7 +132,7 @@ export class Coverage {
       idle.length > 0 && `faults tried without effect: ${idle.join(', ')}`,
       untried.length > 0 && `faults never tried: ${untried.join(', ')}`,
       this.offKinds.length > 0 && `faults that are off in autoFaults: ${this.offKinds.join(', ')}`,
-      shortfall ?? false,
+      ending ?? false,
       `messages: ${messages}${messageTypes.length > 0 ? ` (${messageTypes.join(', ')})` : ''}`,
       operations > 0 && `recorded operations: ${operations}`,
       Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,

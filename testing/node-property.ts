@@ -37,7 +37,7 @@ export interface PropertyOptions
   extends Omit<RegressionOptions, 'scenarios' | 'autoFaults'>, PlanOverrides {
   /**
    * The number of runs of the search. Unless this or `durationMs` is set, the search ends after
-   * 1,500 runs or 800,000 events.
+   * 4,000 runs or two million events.
    */
   readonly runs?: number | undefined;
   /**
@@ -126,7 +126,7 @@ async function runProperty(
   const vacuity = coverage.vacuity(isAiming && isLimited);
   if (vacuity !== undefined) throw new PropertyFailed(vacuity);
   coverage.warn(options.autoFaults !== false, isLimited);
-  const report = coverage.report(seed, replayed, budget.shortfall);
+  const report = coverage.report(seed, replayed, budget.ending);
   if (options.quiet !== true) console.log(report.text);
   return report;
 }

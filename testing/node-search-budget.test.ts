@@ -14,7 +14,7 @@ test("on a busy machine, only the default search ends before the test's timeout"
   expect(spend()).toEqual([true, true]);
   clock.mockReturnValue(0.9 * task.timeout);
   expect(spend()).toEqual([false, true]);
-  expect(budgets[0]!.shortfall).toContain("raise the test's timeout");
+  expect(budgets[0]!.ending).toContain("raise the test's timeout");
 });
 
 test('a search that starts late in a test ends before the timeout', ({ task }) => {
@@ -29,4 +29,16 @@ test('a search that starts late in a test ends before the timeout', ({ task }) =
   expect(budget.spend({ events: 1 } as RunResult, false)).toBe(true);
   clock.mockReturnValue(0.25 * task.timeout);
   expect(budget.spend({ events: 1 } as RunResult, false)).toBe(false);
+});
+
+test.each([
+  [1, 'the limit of runs'],
+  [100_000, 'the limit of 2 million events'],
+])('a search whose runs have %d events says that it stopped at %s', (events, limit) => {
+  const budget = new SearchBudget(undefined, undefined);
+  onTestFinished(() => budget.close());
+
+  while (budget.spend({ events } as RunResult, false));
+
+  expect(budget.ending).toContain(limit);
 });

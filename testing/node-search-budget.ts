@@ -8,11 +8,11 @@ import {
 import { currentTest, timeLeftInTestMs } from './node-test-runner.ts';
 
 /**
- * The default budget counts work, so that a seed gives the same verdict on every machine. It is
- * enough for the bugs in docs/gallery.md that the search finds at all.
+ * The default budget counts work, so that a seed gives the same verdict on every machine. For a
+ * small protocol, it takes a little less than {@link DEFAULT_CPU_MS}.
  */
-const DEFAULT_RUNS = 1500;
-const DEFAULT_EVENTS = 800_000;
+const DEFAULT_RUNS = 4000;
+const DEFAULT_EVENTS = 2_000_000;
 
 /** Ends the default search early if the scenario's events are slow, as in a large program. */
 const DEFAULT_CPU_MS = 10_000;
@@ -23,8 +23,8 @@ const EVENTS_AFTER_FAILURE = 200_000;
 
 /** Decides when the search of a property test ends. */
 export class SearchBudget {
-  /** Set if the default budget was not used up because time ran out. Says how to get more. */
-  shortfall: string | undefined;
+  /** Says which limit has ended the search, and how to get more. */
+  ending: string | undefined;
   private readonly isDefault: boolean;
   private readonly maxMs: number;
   /** Vitest's timeout counts wall time, which runs out before the CPU time on a busy machine. */
@@ -52,20 +52,24 @@ export class SearchBudget {
     this.runsLeft = Math.min(this.runsLeft - 1, hasFailed ? RUNS_AFTER_FAILURE : Infinity);
     this.eventsLeft =
       Math.min(this.eventsLeft, hasFailed ? EVENTS_AFTER_FAILURE : Infinity) - events;
-    if (this.runsLeft <= 0 || this.eventsLeft <= 0) return false;
+    const limit = this.reachedLimit();
+    if (limit !== undefined) this.ending = `stopped ${limit} for more`;
+    return limit === undefined;
+  }
+
+  /** Describes the limit that the search has reached, if any, and then the way to raise it. */
+  private reachedLimit(): string | undefined {
+    if (this.runsLeft <= 0) return 'at the limit of runs; raise runs';
+    if (this.eventsLeft <= 0)
+      return `at the limit of ${DEFAULT_EVENTS / 1e6} million events; set runs or durationMs`;
     const isLate = performance.now() >= this.deadlineMs;
-    if (!isLate && this.hasCpuTime()) return true;
-    if (this.isDefault) {
-      const used = 1 - Math.min(this.runsLeft / DEFAULT_RUNS, this.eventsLeft / DEFAULT_EVENTS);
-      const remedy =
-        isLate || this.maxMs < DEFAULT_CPU_MS
-          ? "raise the test's timeout"
-          : 'set runs or durationMs';
-      const when = isLate ? 'before the test timed out' : `after ${this.maxMs / 1000} CPU seconds`;
-      const percent = Math.floor(100 * used);
-      this.shortfall = `stopped ${when}, at ${percent}% of the usual search; ${remedy} for more`;
-    }
-    return false;
+    if (!isLate && this.hasCpuTime()) return undefined;
+    const when = isLate ? 'before the test timed out' : `after ${this.maxMs / 1000} CPU seconds`;
+    if (!this.isDefault) return `${when}; raise durationMs`;
+    const used = 1 - Math.min(this.runsLeft / DEFAULT_RUNS, this.eventsLeft / DEFAULT_EVENTS);
+    const isTimeout = isLate || this.maxMs < DEFAULT_CPU_MS;
+    const remedy = isTimeout ? "raise the test's timeout" : 'set runs or durationMs';
+    return `${when}, at ${Math.floor(100 * used)}% of the usual search; ${remedy}`;
   }
 
   close(): void {
