@@ -40,6 +40,9 @@ export const EXERCISE_FILE = 'deposits.ts';
 /** The test of the first exercise. The student can read it, but not change it. */
 export const EXERCISE_SCENARIO = 'deposits.scenario.ts';
 
+/** The anchor of a link in a handout that opens free play. */
+export const FREE_PLAY = 'free-play';
+
 /** The names of the built files that the page loads later. Each contains a hash of its content. */
 export interface Assets {
   readonly grader: string;

@@ -1,5 +1,5 @@
 /** Tests the built course page in Chromium. The tests share one tab, and run in order. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { userModules } from '../../scenarios/node-user-modules.ts';
 import '../../viewer/testing/browser-setup.ts';
 import { problemsIn } from '../../viewer/testing/node-axe.ts';
 import { describePages } from '../../viewer/testing/node-pages.ts';
-import { DATA_ID } from './course-data.ts';
+import { DATA_ID, type CourseData } from './course-data.ts';
 import { writeCourse } from './node-build.ts';
 import { serveSite, type ServedSite } from '../node-serve.ts';
 
@@ -61,7 +61,11 @@ describePages('the course page', (pages) => {
   });
 
   test('a visitor sees the bank fail, asks why, and fixes it', async () => {
-    await page.getByRole('button', { name: /^Test / }).click();
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await page.keyboard.press('Control+s');
+    await page.locator('.cited').waitFor();
+    expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
     await page.getByRole('button', { name: /last\.c0: \d -> 1/ }).click();
     await page.getByRole('button', { name: /^state\.last\["c0"\] = [23]$/ }).click();
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
@@ -75,7 +79,10 @@ describePages('the course page', (pages) => {
     expect(await page.locator('.cm-line').allInnerTexts()).toEqual(lines);
 
     await page.getByRole('button', { name: 'Watch this run' }).click();
-    await page.frameLocator('iframe').getByText('This run fails').waitFor();
+    await page.frameLocator('iframe').getByText('This run fails').click();
+    expect(await page.locator('article').isVisible()).toBe(true);
+    await page.keyboard.press('Control+s');
+    await page.locator('.report:focus').waitFor();
 
     await replaceCode(readFileSync(packageFile('examples/deposits.ts'), 'utf8'));
     await expectResult('The bank passes');
@@ -100,6 +107,14 @@ describePages('the course page', (pages) => {
     await expectResult('Read rule');
     expect(await page.locator('article li.broken').innerText()).toContain('ErrMaybe');
 
+    await page.getByRole('button', { name: 'Score' }).click();
+    const impl = join(folder, 'kv.ts');
+    writeFileSync(impl, (await storedFile('kv.ts'))!);
+    const args = [packageFile('cli/faultlab.js'), 'grade', impl, '--lab', '2', '--jobs', '1'];
+    const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+    const [, score] = /score ([1-9]\d):/.exec(stdout)!;
+    expect(await page.locator('.score').innerText()).toContain(`gives it ${score}.`);
+
     await replaceCode(serverThat(`throw new Error('<img src=x>');`));
     await expectResult('<img src=x>');
   });
@@ -110,6 +125,7 @@ describePages('the course page', (pages) => {
     await page.getByRole('button', { name: 'Export' }).click();
     const file = join(folder, 'my-labs.zip');
     await (await download).saveAs(file);
+    await page.getByRole('alert').getByText('exported as my-labs.zip').waitFor();
     const zip = readFileSync(file);
     const upload = async (buffer: Buffer, text: string): Promise<void> => {
       await page.setInputFiles('input[type=file]', { name: 'a.zip', mimeType: '', buffer });
@@ -128,6 +144,15 @@ describePages('the course page', (pages) => {
     await page.getByRole('button', { name: 'History' }).click();
     await page.getByRole('button', { name: 'Restore' }).first().click();
     expect(await page.locator('.cm-content').innerText()).toBe('// edited');
+  });
+
+  test('the handouts link to their lessons, and name no command', async () => {
+    const { handouts } = JSON.parse(await page.locator(`#${DATA_ID}`).innerText()) as CourseData;
+    const text = Object.values(handouts).join();
+    expect(text).not.toMatch(/npx |<code>(faultlab |grade|--)/);
+    for (const [item] of text.matchAll(/<strong>Lessons?:[^]*?<\/li>/g))
+      expect(item).toMatch(/^(?![^]*&quot;).*play\.html#lesson=/);
+    expect(text).toContain('<strong>Lesson:');
   });
 
   test('runs of all five labs have the verdicts and digests of the command', async () => {

@@ -1,16 +1,45 @@
 /** Converts the handouts to HTML for the course page. */
 import { Marked, type Tokens } from 'marked';
 import { escaped } from '../../report/export/xml.ts';
+import { labPacks } from '../../scenarios/labs.ts';
+import { PLAY } from '../page.ts';
+import { FREE_PLAY } from './course-data.ts';
 
 /** Matches the list items that name the command for a lab, for which the page has a button. */
 const RUN_ITEM = /^- \*\*Run:\*\*.*\n/gm;
 
-const COMMANDS_NOTE =
-  '<p class="aside">Commands in this text are for an exported project. ' +
-  'Here, <b>Test</b> does what <code>grade --watch</code> does.</p>';
+/** Matches the command that opens a lesson or free play, for which the page has a link. */
+const PLAY_COMMAND = /\s\(`npx faultlab play [^`]*`\)/g;
+
+/** Matches a section with its subsections, and captures its heading. */
+const SECTION = /^(## .*\n)(?:(?!## ).*\n)*/gm;
+
+const LESSONS = new Map(
+  labPacks.flatMap(({ lessons = [] }) => lessons).map(({ title, name }) => [`"${title}"`, name]),
+);
+
+/** The address of the site's playground, from the course's folder. */
+const PLAYGROUND = `../${PLAY}`;
 
 /** A table whose rows are longer than this is shown as a list, because the pane is narrow. */
 const MAX_ROW_LENGTH = 130;
+
+/**
+ * Replaces a handout's commands for a terminal with their counterparts in the page.
+ * @param sections the page's own sections. Each replaces the section with the same heading
+ */
+export function withoutCommands(markdown: string, sections: string): string {
+  const own = new Map([...sections.matchAll(SECTION)].map(([text, heading]) => [heading, text]));
+  return markdown
+    .replaceAll(SECTION, (text, heading: string) => `${own.get(heading) ?? text}\n`)
+    .replaceAll(RUN_ITEM, '')
+    .replaceAll(PLAY_COMMAND, '')
+    .replaceAll(/\bfree play\b/g, `[Free play](#${FREE_PLAY})`)
+    .replaceAll(/"[^"\n]+"/g, (quoted) => {
+      const lesson = LESSONS.get(quoted);
+      return lesson ? `[${quoted.slice(1, -1)}](${PLAYGROUND}#lesson=${lesson})` : quoted;
+    });
+}
 
 /**
  * Renders a handout. A link to a handout gets the attribute `data-handout`, such as `guide#rpcs`.
@@ -29,12 +58,11 @@ export function renderHandout(markdown: string, name: string, names: readonly st
         const count = ids.get(slug) ?? 0;
         ids.set(slug, count + 1);
         const id = count === 0 ? slug : `${slug}-${count}`;
-        const note = depth === 1 && markdown.includes('npx faultlab') ? COMMANDS_NOTE : '';
-        return `<h${depth} id="${id}">${this.parser.parseInline(tokens)}</h${depth}>${note}`;
+        return `<h${depth} id="${id}">${this.parser.parseInline(tokens)}</h${depth}>`;
       },
       link({ href, tokens }: Tokens.Link) {
         const content = this.parser.parseInline(tokens);
-        if (href.startsWith('https:'))
+        if (href.startsWith('https:') || href.startsWith(PLAYGROUND))
           return `<a href="${escaped(href)}" target="_blank" rel="noopener">${content}</a>`;
         const [file = '', anchor = ''] = href.split('#');
         const target = file === '' ? name : file.replace(/^.*\/handouts\/|\.md$/g, '');
@@ -58,7 +86,7 @@ export function renderHandout(markdown: string, name: string, names: readonly st
       },
     },
   });
-  const html = marked.parse(markdown.replaceAll(RUN_ITEM, ''), { async: false });
+  const html = marked.parse(markdown, { async: false });
   // Code scrolls sideways, which must also be possible with the keyboard.
   return html.replaceAll('<pre>', '<pre tabindex="0">');
 }

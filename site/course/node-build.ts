@@ -25,7 +25,7 @@ import {
   type Files,
   type Unit,
 } from './course-data.ts';
-import { renderHandout } from './handouts.ts';
+import { renderHandout, withoutCommands } from './handouts.ts';
 
 /** The content of each built file, by its path in the course's folder. */
 type Output = Map<string, string | Uint8Array>;
@@ -201,9 +201,10 @@ function unitOf(pack: Pack, exports: readonly { name: string; file: string }[]):
 }
 
 function handoutsOf(project: Files): Record<string, string> {
+  const sections = read(own('guide.md'));
   const texts = Object.entries(project)
     .filter(([file]) => file.startsWith('handouts/'))
-    .map(([file, text]) => [path.parse(file).name, text] as const)
+    .map(([file, text]) => [path.parse(file).name, withoutCommands(text, sections)] as const)
     .concat([[EXERCISE, read(own(`${EXERCISE}.md`))]]);
   const names = texts.map(([name]) => name);
   return Object.fromEntries(texts.map(([name, text]) => [name, renderHandout(text, name, names)]));

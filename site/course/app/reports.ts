@@ -3,6 +3,7 @@ import type { HandoutRule } from '../../../harness/define/handout-rule.ts';
 import type { Hint } from '../../../harness/define/pack.ts';
 import type { CallStack, StackFrame } from '../../../harness/explain/explanation.ts';
 import type { PartProgress, PassedVersions } from '../../../harness/grade/course-progress.ts';
+import type { Grade, UnitCap } from '../../../harness/grade/grade-rows.ts';
 import type { RunSpec } from '../../../harness/live/run-spec.ts';
 import type { FailureTimeline } from '../../../report/timeline/timeline.ts';
 import type { Files } from '../course-data.ts';
@@ -18,6 +19,8 @@ export interface RoundRequest {
   readonly files: Files;
   /** The labs to test, in order. Lab 0 is the first exercise. */
   readonly labs: readonly number[];
+  /** True to score the labs even if a test fails. A lab that passes is always scored. */
+  readonly isScored: boolean;
   /** For each lab, the components in which the reference implementation runs. */
   readonly reference: Readonly<Record<number, readonly string[]>>;
 }
@@ -86,6 +89,14 @@ export interface FailureReport {
   readonly details?: FailureDetails | undefined;
 }
 
+export interface LabScore extends Pick<Grade, 'score' | 'counted' | 'tests' | 'parts'> {
+  readonly caps: readonly UnitCap[];
+  /** The number of tests that cannot run in a browser. They are not among `tests`. */
+  readonly notRun: number;
+  /** The score that the command gives if all of those tests pass. */
+  readonly bestScore: number;
+}
+
 export interface LabReport {
   readonly parts: Readonly<Record<string, PartReport>>;
   /** The part that has the obstacle. */
@@ -93,6 +104,7 @@ export interface LabReport {
   readonly obstacle?: ObstacleReport | undefined;
   /** Says which failure the last edit has fixed. */
   readonly fixed?: string | undefined;
+  readonly score?: LabScore | undefined;
   /** Sentences on whose code ran, and on the checks that did not run. */
   readonly notes: readonly string[];
   readonly passed: PassedVersions;

@@ -34,7 +34,7 @@ function solutionOf(
 }
 
 async function runRound(
-  { id, files, labs, reference }: RoundRequest,
+  { id, files, labs, reference, isScored }: RoundRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const solution = solutionOf(files, testers, signal);
@@ -49,10 +49,13 @@ async function runRound(
   for (const lab of labs) {
     const grader = graders.get(lab)!;
     await load(lab);
-    await grader.run(solution, (status) => {
+    const onChange = (status: string): void => {
       reports[lab] = grader.report();
       publish(status);
-    });
+    };
+    await grader.run(solution, onChange);
+    if (isScored || grader.report().obstacle === undefined)
+      await grader.score?.(solution, onChange);
     reports[lab] = grader.report();
   }
   // An edit also outdates the results of other labs that run the edited file.

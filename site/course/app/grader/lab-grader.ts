@@ -13,13 +13,14 @@ import {
 import { courseSteps, runTask } from '../../../../harness/grade/course-steps.ts';
 import { hintOn, scenarioNamed, type GradedTest } from '../../../../harness/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../../../../harness/grade/limits.ts';
-import { planTests } from '../../../../harness/grade/plan.ts';
+import { planTests, type TestPlan } from '../../../../harness/grade/plan.ts';
 import type { TestOptions } from '../../../../harness/grade/run-test.ts';
 import { authorshipText, unearnedTexts } from '../../../../report/grade/authorship.ts';
 import { toDoText } from '../../../../report/grade/to-do.ts';
 import { labPacks } from '../../../../scenarios/labs.ts';
-import type { FailureDetails, LabReport, ObstacleReport } from '../reports.ts';
+import type { FailureDetails, LabReport, LabScore, ObstacleReport } from '../reports.ts';
 import { explain, failureReport, placeNamedIn, type ShownFailure } from './failure.ts';
+import { scoreLab } from './lab-score.ts';
 import { isAboutCode, type Solution } from './solution.ts';
 
 const range = parseSeedRange(`1..${DEFAULT_SEEDS}`);
@@ -32,6 +33,8 @@ export interface UnitGrader {
   load(solution: Solution, reference: readonly string[]): Promise<void>;
   /** Runs tests until none is left. Calls `onChange` whenever the report or the status changes. */
   run(solution: Solution, onChange: (status: string) => void): Promise<void>;
+  /** Adds a score to the report. It also runs the tests that `run` has left out after a failure. */
+  score?(solution: Solution, onChange: (status: string) => void): Promise<void>;
   report(): LabReport;
 }
 
@@ -44,6 +47,9 @@ export class LabGrader implements UnitGrader {
   private unsupported: readonly GradedTest[] = [];
   private notes: readonly string[] = [];
   private loadError: string | undefined;
+  private plan: TestPlan | undefined;
+  /** The last score, and the versions of the tests for which it holds. */
+  private scored: { readonly version: string; readonly score: LabScore } | undefined;
 
   constructor(lab: number, passed: PassedVersions) {
     this.lab = lab;
@@ -65,6 +71,8 @@ export class LabGrader implements UnitGrader {
       this.unsupported = tests.filter(({ scenario }) => scenarioNamed(labPacks, scenario)?.once);
       const steps = courseSteps(labPacks, plan, { range, reference }, solution.stubs());
       this.progress.update(steps.filter(({ test }) => !this.unsupported.includes(test)));
+      this.plan = plan;
+      if (this.scored?.version !== this.version()) this.scored = undefined;
       this.reference = reference;
       this.loadError = undefined;
       this.notes = [
@@ -77,6 +85,7 @@ export class LabGrader implements UnitGrader {
       if (!isAboutCode(error)) throw error;
       this.loadError = error.message;
       this.notes = [];
+      this.plan = this.scored = undefined;
     }
   }
 
@@ -109,6 +118,20 @@ export class LabGrader implements UnitGrader {
     }
   }
 
+  async score(solution: Solution, onChange: (status: string) => void): Promise<void> {
+    const { plan, unsupported } = this;
+    if (plan === undefined || this.scored !== undefined) return;
+    const passed = this.progress.passedVersions();
+    const lab = {
+      plan,
+      range,
+      unsupported,
+      hasPassed: ({ name }: GradedTest) => name in passed,
+      optionsOf: (test: GradedTest) => this.optionsOf(test),
+    };
+    this.scored = { version: this.version(), score: await scoreLab(solution, lab, onChange) };
+  }
+
   report(): LabReport {
     const { progress, loadError } = this;
     const { labParts = [] } = labPacks.find(({ lab }) => lab === this.lab)!;
@@ -128,9 +151,14 @@ export class LabGrader implements UnitGrader {
         loadError === undefined
           ? fixed && `${fixed.test.name} now passes with seed ${fixed.seed}.`
           : undefined,
+      score: this.scored?.score,
       notes: [...this.notes, ...progress.unchecked().map((text) => `Not checked: ${text}`)],
       passed: progress.passedVersions(),
     };
+  }
+
+  private version(): string {
+    return JSON.stringify(this.progress.steps.map(({ test, version }) => [test.unearned, version]));
   }
 
   private optionsOf({ set, schedule, faults }: GradedTest): TestOptions {
@@ -164,7 +192,9 @@ export class LabGrader implements UnitGrader {
       const text = toDoText(step, result);
       return { kind: 'unwritten', part: obstacle.part, text, place: placeNamedIn(text) };
     }
-    const hint = hintOn(labPacks, test.lab, result.check ?? result.verdict, result);
+    // A cited rule is a fact about this run, whereas a hint may point elsewhere.
+    const check = result.check ?? result.verdict;
+    const hint = result.rule ? undefined : hintOn(labPacks, test.lab, check, result);
     return {
       ...failureReport(test.name, result),
       hint: hint && { guarantee: hint.guarantee, questions: hint.questions },

@@ -8,6 +8,7 @@ import {
 } from '../../../../report/live/protocol.ts';
 import { encodeRun, formatAddress } from '../../../../viewer/play/address.ts';
 import type { ClusterRequest, Course } from './course.ts';
+import { listenForShortcuts } from './keyboard.ts';
 
 interface Props {
   readonly course: Course;
@@ -58,14 +59,14 @@ export function ClusterFrame({ course, request }: Props): VNode {
       stopListening();
     };
   }, [course, request]);
-  if (address === undefined) return <div class="cluster" />;
   return (
     <iframe
       key={address}
       ref={frame}
       class="cluster"
       title="Cluster view"
-      src={course.assets.cluster + address}
+      onLoad={({ currentTarget }) => listenForShortcuts(course, currentTarget.contentWindow!)}
+      src={address && course.assets.cluster + address}
     />
   );
 }

@@ -4,8 +4,7 @@ import { useStore } from '../../../../viewer/app/hooks.ts';
 import { EXERCISE_SCENARIO } from '../../course-data.ts';
 import type { Course } from './course.ts';
 import { Editor } from './editor.ts';
-
-export const TEST_KEY = /Mac|iP/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S';
+import { moveInGroup, TEST_KEY } from './keyboard.ts';
 
 export function CodePane({ course }: { readonly course: Course }): VNode {
   const { unit, file, saveProblem, visits } = useStore(
@@ -31,13 +30,19 @@ export function CodePane({ course }: { readonly course: Course }): VNode {
   return (
     <section class="pane code" aria-label="Code">
       <div class="bar">
-        <div class="tabs">
+        <div
+          class="tabs"
+          role="toolbar"
+          aria-label="Files"
+          onKeyDown={(event) => moveInGroup(event, 'button')}
+        >
           {[...new Set([...own, ...lower, file])].map((path) => (
             <button
               key={path}
               type="button"
               class={own.includes(path) ? '' : 'lower'}
               aria-pressed={path === file}
+              tabIndex={path === file ? 0 : -1}
               onClick={() => course.store.set({ file: path })}
             >
               {path}
@@ -51,10 +56,7 @@ export function CodePane({ course }: { readonly course: Course }): VNode {
       <div class="editor" ref={parent} />
       <p class="foot">
         <span>{note}</span>
-        <span>
-          {visits.length > 0 && 'Click an underlined value to ask why. '}
-          Esc, then Tab, leaves the editor.
-        </span>
+        <span>F6 goes to the next pane.{visits.length > 0 && ' Click a value to ask why.'}</span>
       </p>
     </section>
   );

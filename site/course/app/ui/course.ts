@@ -35,6 +35,8 @@ export interface ClusterRequest {
   readonly ms?: number;
 }
 
+export type Pane = 'handout' | 'code' | 'result';
+
 export interface CourseState {
   readonly unit: Unit;
   readonly part: string;
@@ -51,10 +53,10 @@ export interface CourseState {
   /** The path through the failing run. The editor shows the values of its last entry. */
   readonly visits: readonly Visit[];
   /** The line to which the editor scrolls whenever this object is replaced. */
-  readonly place: Place | undefined;
+  readonly place: (Place & { readonly movesCursor: boolean }) | undefined;
   readonly cluster: ClusterRequest | undefined;
   /** The pane that a narrow screen shows. */
-  readonly pane: 'handout' | 'code' | 'result';
+  readonly pane: Pane;
   readonly notice: string | undefined;
   readonly saveProblem: string | undefined;
 }
@@ -193,7 +195,7 @@ export class Course {
   }
 
   /** Tests the current files, and interrupts the tests of an earlier version. */
-  async test(labs: readonly number[] = [this.state.unit.lab]): Promise<void> {
+  async test({ labs = [this.state.unit.lab], isScored = false } = {}): Promise<void> {
     const id = ++this.round;
     const { files, unit } = this.state;
     const version = { time: Date.now(), label: 'Tested', files };
@@ -217,7 +219,7 @@ export class Course {
       await this.start();
       if (id !== this.round) return;
       this.store.set({ status: 'Compiling your code' });
-      await this.grader.call('test', { id, files, labs, reference });
+      await this.grader.call('test', { id, files, labs, reference, isScored });
       if (id === this.round) this.labelVersion(version, unit);
     } catch (error) {
       this.grader.terminate(error as Error);
@@ -234,9 +236,10 @@ export class Course {
     this.store.set({ status: undefined });
   }
 
-  showPlace(place: Place): void {
-    if (!(place.path in this.state.files)) return;
-    this.store.set({ file: place.path, place: { ...place }, pane: 'code' });
+  /** Opens a line that the student has asked for. */
+  showPlace({ path, line }: Place): void {
+    if (!(path in this.state.files)) return;
+    this.store.set({ file: path, place: { path, line, movesCursor: true }, pane: 'code' });
   }
 
   showVisits(visits: readonly Visit[]): void {
@@ -320,10 +323,13 @@ export class Course {
     const frame = [...after.details.frames, ...after.details.trail].find(
       ({ path }) => path !== EXERCISE_SCENARIO,
     );
-    const { pane } = this.state;
-    if (frame !== undefined) this.showVisits([{ frame }]);
-    else if (after.place !== undefined) this.showPlace(after.place);
-    this.store.set({ pane });
+    const place = frame ?? after.place;
+    if (place === undefined || !(place.path in this.state.files)) return;
+    // The student's next key must reach the same file and position as before the failure.
+    const { path, line } = place;
+    if (path !== this.state.file && document.activeElement?.closest('.editor')) return;
+    const visits = frame === undefined ? [] : [{ frame }];
+    this.store.set({ visits, file: path, place: { path, line, movesCursor: false } });
   }
 }
 

@@ -34,10 +34,11 @@ function Dialog({
 export function HistoryDialog({ course, onClose }: Props): VNode {
   const { files: current, file } = course.state;
   const versions = course.work.history();
-  const restore = (files: Files): void => {
+  const restore = (files: Files, { currentTarget }: MouseEvent): void => {
     if (course.replaceFiles(files, 'restore'))
       course.notify('The files are restored. The previous ones are in the history.');
-    onClose();
+    // Closing the element returns the focus to the button that opened it.
+    (currentTarget as Element).closest('dialog')!.close();
   };
   const skeleton = course.data.skeletons[file];
   return (
@@ -60,7 +61,7 @@ export function HistoryDialog({ course, onClose }: Props): VNode {
                 </span>
               </span>
               {changed.length > 0 && (
-                <button type="button" onClick={() => restore(files)}>
+                <button type="button" onClick={(event) => restore(files, event)}>
                   Restore
                 </button>
               )}
@@ -73,7 +74,10 @@ export function HistoryDialog({ course, onClose }: Props): VNode {
               <b>The starter code of {file}</b>
             </span>
             {skeleton !== current[file] && (
-              <button type="button" onClick={() => restore({ ...current, [file]: skeleton })}>
+              <button
+                type="button"
+                onClick={(event) => restore({ ...current, [file]: skeleton }, event)}
+              >
                 Restore
               </button>
             )}
@@ -98,11 +102,11 @@ export function AboutDialog({ onClose }: Props): VNode {
           export it from time to time.
         </li>
         <li>
-          <b>Your progress here is not a grade.</b> For a score, export your project and follow its
-          README.
+          <b>Your progress and score here are not a grade.</b> To hand in your work, export it.
         </li>
         <li>
-          <b>Tests that measure memory do not run here.</b> Each lab lists them below its result.
+          <b>Tests that measure memory do not run here.</b> Each lab lists them below its result,
+          and its score leaves them out.
         </li>
         <li>
           <b>

@@ -80,7 +80,11 @@ export class Editor {
       this.language(file),
       onUpdate,
       EditorState.readOnly.of(file === EXERCISE_SCENARIO),
-      EditorView.contentAttributes.of({ 'aria-label': file, tabindex: '0' }),
+      EditorView.contentAttributes.of({
+        'aria-label': file,
+        'aria-description': 'F6, or Escape and then Tab, leaves the editor.',
+        tabindex: '0',
+      }),
     ];
     return (
       this.states.get(file) ?? EditorState.create({ doc: course.state.files[file]!, extensions })
@@ -105,12 +109,15 @@ export class Editor {
     if (tested?.[file] === files[file]) this.sinceTest.delete(file);
     if (tested !== before.tested)
       for (const other of this.sinceTest.keys()) if (other !== file) this.sinceTest.delete(other);
-    if (file === before.file && visits === before.visits && place === before.place) return;
-    this.showRun(place !== before.place);
+    // The editor shrinks when the failing run opens, and must keep its line in view.
+    const shrinks = before.cluster === undefined && state.cluster?.failure !== undefined;
+    const scrolls = shrinks || place !== before.place;
+    if (file === before.file && visits === before.visits && !scrolls) return;
+    this.showRun(scrolls, place !== before.place && place?.movesCursor === true);
   }
 
   /** Shows the values of the last visit. Its lines are those of the tested version of the file. */
-  private showRun(scrolls: boolean): void {
+  private showRun(scrolls: boolean, movesCursor: boolean): void {
     const { view, course } = this;
     const { file, files, tested = files, visits, place } = course.state;
     const { doc } = EditorState.create({ doc: tested[file] ?? '' });
@@ -129,7 +136,7 @@ export class Editor {
     const start = from + text.search(/\S|$/);
     const anchor = isKnown ? edits.mapPos(start) : start;
     view.dispatch({
-      selection: { anchor },
+      ...(movesCursor && { selection: { anchor } }),
       effects: EditorView.scrollIntoView(anchor, { y: 'center' }),
     });
   }

@@ -4,6 +4,7 @@ import { timeText } from '../../../../report/timeline/fact.ts';
 import type { TimelineLine } from '../../../../report/timeline/timeline.ts';
 import type { CodeFrame, FailureDetails, FailureReport, Place } from '../reports.ts';
 import { sectionOf, type Course } from './course.ts';
+import { focusPane } from './keyboard.ts';
 
 interface Props {
   readonly course: Course;
@@ -17,8 +18,12 @@ export function PlaceLink({
   readonly course: Course;
   readonly place: Place;
 }): VNode {
+  const open = (): void => {
+    course.showPlace(place);
+    focusPane(course, 'code');
+  };
   return (
-    <button type="button" class="link mono" onClick={() => course.showPlace(place)}>
+    <button type="button" class="link mono" onClick={open}>
       {place.path}:{place.line}
     </button>
   );
@@ -54,7 +59,10 @@ export function FailureCard({ course, failure }: Props): VNode {
           {rule && (
             <button
               type="button"
-              onClick={() => store.set({ handout: sectionOf(rule), pane: 'handout' })}
+              onClick={() => {
+                store.set({ handout: sectionOf(rule) });
+                focusPane(course, 'handout');
+              }}
             >
               Read {rule.title}
             </button>

@@ -1,10 +1,11 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useStore } from '../../../../viewer/app/hooks.ts';
+import { FREE_PLAY } from '../../course-data.ts';
 import { sectionOf, type Course } from './course.ts';
 
 export function HandoutPane({ course }: { readonly course: Course }): VNode {
-  const { unit, handout } = useStore(course.store, 'unit', 'handout', 'labs');
+  const { unit, handout, cluster } = useStore(course.store, 'unit', 'handout', 'labs', 'cluster');
   const article = useRef<HTMLElement>(null);
   const { failure } = course;
   useLayoutEffect(() => {
@@ -28,13 +29,14 @@ export function HandoutPane({ course }: { readonly course: Course }): VNode {
       item.classList.remove('broken');
       note.remove();
     };
-  }, [handout, failure?.digest]);
+  }, [handout, failure?.digest, cluster === undefined]);
   const follow = (event: MouseEvent): void => {
     const to = (event.target as Element).closest('a')?.dataset['handout'];
     if (to === undefined) return;
     event.preventDefault();
     const [name = '', anchor = ''] = to.split('#');
-    course.store.set({ handout: { name, anchor } });
+    if (anchor === FREE_PLAY) course.store.set({ cluster: {}, pane: 'result' });
+    else course.store.set({ handout: { name, anchor } });
   };
   return (
     <section class="pane handout" aria-label="Handout">

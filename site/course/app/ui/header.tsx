@@ -5,6 +5,7 @@ import { useStore } from '../../../../viewer/app/hooks.ts';
 import { EXERCISE_FILE, type Files, type Unit } from '../../course-data.ts';
 import type { Course } from './course.ts';
 import { AboutDialog, HistoryDialog } from './dialogs.tsx';
+import { moveInGroup } from './keyboard.ts';
 import { lookOf } from './part-state.ts';
 
 interface Props {
@@ -21,6 +22,9 @@ export async function exportProject(course: Course): Promise<void> {
       download: zip.name,
     });
     link.click();
+    course.notify(
+      `Your labs were exported as ${zip.name}. Its README says how to install and grade them.`,
+    );
   } catch (error) {
     course.notify(`The project could not be exported. ${(error as Error).message}`);
   }
@@ -62,7 +66,7 @@ export function Header({ course }: Props): VNode {
       <a class="brand" href="../index.html">
         Faultlab
       </a>
-      <nav aria-label="Labs">
+      <nav class="labs" aria-label="Labs" onKeyDown={(event) => moveInGroup(event, '.chip')}>
         {course.data.units.map((unit) => (
           <UnitLinks key={unit.lab} course={course} unit={unit} />
         ))}
@@ -103,6 +107,7 @@ function UnitLinks({ course, unit }: Props & { readonly unit: Unit }): VNode {
             key={name}
             class={`chip ${tone}`}
             href={`#${name}`}
+            tabIndex={name === open ? 0 : -1}
             aria-current={name === open ? 'page' : undefined}
             aria-label={`${label}, ${title}: ${text}`}
             title={`${title}: ${text}`}

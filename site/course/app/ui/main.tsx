@@ -3,9 +3,10 @@ import { render, type VNode } from 'preact';
 import { useStore } from '../../../../viewer/app/hooks.ts';
 import { DATA_ID, type Assets, type CourseData } from '../../course-data.ts';
 import { CodePane } from './code-pane.tsx';
-import { Course } from './course.ts';
+import { Course, type Pane } from './course.ts';
 import { HandoutPane } from './handout-pane.tsx';
 import { exportProject, Header } from './header.tsx';
+import { focusPane, keepFocus, listenForShortcuts } from './keyboard.ts';
 import { ResultPane } from './result-pane.tsx';
 
 const PANES = { handout: 'Handout', code: 'Code', result: 'Result' } as const;
@@ -21,6 +22,13 @@ function Page({ course }: { readonly course: Course }): VNode {
   );
   return (
     <>
+      <nav class="skip" aria-label="Panes">
+        {(['code', 'result', 'handout'] as const).map((name) => (
+          <button key={name} type="button" onClick={() => focusPane(course, name)}>
+            Go to the {name}. <span class="dim">F6 goes to the next pane.</span>
+          </button>
+        ))}
+      </nav>
       <Header course={course} />
       <main data-pane={pane} class={cluster === undefined ? '' : 'playing'}>
         <div class="banners" role="alert">
@@ -47,7 +55,7 @@ function Page({ course }: { readonly course: Course }): VNode {
               key={name}
               type="button"
               aria-pressed={name === pane}
-              onClick={() => store.set({ pane: name as keyof typeof PANES })}
+              onClick={() => store.set({ pane: name as Pane })}
             >
               {title}
             </button>
@@ -73,11 +81,8 @@ addEventListener('storage', ({ key }) => course.work.onStorage(key));
 addEventListener('beforeunload', (event) => {
   if (course.state.saveProblem !== undefined) event.preventDefault();
 });
-addEventListener('keydown', (event) => {
-  if (event.key.toLowerCase() !== 's' || !(event.ctrlKey || event.metaKey) || event.altKey) return;
-  event.preventDefault();
-  void course.test();
-});
+listenForShortcuts(course, window);
+keepFocus(course);
 document.querySelector('.loading')!.remove();
 render(<Page course={course} />, document.body);
 

@@ -3,10 +3,11 @@ import type { VNode } from 'preact';
 import { useStore } from '../../../../viewer/app/hooks.ts';
 import type { ObstacleReport } from '../reports.ts';
 import { ClusterFrame } from './cluster-frame.tsx';
-import { TEST_KEY } from './code-pane.tsx';
 import type { Course } from './course.ts';
 import { FailureCard, PlaceLink } from './failure-card.tsx';
+import { TEST_KEY } from './keyboard.ts';
 import { lookOf } from './part-state.ts';
+import { ScoreCard } from './score-card.tsx';
 
 interface Props {
   readonly course: Course;
@@ -40,9 +41,14 @@ export function ResultPane({ course }: Props): VNode {
           </button>
         </div>
         {unit.lab > 0 && cluster === undefined && (
-          <button type="button" onClick={() => void course.test([1, 2, 3, 4, 5])}>
-            Test all labs
-          </button>
+          <div class="actions">
+            <button type="button" onClick={() => void course.test({ isScored: true })}>
+              Score
+            </button>
+            <button type="button" onClick={() => void course.test({ labs: [1, 2, 3, 4, 5] })}>
+              Test all labs
+            </button>
+          </div>
         )}
       </div>
       {cluster === undefined ? (
@@ -74,7 +80,7 @@ function Result({ course }: Props): VNode {
     'tested',
   );
   const { unit, labs, files, tested, onReference } = state;
-  const { obstacle, fixed, notes = [], parts = {} } = labs[unit.lab] ?? {};
+  const { obstacle, fixed, score, notes = [], parts = {} } = labs[unit.lab] ?? {};
   const unsupported = Object.values(parts).flatMap((part) => part.unsupported);
   const isEdited =
     tested !== undefined &&
@@ -104,12 +110,14 @@ function Result({ course }: Props): VNode {
             <b>Fixed:</b> {fixed}
           </p>
         )}
+        {obstacle !== undefined && <PassedPart course={course} />}
         {obstacle?.kind !== 'failed' && <Next course={course} obstacle={obstacle} />}
         {obstacle?.kind === 'failed' && (
           <p class="hidden">
             {obstacle.test} fails. {obstacle.reason}
           </p>
         )}
+        {score && <ScoreCard lab={unit.lab} score={score} />}
       </div>
       {obstacle?.kind === 'failed' && <FailureCard course={course} failure={obstacle} />}
       {notes.map((text) => (
@@ -163,6 +171,26 @@ function Parts({ course }: Props): VNode {
         );
       })}
     </ul>
+  );
+}
+
+/** Confirms the part before the current one, until a test of the current part passes. */
+function PassedPart({ course }: Props): VNode | null {
+  const { unit, labs } = course.state;
+  const { parts, currentPart = '' } = labs[unit.lab]!;
+  const part = unit.parts[unit.parts.findIndex(({ name }) => name === currentPart) - 1];
+  const report = part && parts[part.name];
+  if (report?.state !== 'done' || parts[currentPart]!.passed > 0) return null;
+  return (
+    <div class="card good done">
+      <h2>
+        ✓ Part {part!.name} passes <span class="dim">{part!.title}</span>
+      </h2>
+      <p>
+        All {report.tests} of its tests{report.unsupported.length > 0 && ' that run here'} pass with
+        all seeds.
+      </p>
+    </div>
   );
 }
 
@@ -225,12 +253,12 @@ function Done({ course }: Props): VNode {
   const { lab } = course.state.unit;
   const next = course.data.units.find((unit) => unit.lab === lab + 1);
   return (
-    <div class="card good">
-      <h2>{lab === 0 ? 'The bank passes' : `Lab ${lab} passes in this page`}</h2>
+    <div class="card good done">
+      <h2>✓ {lab === 0 ? 'The bank passes' : `Lab ${lab} passes in this page`}</h2>
       <p>
         {lab === 0
           ? 'Faultlab tried hundreds of combinations of faults, and none led to a wrong balance.'
-          : 'Every test that runs here passes with all seeds. For a score, export your project.'}
+          : 'Every test that runs here passes with all seeds.'}
       </p>
       {next && (
         <p>
