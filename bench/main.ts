@@ -3,9 +3,6 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { examples, rules, systems } from './mutants/subjects.ts';
 import { formatResultTable, type Table, tableToJson } from './table.ts';
-import { BUGS } from './lab-bugs.ts';
-
-const labParts = BUGS.map(([part]) => part);
 
 const program = new Command('npm run bench --')
   .description('Run a benchmark. See bench/README.md for the methods and results.')
@@ -55,21 +52,9 @@ function parsePositiveInteger(text: string): number {
 }
 
 addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import('./kernel.ts'));
-addBenchmark(
-  'scenarios',
-  'time complete runs with and without tracing',
-  () => import('./scenarios.ts'),
-);
 addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
 addBenchmark('growth', 'time simulations of growing size', () => import('./growth.ts'));
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
-addBenchmark('raft', 'time Raft clusters and the lab 3 tests', () => import('./raft.ts'));
-addBenchmark('shardkv', 'time a cluster of 100 shard groups', () => import('./shardkv.ts'));
-addBenchmark(
-  'mapreduce',
-  'time a simulated 1 TB MapReduce sort and a word count',
-  () => import('./mapreduce.ts'),
-);
 addBenchmark('nodejs', 'time simulated Node.js programs', () => import('./nodejs.ts'));
 addBenchmark('explain', 'time the explanation of a failure', () => import('./explain/cost.ts'));
 addBenchmark(
@@ -79,10 +64,6 @@ addBenchmark(
 )
   .option('--build <folder>', 'measure another built copy of Faultlab, such as an earlier release')
   .option('--only <text>', 'use only the bugs whose group or name contains this text');
-addBenchmark('go', "time the course's own Go tests on a solution", () => import('./go.ts'))
-  .argument('<folder>', "a solution with the course's test files")
-  .argument('[labs...]', 'the labs or parts to run (default: all)')
-  .option('--baseline <file>', 'compare with the dist/cli/main.js of another version');
 addBenchmark('chaos', "time the labs' chaos scenarios", () => import('./chaos.ts')).argument(
   '<folder>',
   'a built checkout of the version to compare with',
@@ -92,12 +73,9 @@ addBenchmark(
   'time `grade --watch` from a save to the explained failure',
   () => import('./course.ts'),
 );
-addBenchmark('grade', 'compare grades of wrong and correct code', () => import('./grade.ts'))
-  .addArgument(new Argument('[parts...]', 'the parts to grade').choices(labParts).default(labParts))
-  .option('--count <n>', 'number of seeds per test', parsePositiveInteger, 10);
 addBenchmark(
   'course-page',
-  'measure the size of the course page',
+  'measure the size and speed of the course page',
   () => import('./course-page.ts'),
 );
 addBenchmark('edit', 'time `faultlab play` from a save to the new run', () => import('./edit.ts'));
@@ -130,11 +108,6 @@ addBenchmark(
   new Argument('[labs...]', 'the labs whose scenarios to rank')
     .choices(['1', '2', '3', '4', '5'])
     .default(['1', '2', '3', '4', '5'], 'all labs'),
-);
-addBenchmark(
-  'reveals',
-  'list the known bugs that each kind of fault exposes',
-  () => import('./reveals.ts'),
 );
 addBenchmark('mutants', 'check that grading detects mutated code', () => import('./mutants/run.ts'))
   .addArgument(

@@ -29,8 +29,3 @@ export async function runPassing(
   if (verdict === 'pass') return run;
   throw new Error(`${scenario.name} must pass, but seed ${seed} ended in ${verdict}: ${reason}`);
 }
-
-/** Returns the scenarios that are ports of the MIT 6.5840 tests for the given lab. */
-export function courseTests(lab: number): Scenario[] {
-  return registry.scenarios.filter((each) => each.lab === lab && each.test !== undefined);
-}
