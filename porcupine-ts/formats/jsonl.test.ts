@@ -125,6 +125,21 @@ describe('the header', () => {
 });
 
 describe('flat key/value lines', () => {
+  test('other models get the arguments and results as they are written', () => {
+    const times = { client: 1, call: 0, return: 1 };
+    const cas = { ...times, op: 'cas', from: 1, to: 2, output: { ok: true } };
+    const read = { ...times, client: 2, op: 'read', output: { value: 2 } };
+    const register = models['cas-register']!;
+
+    expect(parseJsonl(file(cas, read), register)).toMatchObject([
+      { input: { op: 'cas', from: 1, to: 2 }, output: { ok: true } },
+      { input: { op: 'read' }, output: { value: 2 } },
+    ]);
+    expect(() => parseJsonl(file({ ...cas, output: { error: 'timeout' } }), register)).toThrow(
+      'line 1: output.error: the model cas-register has no errors',
+    );
+  });
+
   test('become versioned operations', () => {
     const put = { client: 8, call: 15, op: 'put', key: 'x', value: 'a', version: 0 };
     expect(parseJsonl(file(flat, put), model)).toEqual([

@@ -89,8 +89,9 @@ export function operationProblem(
   const shape = shapes[kind]!;
   const problem = fieldsProblem('input', input, shape.input);
   if (problem !== undefined || output === undefined) return problem;
-  if (!isRecord(output)) return `output: expected an object, got ${shown(output)}`;
-  return fieldsProblem('output', output, shape.output);
+  if (isRecord(output)) return fieldsProblem('output', output, shape.output);
+  const fields = Object.keys(shape.output).map((name) => `"${name}": ...`);
+  return `output: expected an object like {${fields.join(', ')}} for ${kind}, got ${shown(output)}`;
 }
 
 /** Returns true if the value is an object and not an array. */

@@ -146,7 +146,7 @@ describe('descriptions', () => {
       'output.err: expected "OK" or "ErrVersion" or "ErrNoKey" or "ErrMaybe"',
     ],
     [get, { err: 'OK' }, 'output.value: expected a string, got nothing'],
-    [get, [], 'output: expected an object, got []'],
+    [get, [], 'output: expected an object like {"value": ..., "version": ..., "err": ...}'],
   ])('%j -> %j is malformed', (input, output, problem) => {
     expect(versionedKvModel.validate?.(input, output)).toContain(problem);
   });

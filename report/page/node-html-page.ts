@@ -152,7 +152,9 @@ function embedded(config: PlaygroundConfig): string[] {
 
 /** Returns a page in which the user can paste a history and check it. */
 export function checkerPage(title: string): string {
-  return filled(TEMPLATE, title, [holder('faultlab-checker', compressed(built(CHECKER)))]);
+  const page = filled(TEMPLATE, title, [holder('faultlab-checker', compressed(built(CHECKER)))]);
+  const manual = '<p>You can also <a href="docs/checker.html">use the command</a>.</p>';
+  return page.replace('</noscript>', `${manual}</noscript>`);
 }
 
 function filled(template: string, title: string, parts: readonly string[]): string {
