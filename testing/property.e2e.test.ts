@@ -46,11 +46,11 @@ test('a failure in a test can be replayed, and its regression passes after the f
   for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
     expect(faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
   }
-  const swept = faultlab('sweep deposits.scenario.ts --faults auto --jobs 1');
+  const swept = faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');
   expect(swept).toEqual({ code: 1, text: expect.stringContaining('the balance is') });
   copyExample('deposits.ts');
   const fixed = faultlab('run regressions');
-  expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 nearby plans') });
+  expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 variations') });
   expect(fixed.text).not.toContain('the balance is');
   expect(swept.text + fixed.text).not.toContain(' 0 operations');
   const passed = faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');

@@ -217,7 +217,9 @@ describe('a regression', () => {
     const verdict = async (): Promise<string> =>
       (await runScenario(journal(moved), readPlan(file))).result.verdict;
 
-    expect(await replayed(file, moved)).toContain('the bug is not fixed: a nearby plan fails');
+    expect(await replayed(file, moved)).toContain(
+      'the bug is not fixed: a variation of its plan fails',
+    );
     expect(await verdict()).toBe('pass');
     expect(await replayed(file, moved, true)).toContain('The file now holds that plan');
     expect(await verdict()).toBe('violation');
@@ -249,7 +251,7 @@ describe('a regression', () => {
 
     await expect(
       testRegressions(file, { scenarios: [{ ...fixed, run }], nearby: 3 }),
-    ).rejects.toThrow(/a nearby plan fails in another way[^]*boom/);
+    ).rejects.toThrow(/a variation of its plan fails in another way[^]*boom/);
   });
 
   test('belongs to the tests that have its settings', async () => {

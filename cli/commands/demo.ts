@@ -65,8 +65,8 @@ export async function demoCommand({ all = false }: DemoOptions): Promise<number>
   const interrupted = onInterrupt();
   const labsText = all
     ? `each official test once (${courseMinutes()} minutes in the course), ` +
-      `and ${LAB_SEEDS.all} seeds per chaos scenario`
-    : `${LAB_SEEDS.short} seeds per chaos scenario (--all adds the official tests and the systems)`;
+      `and ${LAB_SEEDS.all} seeds per scenario with random faults`
+    : `${LAB_SEEDS.short} seeds per scenario with random faults (--all adds tests and systems)`;
   print(
     `${pc.bold(`faultlab ${VERSION}`)}   node ${process.versions.node}   ` +
       `${pc.dim('Press Ctrl-C to stop early')}\nLabs: ${labsText}\n`,
@@ -118,7 +118,7 @@ async function printTable(
   seedsOf: (pack: Pack) => SeedCounts,
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
-  print(pc.dim(`${row([heading, 'tests', 'chaos', 'simulated', 'wall'])}   verdict`));
+  print(pc.dim(`${row([heading, 'tests', 'seeds', 'simulated', 'wall'])}   verdict`));
   const all: SweepSummary[] = [];
   const lanes = Array.from({ length: Math.min(PACKS_AT_ONCE, availableCores()) }, (_, i) => i);
   const status = new ProgressLine();

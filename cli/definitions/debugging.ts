@@ -75,7 +75,7 @@ export function addReplay(root: Command): void {
 export function addShrink(root: Command): void {
   const command = root
     .command('shrink')
-    .description('reduce a failing run to the few steps that matter')
+    .description('reduce a failing run to the faults and operations that matter')
     .argument('<run>', RUN)
     .option('--seed <seed>', SEED)
     .option('--seeds <from..to>', 'shrink the first seed of this range that fails')

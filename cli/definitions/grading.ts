@@ -25,7 +25,10 @@ export function addGrade(root: Command): void {
       collect,
     );
   withSeedRange(command, '1..10')
-    .option('--duration <time>', 'spend this much extra time on the chaos scenarios: 60s, 5m')
+    .option(
+      '--duration <time>',
+      'spend this much extra time on the scenarios with random faults: 60s, 5m',
+    )
     .option('--tests <folder>', `Go only: ${TESTS}`)
     .option('--quick', 'Go only: one seed per official test and no score, also with --json')
     .option('--only-failed', 'rerun what failed last time; for Go, then continue with new seeds')

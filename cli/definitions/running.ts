@@ -19,8 +19,8 @@ export function addRun(root: Command): void {
         .default('full'),
     )
     .option('--metrics', 'also print message, latency and event metrics (with --json: on line 2)')
-    .option('--nearby <n>', 'number of nearby plans to try if a regression passes (default: 200)')
-    .option('--update', "replace a regression's plan with a nearby plan that still fails")
+    .option('--nearby <n>', 'number of variations of a passing regression to try (default: 200)')
+    .option('--update', "replace a regression's plan with a variation that still fails")
     .option('--input <files>', 'input files of a MapReduce job: names or quoted patterns', collect)
     .option('--out <folder>', 'write the output files of the job to this new or empty folder')
     .option('--json', 'print the result as one line of JSON');

@@ -1,23 +1,27 @@
-/** Compares the complete output of `npm start -- --all` with the README. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/** Compares the output of `npm start -- --all` with the README. `UPDATE_DOCS=1` rewrites it. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
 
-const readme = readFileSync(path.resolve(import.meta.dirname, '../../README.md'), 'utf8');
+const TABLE = /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m;
+
+const file = path.resolve(import.meta.dirname, '../../README.md');
+const read = (): string => readFileSync(file, 'utf8');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the demo succeeds and prints what the README shows', async () => {
   const { code, out } = await run('demo --all', { cwd: folder });
   expect(code).toBe(0);
-  // Only wall-clock times differ between machines.
-  const timeless = (text: string): string =>
-    text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
-  const promised =
-    /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m.exec(readme)?.[0] ?? '-';
-  expect(timeless(out)).toContain(timeless(promised));
+  // The README leaves out the wall time, which is all that differs between machines.
+  const table = TABLE.exec(out)![0].replaceAll(
+    / +(wall|[\d.]+ (s|min))(?= {3}(verdict|pass)$)/gm,
+    '',
+  );
+  if (process.env['UPDATE_DOCS'] !== undefined) writeFileSync(file, read().replace(TABLE, table));
+  expect(TABLE.exec(read())?.[0]).toBe(table);
   expect(out).toMatch(
     /^ Paxos .* pass$[^]*^VIOLATION [^]*^Next steps:\n {2}1\..*\n {2}2\..*\n {2}3\./m,
   );

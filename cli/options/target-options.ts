@@ -95,8 +95,8 @@ export function withTargetOptions(command: Command): Command {
     .option('--timeout <time>', 'fail a run after this much virtual time, such as 30s')
     .option(
       '--faults <file|none|auto>',
-      'replace the random faults with those in a JSON file, or none; ' +
-        'auto adds faults that are aimed at the messages of the run',
+      'replace the random faults with those in a JSON file, or with none; ' +
+        'auto searches for faults that make the run fail',
     );
 }
 

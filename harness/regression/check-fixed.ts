@@ -40,8 +40,8 @@ export async function checkFixed<R extends Outcome>({
   const { tried, found } = await searchNearby({ ...search, expected, limits });
   if (found === undefined) return { tried };
   const summary = failsLikeSaved(expected, found.result)
-    ? 'the bug is not fixed: a nearby plan fails'
-    : 'a nearby plan fails in another way';
+    ? 'the bug is not fixed: a variation of its plan fails'
+    : 'a variation of its plan fails in another way';
   return { tried, failure: { run: found, summary } };
 }
 

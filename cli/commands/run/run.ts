@@ -84,7 +84,7 @@ async function runOnce(
     if (options.json !== true) {
       for (const text of remarks) print(pc.yellow(`  ${text}`));
       if (expected !== undefined) print(comparison(expected, result));
-      if (tried > 0) print(`   None of ${counted(tried, 'nearby plan')} has it either.`);
+      if (tried > 0) print(`   None of ${counted(tried, 'variation')} of its plan has it either.`);
     }
     printMetrics(report, options.json === true);
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(result);
