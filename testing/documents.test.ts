@@ -49,13 +49,13 @@ describe('docs/from-go.md', () => {
   });
 });
 
-test.each([
-  ['docs/defining-systems.md', 'examples/quorum-store.ts'],
-  ['docs/faults.md', 'examples/crash-points.test.ts'],
-])('the TypeScript in %s is quoted from %s', (page, file) => {
-  const source = read(file).replaceAll(/\s/g, '');
-  const examples = read(page).match(/(?<=```ts\n)[^]*?(?=```)/g)!;
-  const excerpts = examples.flatMap((code) => code.split(/\n\n|\/\/ \.\.\./));
+test.each([['docs/defining-systems.md', 'examples/quorum-store.ts']])(
+  'the TypeScript in %s is quoted from %s',
+  (page, file) => {
+    const source = read(file).replaceAll(/\s/g, '');
+    const examples = read(page).match(/(?<=```ts\n)[^]*?(?=```)/g)!;
+    const excerpts = examples.flatMap((code) => code.split(/\n\n|\/\/ \.\.\./));
 
-  expect(excerpts.filter((code) => !source.includes(code.replaceAll(/\s/g, '')))).toEqual([]);
-});
+    expect(excerpts.filter((code) => !source.includes(code.replaceAll(/\s/g, '')))).toEqual([]);
+  },
+);

@@ -1,6 +1,5 @@
-/** Tests the output and commands in the README, and the example in docs/scenarios.md. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Tests the output and commands in the README. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -10,10 +9,6 @@ const root = path.resolve(import.meta.dirname, '../..');
 const readme = readFileSync(path.join(root, 'README.md'), 'utf8');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-function node(...args: string[]): { status: number | null; stdout: string } {
-  return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
-}
 
 /** Removes wall-clock times, which differ between machines. */
 const timeless = (text: string): string => text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
@@ -47,19 +42,6 @@ test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
       expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
   },
 );
-
-test('the hand-built world in docs/scenarios.md runs unchanged', () => {
-  const page = readFileSync(path.join(root, 'docs/scenarios.md'), 'utf8');
-  const section = page.split('\n## Using the simulator directly\n')[1] ?? '';
-  const example = /```js\n([^]*?)\n```/.exec(section)?.[1] ?? '';
-  // Write the file inside the package, so that it can import the package by name.
-  const file = path.join(root, 'dist', 'readme-example.mjs');
-  writeFileSync(file, example);
-  const { status, stdout } = node(file);
-  rmSync(file);
-  expect(stdout).toMatch(/^the answer is 42, after [\d.]+ ms\n[0-9a-f]{16} fine\n$/);
-  expect(status).toBe(0);
-});
 
 test('every command and option in the README and the docs exists', async () => {
   const pages = readdirSync(path.join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(

@@ -93,12 +93,14 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    */
   readonly once?: boolean | undefined;
   readonly expect: Verdict;
+  /** Checks of the history that clients record with `t.record`, such as `linearizable(model)`. */
   readonly checks: readonly Check<C>[];
   /**
    * Titles that reports print instead of the checks' stored names, keyed by check name. Default:
    * the pack's titles.
    */
   readonly checkTitles?: CheckTitles | undefined;
+  /** Situations that nodes report with `env.probe`. A sweep that misses one is `vacuous`. */
   readonly probes: readonly Probe<C>[];
   /**
    * Names of the checks that are stricter than the course's own test. The parameter `rules=course`
@@ -113,9 +115,9 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   /** Returns the rule of a handout that a failed check cites. Default: no check cites a rule. */
   ruleOf?(check: string, subject?: Subject): HandoutRule | undefined;
   /**
-   * For each activity counter, the minimum that its median over a sweep's runs must reach. If a
-   * sweep with the default settings stays further below a minimum than chance can explain, its
-   * verdict is `vacuous`: too little happened for a pass to mean anything.
+   * For each activity counter, the minimum that a typical run must reach, as in `{ lost: 10 }`. A
+   * sweep of 20 or more seeds with the default settings is `vacuous` if clearly fewer than a third
+   * of its runs reach it, because too little happened for a pass to mean anything.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
   /**
@@ -130,7 +132,7 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    * plan that exceeds this budget is rejected.
    */
   budget?(params: P): FaultBudget | undefined;
-  /** Limits the faults that `testProperty` and `--faults auto` aim at this scenario. */
+  /** Limits the faults that the search of `testProperty` and `--faults auto` adds. */
   readonly autoFaults?: AutoFaults | undefined;
   /**
    * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
@@ -152,7 +154,10 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
    *   case a turn in a sweep, where a random choice could miss some. Default: 0
    */
   plan(stream: DrawStream, params: P, turn?: number): Decisions;
-  /** Builds the cluster and its clients before virtual time starts. */
+  /**
+   * Builds the cluster and its clients before virtual time starts.
+   * @returns the `cluster` that `run`, selectors, invariants, checks and probes receive
+   */
   setup(t: Tester<P, L>): C;
   /** Drives the test. The run ends when this returns. Default: wait for all clients. */
   run(t: Tester<P, L>, cluster: C): Promise<void>;
@@ -194,15 +199,19 @@ export interface ScenarioDefinition<
 > {
   readonly name: string;
   readonly description: string;
+  /** A Zod schema of the settings that `--set` changes, with their defaults and descriptions. */
   readonly params?: S;
   /** Overrides the defaults of some parameters. */
   readonly defaults?: Partial<z.output<S>>;
+  /** The functions under test, which nodes get from `t.layers(env)` and `--impl` replaces. */
   readonly layers?: L;
   /** Defaults for whatever `plan` does not return. Default: a reliable network and no faults. */
   readonly world?: Partial<Omit<Decisions, 'clients'>>;
   /** Draws the clients if `plan` returns none. Default: no clients. */
   clients?(stream: DrawStream, params: z.output<S>): readonly ClientPlan[];
+  /** Draws the network, faults and clients. `stream(name)` is a generator derived from the seed. */
   plan?(stream: DrawStream, params: z.output<S>, turn?: number): Partial<Decisions>;
+  /** Adds the nodes. Its result is the `cluster` that `run`, invariants and checks receive. */
   setup(t: Tester<z.output<S>, L>): C;
 }
 

@@ -187,7 +187,8 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   tolerates?(params: P): readonly Outage[];
   /**
    * True if a client may crash and restart. It adds the standard scenario `restart-clients`, in an
-   * optional part that a solution joins by exporting `survivesClientRestarts = true`.
+   * optional part that a solution joins by exporting `survivesClientRestarts = true`. A workload of
+   * your own must then iterate over `remainingIntents(operations)`.
    * Default: false.
    */
   readonly clientsRestart?: boolean | undefined;
