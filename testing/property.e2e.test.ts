@@ -46,7 +46,7 @@ test('a failure in a test can be replayed, and its regression passes after the f
   for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
     expect(faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
   }
-  const swept = faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');
+  const swept = faultlab('sweep deposits.scenario.ts --faults auto --bail --jobs 1');
   expect(swept).toEqual({ code: 1, text: expect.stringContaining('the balance is') });
   copyExample('deposits.ts');
   const fixed = faultlab('run regressions');

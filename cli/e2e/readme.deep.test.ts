@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
+import { withoutWallTimes } from '../testing/demo-table.ts';
 
 const TABLE = /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m;
 
@@ -15,11 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 test('the demo succeeds and prints what the README shows', async () => {
   const { code, out } = await run('demo --all', { cwd: folder });
   expect(code).toBe(0);
-  // The README leaves out the wall time, which is all that differs between machines.
-  const table = TABLE.exec(out)![0].replaceAll(
-    / +(wall|[\d.]+ (s|min))(?= {3}(verdict|pass)$)/gm,
-    '',
-  );
+  const table = withoutWallTimes(TABLE.exec(out)![0]);
   if (process.env['UPDATE_DOCS'] !== undefined) writeFileSync(file, read().replace(TABLE, table));
   expect(TABLE.exec(read())?.[0]).toBe(table);
   expect(out).toMatch(

@@ -4,14 +4,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run, start } from '../testing/built-command.ts';
+import { withoutWallTimes } from '../testing/demo-table.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const readme = readFileSync(path.join(root, 'README.md'), 'utf8');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-/** Removes wall-clock times, which differ between machines. */
-const timeless = (text: string): string => text.replaceAll(/ +[\d.]+ (s|min)(?= +pass$)/gm, ' ...');
 
 // The whole demo takes half a minute, so readme.deep.test.ts checks the rest.
 test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
@@ -20,7 +18,7 @@ test('the demo starts as the README shows, and stops on Ctrl-C', async () => {
   const { code, out } = await done;
   const promised =
     /^Labs: each official test once [^]*?^ 1 MapReduce.*\n/m.exec(readme)?.[0] ?? '-';
-  expect(timeless(out)).toContain(timeless(promised));
+  expect(withoutWallTimes(out)).toContain(promised);
   expect(code).toBe(130);
 });
 

@@ -105,11 +105,7 @@ function Result({ course }: Props): VNode {
             You have edited your code since this result. Press {TEST_KEY} to test it.
           </p>
         )}
-        {fixed && (
-          <p class="card good slim">
-            <b>Fixed:</b> {fixed}
-          </p>
-        )}
+        {fixed && <p class="card good slim">{fixed}</p>}
         {obstacle !== undefined && <PassedPart course={course} />}
         {obstacle?.kind !== 'failed' && <Next course={course} obstacle={obstacle} />}
         {obstacle?.kind === 'failed' && (
