@@ -75,8 +75,10 @@ export class AleaRandom implements Random {
   }
 
   token(): string {
-    // Use join() rather than `+`. A concatenated string keeps its parts alive until it is read,
-    // which would distort the memory tests.
-    return Array.from({ length: 16 }, () => TOKEN_LETTERS.charAt(this.below(32))).join('');
+    // Do not use `+`. A concatenated string keeps its parts alive until it is read, which would
+    // distort the memory tests.
+    const codes: number[] = [];
+    for (let i = 0; i < 16; i++) codes.push(TOKEN_LETTERS.charCodeAt(this.uint32() & 31));
+    return String.fromCharCode(...codes);
   }
 }
