@@ -26,14 +26,18 @@ export function measureCheckCommand(options: WorkloadOptions): Promise<CommandCo
   });
 }
 
-/** Measures a complete `faultlab` process, which must end with the given exit code. */
+/**
+ * Measures a complete `faultlab` process, which must end with the given exit code.
+ * @param command the URL of the command's main module. Default: this version's
+ */
 export function measureCommand(
   args: readonly string[],
   cwd: string,
   exitCode: number,
+  command: string = COMMAND,
 ): CommandCost {
   const script = fileURLToPath(import.meta.url);
-  const child = spawnSync(process.execPath, [script, CHILD_FLAG, ...args], {
+  const child = spawnSync(process.execPath, [script, CHILD_FLAG, command, ...args], {
     cwd,
     encoding: 'utf8',
   });
@@ -61,6 +65,6 @@ if (process.argv[2] === CHILD_FLAG) {
     const cost: CommandCost = { cpuS: (user + system) / 1e6, peakMb: peakMb() };
     process.stderr.write(JSON.stringify(cost));
   });
-  process.argv.splice(2, 1);
-  await import(COMMAND);
+  const [, command] = process.argv.splice(2, 2);
+  await import(command!);
 }
