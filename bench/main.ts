@@ -74,6 +74,13 @@ addBenchmark(
   () => import('./course.ts'),
 );
 addBenchmark(
+  'course-grade',
+  'measure a whole grade of the five labs',
+  () => import('./course-grade.ts'),
+)
+  .argument('<folder>', 'a built checkout of the version to compare with')
+  .option('--count <n>', 'number of seeds per test', parsePositiveInteger, 10);
+addBenchmark(
   'course-page',
   'measure the size and speed of the course page',
   () => import('./course-page.ts'),

@@ -138,7 +138,7 @@ export class Coverage {
       Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,
       ...unreached.map(({ name }) => `probe not reached: ${name}`),
       ...unchecked.map((name) => `not checked: ${name}`),
-      `regressions: ${regressions}, and ${counted(nearbyPlans, 'nearby plan')}`,
+      `regressions: ${regressions}, and ${counted(nearbyPlans, 'variation')} of their plans`,
       ...skipped.map((file) => `not replayed, because it has other settings: ${file}`),
     ];
     const text = lines.filter((line) => line !== false).join('\n  ');
