@@ -52,19 +52,18 @@ async function trailOf(file: string): Promise<string> {
   return (await run(['replay', file, '--seed', '1', '--more'], { cwd })).out;
 }
 
-test('a report fits on one screen, and --more leads from a stale leader to a voter', async () => {
+test('a report fits on one screen, and leads from a stale leader to its voter', async () => {
   const impl = raftWith('length.ts', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;');
   const { out, code } = await run(['run', 'raft/chaos-5', '--impl', impl, '--seed', '5'], { cwd });
-  const more = await run(['replay', '.faultlab/raft/chaos-5/5', '--more'], { cwd });
   const lines = out.trimEnd().split('\n');
 
   expect(code).toBe(1);
-  expect(out).toMatch(/Timeline[^]*role: candidate -> leader[^]*State at the failure/);
+  expect(out).toMatch(/Timeline[^]*voteGranted:true[^]*State at /);
   expect(lines.length).toBeLessThanOrEqual(40);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   expect(out.split(/^ +> /m).length).toBeLessThanOrEqual(2);
   expect(lines.filter((line) => line.includes('npx faultlab'))).toEqual([lines.at(-1)]);
-  expect(more.out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
+  expect(out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
 });
 
 test('a duplicated order is followed through the crash of a Node.js program', async () => {
@@ -157,7 +156,9 @@ test('a request that counts twice is shown with each change of the state', async
     '>= (state.last[client] ?? 0)',
   );
 
-  expect(out).toMatch(/bank +disk balance: \d+ -> \d+ +<- deposit from c\d/);
+  expect(out).toMatch(
+    /bank +disk balance: \d+ -> \d+ +<- deposit \{number:1 .* from c\d \(reply lost\)/,
+  );
 });
 
 test('a wait for a lock is shown with the stack of its holder', async () => {
@@ -228,6 +229,34 @@ test('a stuck election shows the condition that ends each attempt', async () => 
   expect(out).toMatch(/votes\.size > this\.peers\.length.*\n.*votes\.size = 2, peers\.length = 3/);
 });
 
+test.each([
+  [
+    'a condition of the caller',
+    'election-chaos',
+    'reply?.voteGranted === true',
+    'reply !== undefined',
+    /if \(reply !== undefined\) votes\.add[^]*> +\d+ \| +this\.role = 'leader'/,
+  ],
+  [
+    'the handling of a message',
+    're-election --seed 2',
+    /(?<=this\.votedFor = undefined;\s+)this\.role = 'follower';/,
+    '',
+    /in adoptTerm, .*handles that message/,
+  ],
+  [
+    'a value at a restart',
+    'persist-1',
+    'this.votedFor = votedFor;',
+    'this.votedFor = undefined;',
+    /the value at the restart[^]*> +\d+ \| +this\.votedFor = undefined/,
+  ],
+])('an excerpt shows %s', async (name, scenario, find, replacement, expected) => {
+  const impl = raftWith(`${name.replaceAll(' ', '-')}.ts`, find, replacement);
+
+  expect((await run(`run raft/${scenario} --impl ${impl}`, { cwd })).out).toMatch(expected);
+});
+
 test('a TypeError that quotes the code is explained', async () => {
   const file = scenarioWith('quotes.ts', 'const { size } = new Map().get(n);');
   const { out } = await run(['run', file, '--seed', '1'], { cwd });
@@ -293,7 +322,7 @@ test("a clerk's wrong result is shown at its return statement", async () => {
     'return err;',
   );
 
-  expect(out).toMatch(/-> \{err:OK\} \(reply lost\)[^]*> +\d+ \| +return err;/);
+  expect(out).toMatch(/from c0 \(reply lost\)[^]*> +\d+ \| +return err;/);
 });
 
 test('a put that was applied but rejected leads to the clerk', async () => {

@@ -19,10 +19,20 @@ import { print, textWidth } from './output.ts';
 const SCREEN_LINES = 40;
 
 /** The lines that the timeline leaves to the code, however long the headline is. */
-const CODE_LINES = 10;
+const CODE_LINES = 12;
+
+/** A run that has stopped at a broken rule needs less of a timeline, and more of its statement. */
+const RULE_CODE_LINES = 16;
+
+function codeLinesFor({ rule }: RunResult): number {
+  return rule === undefined ? CODE_LINES : RULE_CODE_LINES;
+}
 
 /** The lines for the empty ones and for the end of a report. */
-const FRAME_LINES = 6;
+const FRAME_LINES = 5;
+
+/** The lines for the timeline and the code in a report that has its own headline. */
+const EXPLANATION_LINES = 32;
 
 /** A timeline gets this many lines even after a very long headline. */
 const TIMELINE_LINES_MIN = 8;
@@ -40,7 +50,7 @@ export async function printExplainedOutcome(
   if (!isExplainable(runs, result)) return print(outcomeText(report, { ...options, width }));
   const foot = failureFoot(result, options.folder, width, options.notes);
   const head = failureHead({ ...result, story: undefined }, width);
-  const left = SCREEN_LINES - FRAME_LINES - CODE_LINES - head.length;
+  const left = SCREEN_LINES - FRAME_LINES - codeLinesFor(result) - head.length;
   const facts = failureFacts(
     report,
     width,
@@ -72,13 +82,16 @@ export async function tracedRun(
 export async function explanationOf(
   runs: Runs,
   run: Repeatable | JobReport,
-  maxLines: number = TIMELINE_LINES + CODE_LINES,
+  maxLines: number = EXPLANATION_LINES,
   recordsPackages: readonly string[] = [],
   width: number = textWidth(),
 ): Promise<string[]> {
   if (!isFailure(run.result)) return [];
   const traced = 'trace' in run && run.trace.level === 'full' ? run : await tracedRun(runs, run);
-  const codeRoom = Math.min(maxLines, Math.max(CODE_LINES, maxLines - TIMELINE_LINES - 1));
+  const codeRoom = Math.min(
+    maxLines,
+    Math.max(codeLinesFor(run.result), maxLines - TIMELINE_LINES - 1),
+  );
   const code = await codeLinesOf(runs, run, codeRoom, recordsPackages, width);
   return withTimeline(traced, code, maxLines, width);
 }
@@ -128,11 +141,14 @@ async function codeLinesOf(
 /** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
 export function explainedLines(
   run: TracedFailure & Pick<JobReport, 'recording'>,
-  maxLines: number = TIMELINE_LINES + CODE_LINES,
+  maxLines: number = EXPLANATION_LINES,
   width: number = textWidth(),
 ): string[] {
   const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
-  const codeRoom = Math.max(CODE_LINES, maxLines - TIMELINE_LINES_MIN - 1);
+  const codeRoom = Math.max(
+    CODE_LINES,
+    Math.min(RULE_CODE_LINES, maxLines - TIMELINE_LINES_MIN - 1),
+  );
   return withTimeline(run, formatted(explanation, codeRoom, width), maxLines, width);
 }
 

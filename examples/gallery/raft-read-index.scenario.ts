@@ -73,7 +73,10 @@ export default defineScenario({
           const earlier = [...acknowledged];
           const values = (await call('read', null)) as string[];
           const missed = earlier.find((value) => !values.includes(value));
-          t.expect('reads are not stale', missed === undefined, () => `${id} missed ${missed}`);
+          t.expect('reads are not stale', missed === undefined, () => ({
+            message: `${id} missed ${missed}`,
+            subject: { value: missed!, node: id },
+          }));
         }
       });
     }

@@ -5,7 +5,7 @@ import { countMentions, type SubjectParts } from '../judge/subject.ts';
 import type { CitedStep } from './excerpts.ts';
 import { isChange, type DependencyGraph, type GraphStep } from './graph.ts';
 import { isComposite } from './names.ts';
-import type { Write } from './recording.ts';
+import { NO_RECORDING, type Write } from './recording.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The trail of a stalled run starts from the conditions among this many of its last steps. */
@@ -18,35 +18,60 @@ const STALL_STEPS = 500;
 export function breakingSteps(
   graph: DependencyGraph,
   result: RunResult,
-  { fields, events, nodes }: SubjectParts,
+  subject: SubjectParts,
 ): CitedStep[] {
-  const stepsIn = (event = -1): readonly GraphStep[] => graph.stepsOf(graph.index.at(event));
   if (result.verdict === 'crash') {
     // The callers that an exception passes through resume after the step that threw it.
-    const step = stepsIn(result.event).findLast(({ site }) => site.kind !== 'resume');
+    const steps = graph.stepsOf(graph.index.at(result.event ?? -1));
+    const step = steps.findLast(({ site }) => site.kind !== 'resume');
     return step === undefined ? [] : [{ step, remark: 'the last statement before the error' }];
   }
-  const inEvent = (event: number | undefined): CitedStep[] => {
-    const steps = stepsIn(event);
-    const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
-    if (change !== undefined) return [{ step: change, remark: 'the change that breaks the rule' }];
-    if (fields.length > 0) return [];
-    const rejected = event === result.event ? graph.step(graph.recording.rejectedStep) : undefined;
-    if (rejected !== undefined)
-      return [{ step: rejected, remark: 'the check fails on its output' }];
-    const last = event === result.event ? graph.step(graph.recording.failedStep) : steps.at(-1);
-    if (event === result.event && graph.recording.isInCall === true)
-      return last === undefined ? [] : [{ step: last, remark: 'the check fails in this call' }];
-    const step = last && resultBefore(graph, last);
-    if (step === undefined) return [];
-    // A check may only happen to run after a call, such as a read of the state that it compares.
-    const { node = '' } = step.event;
-    const isNamed = nodes.includes(node) || events.length > 0;
-    const isReply =
-      graph.servers.has(node) && (result.subject === undefined || isHandler(graph, step));
-    return isNamed || isReply ? [{ step, remark: 'returns the result' }] : [];
-  };
-  return (events.length > 0 ? events.slice(0, 2) : [result.event]).flatMap(inEvent);
+  const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];
+  return events.flatMap((event) => breakingStep(graph, result, subject, event) ?? []);
+}
+
+function breakingStep(
+  graph: DependencyGraph,
+  result: RunResult,
+  { fields, events, nodes, data }: SubjectParts,
+  number: number,
+): CitedStep | undefined {
+  const event = graph.index.at(number);
+  const steps = graph.stepsOf(event);
+  if (event === undefined) return undefined;
+  const cite = (step: GraphStep | undefined, remark: string): CitedStep | undefined =>
+    step && { step, remark };
+  const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
+  if (change !== undefined) {
+    const isStart = isNodeStart(event.record);
+    return cite(change, isStart ? 'the value at the restart' : 'the change that breaks the rule');
+  }
+  const { rejectedStep, failedStep, isInCall } =
+    number === result.event ? graph.recording : NO_RECORDING;
+  if (rejectedStep !== undefined)
+    return cite(graph.step(rejectedStep), 'the check fails on its output');
+  const last = number === result.event ? graph.step(failedStep) : steps.at(-1);
+  if (isInCall === true) return cite(last, 'the check fails in this call');
+  // A check may only happen to run after a call, such as a read of the state that it compares.
+  const isNamed = nodes.includes(event.node ?? '') || events.length > 0;
+  const returned = last && resultBefore(graph, last);
+  const isReply =
+    returned !== undefined &&
+    graph.servers.has(event.node) &&
+    (result.subject === undefined || isHandler(graph, returned));
+  if (returned !== undefined && (isNamed || isReply)) return cite(returned, 'returns the result');
+  // The node has broken the rule by the way in which it reacted to a message about the subject.
+  const content = (event.record.from !== undefined && event.record.payload) || {};
+  const isTrigger = Object.entries(content).some((one) =>
+    data.some(([name, value]) => name === one[0] && value === one[1]),
+  );
+  if (!isNamed || !isTrigger) return undefined;
+  const isOfSubject = (write: Write): boolean =>
+    isChange(write) && data.some(([, value]) => write.value === JSON.stringify(value));
+  const reaction =
+    steps.findLast(({ writes }) => writes.some(isOfSubject)) ??
+    steps.findLast(({ site }) => site.kind === 'condition' || site.kind === 'assignment');
+  return cite(reaction, 'handles that message');
 }
 
 /**
@@ -58,8 +83,12 @@ function changeOf(
   steps: readonly GraphStep[],
   field: string,
 ): GraphStep | undefined {
+  // At a restart, every field gets its value anew.
+  const isStart = steps.length > 0 && isNodeStart(steps[0]!.event.record);
+  const isOfState = (write: Write): boolean =>
+    isChange(write) || (isStart && (write.old !== undefined || write.name.startsWith('this.')));
   const writing = (isOwn: (write: Write) => boolean): GraphStep[] =>
-    steps.filter(({ writes }) => writes.some((write) => isChange(write) && isOwn(write)));
+    steps.filter(({ writes }) => writes.some((write) => isOfState(write) && isOwn(write)));
   const hasField = (code: string): boolean =>
     code
       .toLowerCase()
@@ -95,7 +124,15 @@ function isHandler(graph: DependencyGraph, step: GraphStep): boolean {
 function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | undefined {
   const isOutermost = ({ parent, event }: GraphStep): boolean => {
     const entry = graph.step(parent);
-    if (entry === undefined || entry.parent !== undefined) return false;
+    if (entry === undefined) return false;
+    const caller = graph.step(entry.parent);
+    if (caller !== undefined) {
+      // A caller that has returned the call's promise does not run again.
+      const end = graph.siblingsOf(caller).at(-1)!;
+      const isTailCall = end.site.kind === 'return' && end.site.line === caller.site.line;
+      return isTailCall && end.event !== event && isOutermost(end);
+    }
+    if (entry.parent !== undefined) return false;
     if (entry.event !== event) return true;
     // The harness also inspects nodes, with calls that neither wait nor receive a request.
     if (isNodeStart(event.record)) return false;

@@ -61,8 +61,10 @@ export class CodeRecorder {
       const call = this.runningCall();
       // A call that has run one of its own arguments is a check that the user has written.
       if (call?.callee !== undefined && call.args!.some((one) => typeof one === 'function')) return;
-      const failedStep = call?.frame.stepOfCall(call) ?? this.recorder.lastAdded;
-      this.failure = { failedStep, isInCall: call !== undefined };
+      // If the call has gone through the harness to more of the user's code, its result is wrong.
+      const isInCall = call !== undefined && call.callee === undefined;
+      const failedStep = isInCall ? call.frame.stepOfCall(call) : this.recorder.lastAdded;
+      this.failure = { failedStep, isInCall };
       if (this.log.outputStep !== undefined) this.failure = { rejectedStep: this.log.outputStep };
     };
   }

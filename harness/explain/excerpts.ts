@@ -4,7 +4,7 @@ import { sourceLines } from './code-lines.ts';
 import type { Excerpt, ExcerptLine, StackFrame } from './explanation.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { LineValues } from './line-values.ts';
-import type { Lead } from './trail.ts';
+import { followTrail, type Lead } from './trail.ts';
 
 /** A step that a report shows, with a fact about it for the heading. */
 export interface CitedStep {
@@ -18,6 +18,22 @@ const TRAIL_EXCERPTS_MAX = 12;
 const LINES_ABOVE = 6;
 const LINES_BELOW = 1;
 
+/** The lines on which a statement depends are shown up to this distance; see {@link Lead}. */
+const DISTANCE_MAX = 4.5;
+
+/** A line counts as this much remoter in a helper, or if another function only copies there. */
+const CALLEE_COST = 1.5;
+const COPY_COST = 4;
+
+/** Returns true for a step that decides and computes nothing, such as a copy of a value. */
+function isPassingOn({ site, reads, raw }: GraphStep): boolean {
+  if (site.kind === 'condition' || site.kind === 'assignment') return false;
+  const [, result] = raw;
+  return (
+    reads.length <= 1 && (result === undefined || reads.every(({ value }) => value === result))
+  );
+}
+
 export class Excerpts {
   private readonly graph: DependencyGraph;
   private readonly values: LineValues;
@@ -28,10 +44,31 @@ export class Excerpts {
   }
 
   /**
-   * Returns a statement with the lines around it, and the values that they had in the same call.
-   * @param others further steps of that call whose lines are shown
+   * Returns a statement with the lines on which it depends: the conditions that let it run and the
+   * sources of its values, in the same event or in the calls that led to it.
    */
-  of({ step, remark }: CitedStep, others: readonly GraphStep[] = []): Excerpt {
+  of(cited: CitedStep): Excerpt {
+    const { graph } = this;
+    const { step } = cited;
+    const calls = new Set([step, ...graph.callersOf(step)].map(({ parent }) => parent));
+    const leads = followTrail(graph, [step]).filter(
+      ({ step: one }) =>
+        one.site.file === step.site.file &&
+        one.site.kind !== 'function' &&
+        (one.event === step.event || calls.has(one.parent)),
+    );
+    const remoteness = ({ step: one, distance }: Lead): number =>
+      distance +
+      (calls.has(one.parent) ? 0 : CALLEE_COST) +
+      (one.parent !== step.parent && isPassingOn(one) ? COPY_COST : 0);
+    return this.withLines(
+      cited,
+      leads.map((lead) => ({ ...lead, distance: remoteness(lead) })),
+    );
+  }
+
+  /** Returns a statement with the lines around it and those of some leads, with their values. */
+  private withLines({ step, remark }: CitedStep, leads: readonly Lead[]): Excerpt {
     const { graph } = this;
     const { event, site } = step;
     const source = sourceLines(graph.recording.files[site.file]!);
@@ -42,19 +79,26 @@ export class Excerpts {
       if (one.site.kind === 'function' || ran.get(one.site.line)?.site === one.site) break;
       if (one.site.line <= site.line && !ran.has(one.site.line)) ran.set(one.site.line, one);
     }
-    for (const one of others) if (!ran.has(one.site.line)) ran.set(one.site.line, one);
     const start = call[0]!.site.kind === 'function' ? call[0]!.site.line : 1;
     const from = Math.min(site.line, Math.max(start, site.line - LINES_ABOVE));
     const to = Math.max(site.line, Math.min(source.length, site.line + LINES_BELOW));
-    const around = Array.from({ length: to - from + 1 }, (_, i) => from + i);
-    const numbers = new Set([...around, ...others.map((one) => one.site.line)]);
-    const lines = [...numbers]
-      .toSorted((a, b) => a - b)
-      .map((line): ExcerptLine => {
+    const distances = new Map<number, number>();
+    for (let line = from; line <= to; line++)
+      distances.set(line, line === site.line ? 0 : 1 + Math.abs(line - site.line) / 2);
+    for (const { step: one, distance } of leads) {
+      const { line } = one.site;
+      if (distance > DISTANCE_MAX && !distances.has(line)) continue;
+      if (!ran.has(line)) ran.set(line, one);
+      distances.set(line, Math.min(distances.get(line) ?? Infinity, 0.25 + distance));
+    }
+    const lines = [...distances]
+      .toSorted(([a], [b]) => a - b)
+      .map(([line, distance]): ExcerptLine => {
         const one = ran.get(line);
         const text = source[line - 1] || (one?.site.text ?? '');
-        if (one === undefined) return { line, text, values: [] };
-        return { line, text, values: this.values.of(one), timeUs: one.event.record.timeUs };
+        if (one === undefined) return { line, text, values: [], distance };
+        const { timeUs } = one.event.record;
+        return { line, text, values: this.values.of(one), timeUs, distance };
       });
     const [frame, ...callers] = this.framesOf([step, ...graph.callersOf(step)]);
     const record = { ...event.record, node: event.node };
@@ -63,14 +107,18 @@ export class Excerpts {
 
   /** Returns one excerpt for each function on a trail, the nearest first. */
   ofTrail(trail: readonly Lead[], shown: readonly CitedStep[]): Excerpt[] {
-    const functionOf = ({ site }: GraphStep): string => `${site.file} ${site.within}`;
-    const steps = trail
-      .map(({ step }) => step)
-      .filter(({ site }) => site.kind !== 'function' && site.kind !== 'resume')
-      .filter((step) => shown.every((one) => one.step.parent !== step.parent));
-    return [...groupBy(steps, functionOf).values()].slice(0, TRAIL_EXCERPTS_MAX).map((same) => {
-      const others = same.filter(({ parent }) => parent === same[0]!.parent);
-      return this.of({ step: same[0]! }, others);
+    const functionOf = ({ step: { site } }: Lead): string => `${site.file} ${site.within}`;
+    const leads = trail
+      .filter(({ step: { site } }) => site.kind !== 'function' && site.kind !== 'resume')
+      .filter(({ step }) => shown.every((one) => one.step.parent !== step.parent));
+    return [...groupBy(leads, functionOf).values()].slice(0, TRAIL_EXCERPTS_MAX).map((same) => {
+      const { step } = same[0]!;
+      return this.withLines(
+        { step },
+        same
+          .filter((one) => one.step.parent === step.parent)
+          .map((one) => ({ ...one, distance: 0 })),
+      );
     });
   }
 

@@ -50,11 +50,12 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
     isRevealed && !isStall && result.verdict !== 'crash'
       ? lostValue(graph, trail, result)
       : undefined;
-  const main = damage?.steps ?? (given.length > 0 ? given.slice(0, 2) : breaking);
+  const cited = given.length > 0 ? given.slice(0, 2) : breaking;
+  const main = damage?.finding !== undefined || cited.length === 0 ? (damage?.steps ?? []) : cited;
   const excerpts = new Excerpts(graph);
   const missing = main.length > 0 ? [] : missingSources(graph, trail);
   return {
-    findings: [...(recording.findings ?? []), ...(damage === undefined ? [] : [damage.finding])],
+    findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
     stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),
     excerpts: main.map((cited) => excerpts.of(cited)),
     trail: excerpts.ofTrail(trail, main),

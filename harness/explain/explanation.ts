@@ -34,6 +34,8 @@ export interface ExcerptLine {
   readonly values: readonly NamedValue[];
   /** The time of the values, in µs. A call that waits spans several events. */
   readonly timeUs?: number | undefined;
+  /** How remote the line is from the statement. A short report leaves out the remotest lines. */
+  readonly distance: number;
 }
 
 export interface StackFrame {
@@ -43,7 +45,7 @@ export interface StackFrame {
   readonly within: string;
 }
 
-/** A statement, with other lines from the same call of its function. */
+/** A statement, with the lines of its file that led to it. */
 export interface Excerpt extends StackFrame {
   /** The ID of the statement's step, and the event in which it ran. */
   readonly step: number;

@@ -9,7 +9,7 @@ import type { Lead } from './trail.ts';
 
 /** A recorded fact, and the statements that it is about. */
 export interface Damage {
-  readonly finding: string;
+  readonly finding?: string;
   readonly steps: readonly CitedStep[];
 }
 
@@ -23,7 +23,8 @@ const QUOTE_MAX = 40;
 
 /**
  * Finds the nearest read on the trail that found an entry of the subject back at an earlier value,
- * because a restart or an assignment had replaced the collection.
+ * because a restart or an assignment had replaced the collection. Without such a read, finds the
+ * nearest statement on the trail with which a server has replaced that entry.
  */
 export function lostValue(
   graph: DependencyGraph,
@@ -50,7 +51,12 @@ export function lostValue(
       if (damage !== undefined) return damage;
     }
   }
-  return undefined;
+  const replaces = (write: Write): boolean =>
+    isEntry(write) && isChange(write) && write.old !== 'undefined';
+  const last = trail.find(
+    ({ step }) => graph.servers.has(step.event.node) && step.writes.some(replaces),
+  );
+  return last && { steps: [{ step: last.step, remark: 'replaces the value' }] };
 }
 
 /** @param history the changes that the reading node has made to the entry */

@@ -40,6 +40,8 @@ export interface RunResult {
   readonly story?: readonly StoryLine[] | undefined;
   /** Background on the failure, such as the strongest consistency level that still holds. */
   readonly note?: string | undefined;
+  /** The strategy with which a search has chosen the faults of a failed run. */
+  readonly strategy?: string | undefined;
   readonly digest: string;
   /** A hash of the lines that Node.js programs printed, which `digest` does not cover. */
   readonly outputDigest?: string | undefined;

@@ -45,6 +45,8 @@ export interface Finding {
   readonly kind?: string | undefined;
   /** The data that the failure is about. By default it is taken from the message. */
   readonly subject?: Subject | undefined;
+  /** The strategy with which a search has chosen the run's faults. */
+  readonly strategy?: string | undefined;
   /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
   /** The node, incarnation and virtual time at which the failure happened. */

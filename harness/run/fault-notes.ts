@@ -12,9 +12,14 @@ export function withFaultNotes(
   plan: Plan,
   tester: ScenarioTester,
 ): Finding {
-  const added = [assumptionsNote(scenario, plan), confinementNote(tester), strategyNote(plan)];
+  const added = [assumptionsNote(scenario, plan), confinementNote(tester)];
   const notes = [finding.note, ...added].filter((note) => note !== undefined);
-  return notes.length === 0 ? finding : { ...finding, note: notes.join(' ') };
+  const { strategy } = plan;
+  return {
+    ...finding,
+    ...(notes.length > 0 && { note: notes.join(' ') }),
+    ...(strategy !== undefined && aimedEntries(plan).length > 0 && { strategy }),
+  };
 }
 
 function confinementNote({ faults: { confinement }, world }: ScenarioTester): string | undefined {
@@ -22,11 +27,6 @@ function confinementNote({ faults: { confinement }, world }: ScenarioTester): st
   const { atMs, faulty } = confinement;
   const frozen = world.plan.endsOnTime === true ? '' : ' The faults that remained had no end.';
   return `At ${atMs} ms, the scenario healed all nodes except ${faulty.join(', ')}.${frozen}`;
-}
-
-function strategyNote(plan: Plan): string | undefined {
-  if (plan.strategy === undefined || aimedEntries(plan).length === 0) return undefined;
-  return `The search found this failure with ${plan.strategy}.`;
 }
 
 /**

@@ -45,11 +45,13 @@ export function withMutexWaits(finding: Finding, mutexes: readonly BlockedMutex[
   // Suggest a deadlock only for a liveness failure. For other failures, a stuck mutex is unlikely
   // to be the cause.
   if (finding.class !== 'liveness') return { ...finding, note };
-  const nodes = [...new Set(mutexes.map(({ node }) => node))].join(', ');
+  const ids = [...new Set(mutexes.map(({ node }) => node))];
+  const nodes = ids.join(', ');
   const tasks = mutexes.reduce((sum, { waiters }) => sum + waiters.length, 0);
-  const subject = tasks === 1 ? `1 task of ${nodes} is` : `${tasks} tasks of ${nodes} are`;
-  const message = `${finding.message}. Probable deadlock: ${subject} stuck waiting for a mutex`;
-  return { ...finding, message, kind: finding.kind ?? finding.message, note };
+  const stuck = tasks === 1 ? `1 task of ${nodes} is` : `${tasks} tasks of ${nodes} are`;
+  const message = `${finding.message}. Probable deadlock: ${stuck} stuck waiting for a mutex`;
+  const subject = { ...finding.subject, node: ids, stuckMutexes: mutexes.length };
+  return { ...finding, message, kind: finding.kind ?? finding.message, note, subject };
 }
 
 function describeMutex({ node, holder, waiters }: BlockedMutex): string[] {

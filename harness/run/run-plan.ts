@@ -403,6 +403,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
     story: finding.story,
     ...(finding.subject !== undefined && { subject: finding.subject }),
     ...(finding.note !== undefined && { note: finding.note }),
+    ...(finding.strategy !== undefined && { strategy: finding.strategy }),
   };
 }
 

@@ -152,15 +152,17 @@ export class ScenarioTarget {
         this.runJob({ ...run, scenario: vary(this.reloadScenario()), steps, judging }, plan, job),
       )
       .finally(stop);
-    const isStall = report.result.class === 'liveness';
-    const diagnosis = isStall
-      ? this.pack?.diagnoseStall?.(Trace.from(report.trace))
-      : this.pack?.diagnoseViolation?.(Trace.from(report.trace), report.result.subject ?? {});
+    const { class: kind, subject = {} } = report.result;
+    const trace = Trace.from(report.trace);
+    // Whatever else has stopped during a deadlock is only its consequence.
+    const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
+    const diagnosis =
+      kind === 'liveness' ? diagnoseStall?.(trace) : this.pack?.diagnoseViolation?.(trace, subject);
     const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
     const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../explain/explain.ts');
-    const explanation = tryToExplain({ ...report, trace: Trace.from(report.trace), recording });
+    const explanation = tryToExplain({ ...report, trace, recording });
     return { ...report, trace: new Trace().toColumns(), explanation };
   }
 

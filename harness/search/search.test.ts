@@ -449,7 +449,7 @@ test('a failure names the strategy that found it', async () => {
   });
   const failed = (await searched(punctual)).find(({ result }) => result.verdict !== 'pass');
 
-  expect(failed?.result.note).toBe('The search found this failure with lasting conditions.');
+  expect(failed?.result.strategy).toBe('lasting conditions');
 });
 
 test.for([

@@ -9,7 +9,7 @@ import type {
 import { timeText } from '../timeline/fact.ts';
 import { valuesText } from '../trace/code-words.ts';
 import { namedValuesText } from '../trace/value-words.ts';
-import { clean, ellipsized } from './fold.ts';
+import { clean, ellipsized, splitLine } from './fold.ts';
 import { wrap } from './run.ts';
 
 /** The number of lines of an explanation whose caller sets no limit. */
@@ -64,18 +64,24 @@ function placeText({ path, line, within }: StackFrame): string {
   return clean(`${path}:${line}${within === '' ? '' : ` in ${within}`}`);
 }
 
-/** Leaves out the lines that are farthest from the statement, until the excerpt fits. */
+/** Leaves out the lines that are remotest from the statement, until the excerpt fits. */
 function fitted(excerpt: Excerpt, width: number, room: number): string[] {
   const isBlank = (text: string): boolean => /^\s*(\/[/*].*|\*.*|[})\];]*)$/.test(text);
-  let lines = [...excerpt.lines];
-  for (;;) {
-    // A comment, a bracket or an empty line at either end says nothing.
-    const isCode = lines.map(({ line, text }) => line === excerpt.line || !isBlank(text));
-    lines = lines.slice(isCode.indexOf(true), isCode.lastIndexOf(true) + 1);
-    const text = excerptLines({ ...excerpt, lines }, width);
-    if (text.length <= room || lines.length === 1) return text;
-    const [above, below] = [excerpt.line - lines[0]!.line, lines.at(-1)!.line - excerpt.line];
-    lines = above > 2 * below ? lines.slice(1) : lines.slice(0, -1);
+  const code = excerpt.lines
+    .filter(({ line, text }) => line === excerpt.line || !isBlank(text))
+    .toSorted((a, b) => a.distance - b.distance || b.line - a.line);
+  for (let count = code.length; ; count--) {
+    const shown = new Set(code.slice(0, count).map(({ line }) => line));
+    // A comment, a bracket or an empty line is shown only in place of a gap's mark.
+    const lines = excerpt.lines.filter(
+      ({ line, text }) =>
+        shown.has(line) || (isBlank(text) && shown.has(line - 1) && shown.has(line + 1)),
+    );
+    const callers = excerpt.callers
+      .filter(({ path, line }) => path !== excerpt.path || !shown.has(line))
+      .slice(0, room === Infinity ? undefined : 1);
+    const text = excerptLines({ ...excerpt, lines, callers }, width);
+    if (text.length <= room || count === 1) return text;
   }
 }
 
@@ -88,7 +94,8 @@ function excerptLines(excerpt: Excerpt, width: number): string[] {
   const room = width - INDENT.length - digits - 5;
   const rows = lines.flatMap((one, i) => {
     const text = clean(texts[i]!.slice(margin));
-    const [code, rest] = one.line === excerpt.line ? split(text, room) : [ellipsized(text, room)];
+    const [code, rest] =
+      one.line === excerpt.line ? splitLine(text, room) : [ellipsized(text, room)];
     const pad = ' '.repeat(Math.min(code.search(/\S|$/), 12) + 2);
     const time = timeText(one.timeUs ?? event.timeUs);
     const start = `${pad}^ ${time === timeText(event.timeUs) ? '' : `at ${time} s: `}`;
@@ -129,13 +136,4 @@ export function codeText(code: readonly CodeLine[], indent: string, width: numbe
     ];
     return indent + columns.join('  ').trimEnd();
   });
-}
-
-/** Splits a line that is too long at its last space that fits. */
-function split(text: string, room: number): [start: string, rest?: string] {
-  const start = ellipsized(text, room);
-  const space = start.lastIndexOf(' ');
-  return start === text || space < room / 2
-    ? [start]
-    : [text.slice(0, space), text.slice(space + 1)];
 }

@@ -90,3 +90,12 @@ export function fold(text: string, width: number, maxLines: number = Infinity): 
 export function ellipsized(text: string, width: number): string {
   return widthOf(text) <= width ? text : `${cut(text, Math.max(0, width - 1))}…`;
 }
+
+/** Splits a line that is too long at its last space that fits. */
+export function splitLine(text: string, room: number): [start: string, rest?: string] {
+  const start = ellipsized(text, room);
+  const space = start.lastIndexOf(' ');
+  return start === text || space < room / 2
+    ? [start]
+    : [text.slice(0, space).trimEnd(), text.slice(space + 1)];
+}

@@ -144,11 +144,12 @@ export function failureFoot(
   width: number = WIDTH,
   notes: readonly string[] = [],
 ): string[] {
-  const { where, reason, event, events, digest, repro, verdict } = result;
+  const { where, reason, event, events, digest, repro, verdict, strategy } = result;
   const facts = [
     where === undefined || reason?.includes(where) === true ? '' : locationText(where),
     event === undefined ? '' : `at event ${event} of ${events}`,
     `digest ${digest || '-'}`,
+    strategy === undefined ? '' : `search strategy "${strategy}"`,
   ];
   const isShrinkable = verdict !== 'pass' && folder?.endsWith('-shrunk') === false;
   const view = `   view     npx faultlab view ${quoted(folder ?? '')}`;

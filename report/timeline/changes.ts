@@ -2,10 +2,12 @@
 import { isNodeStart } from '../../harness/explain/run-index.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
+import type { Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
-import { mentionsInChange } from './mentions.ts';
+import { wipedBy } from './faults.ts';
+import { isAboutOther, mentionsInChange } from './mentions.ts';
+import { isRecord, NodeState, placeOf, type File } from './known-state.ts';
 import {
-  abbreviated,
   decoded,
   differences,
   isComposite,
@@ -27,15 +29,11 @@ const PARTS_MAX = 40;
 /** Stands for the content of a file that no longer exists. */
 const DELETED = Symbol('deleted');
 
-interface File {
-  /** Undefined if the trace has only the file's size. */
-  readonly text: string | undefined;
-  readonly value: unknown;
-}
-
 /** A difference in the published state, or in a file. The path of a file starts with its name. */
 interface Part extends Difference {
   readonly isOnDisk: boolean;
+  /** True for a published field whose change has also been written to the disk. */
+  readonly isSaved?: boolean;
 }
 
 interface Change {
@@ -43,67 +41,58 @@ interface Change {
   parts: Part[];
 }
 
-interface StateEntry {
-  readonly name: string;
-  readonly value: unknown;
-  readonly isOnDisk: boolean;
-}
-
-/** The state of one node, or of a disk that several nodes share. */
-export class NodeState {
-  isDown = false;
-  /** The published fields. A crash leaves them, so that a restart can be compared with them. */
-  readonly fields: Record<string, unknown> = {};
-  /** The fields that the running incarnation has published. */
-  readonly current: Set<string> = new Set();
-  readonly files: Map<string, File> = new Map();
-  /** True if the disk has ever had files of different names. */
-  hasSeveralFiles = false;
-
-  /** Returns the published fields and the saved ones. A field that is both appears once. */
-  entries(): StateEntry[] {
-    const published = [...this.current].map((name) => ({
-      name,
-      value: this.fields[name],
-      isOnDisk: false,
-    }));
-    const saved = [...this.files].flatMap(([file, { value }]): [string, unknown][] =>
-      isComposite(value) && !Array.isArray(value) && this.files.size === 1
-        ? Object.entries(value)
-        : [[file, value]],
-    );
-    const own = saved.filter(
-      ([name, value]) => !this.current.has(name) || !isEqual(value, this.fields[name]),
-    );
-    return [...published, ...own.map(([name, value]) => ({ name, value, isOnDisk: true }))];
-  }
-}
-
 export class Changes {
   readonly states: Map<string, NodeState> = new Map();
   private readonly past: Past;
   private readonly changes: Change[] = [];
+  private readonly crashed = new Set<string>();
 
   constructor(past: Past) {
     this.past = past;
     for (const record of past.records) this.follow(record);
+    this.dropUnreadCopies();
   }
 
   /**
-   * Returns one fact for each event that has changed a node's state.
-   * @param causeOf names what led to an event
+   * Leaves out the files that were never read, such as an access log, if their node has restarted
+   * and keeps the subject in a file that it does read. Such files cannot have affected the run.
    */
-  facts(causeOf: (event: number) => string): Fact[] {
+  private dropUnreadCopies(): void {
+    for (const node of this.crashed) {
+      const { files, readFiles } = this.stateOf(node);
+      const own = this.changes.filter(({ record }) => (record.to ?? record.node) === node);
+      const isUnread = ({ isOnDisk, path }: Part): boolean =>
+        isOnDisk && !readFiles.has(String(path[0]));
+      const keepsSubject = (part: Part): boolean =>
+        part.isOnDisk &&
+        !isUnread(part) &&
+        mentionsInChange(this.past.subject.data, part).some(([, one]) => typeof one === 'string');
+      if (!own.some(({ parts }) => parts.some(keepsSubject))) continue;
+      for (const change of own) change.parts = change.parts.filter((part) => !isUnread(part));
+      for (const name of files.keys()) if (!readFiles.has(name)) files.delete(name);
+    }
+  }
+
+  /** Returns one fact for each event that has changed a node's state. */
+  facts(exchanges: Exchanges): Fact[] {
     const facts: { fact: Fact; parts: Part[]; cause: string }[] = [];
     let foldsFrom = 0;
     for (const { record, parts } of this.changes) {
       const { node = '', event, kind } = record;
       if (kind === 'crash') foldsFrom = facts.length;
-      const distinct = parts.filter(
-        (part) => !isEqual(part.old, part.value) && !isCopy(part, parts),
-      );
+      const changed = parts.filter(({ old, value }) => !isEqual(old, value));
+      const distinct = changed
+        .filter((part) => !changed.some((one) => isCopy(part, one)))
+        .map((part) => ({
+          ...part,
+          // Whether a field was saved matters only in a run with crashes.
+          isSaved: this.crashed.size > 0 && changed.some((one) => isCopy(one, part)),
+        }));
       if (distinct.length === 0) continue;
-      const cause = record.label === 'revert' ? 'crash' : causeOf(event);
+      const trigger = record.label === 'revert' ? undefined : exchanges.causeOf(event);
+      const causeText = (room: number): string =>
+        record.label === 'revert' ? 'crash' : exchanges.causeText(trigger, room);
+      const cause = causeText(0);
       const twin = facts
         .slice(Math.max(foldsFrom, facts.length - FOLDED_MAX))
         .findLast(
@@ -118,24 +107,33 @@ export class Changes {
         twin.fact.nodes.push(node);
         continue;
       }
-      const fact = { ...this.factOf(record, distinct), cause: () => cause };
+      const own = this.factOf(record, distinct);
+      const fact: Fact = {
+        ...own,
+        isAboutOther: isAboutOther(this.past.subject.data, trigger?.payload),
+        // The nodes that share a line may have received messages with different content.
+        cause: (room) => causeText(own.nodes.length > 1 ? 0 : room),
+      };
       facts.push({ fact, parts: distinct, cause });
     }
     return facts.map(({ fact }) => fact);
   }
 
   /** Returns the numbers of the events that have changed some state. */
-  events(): Set<number> {
-    return new Set(this.changes.map(({ record }) => record.event));
+  events(): number[] {
+    const changes = this.changes.filter(({ parts }) => parts.length > 0);
+    return changes.map(({ record }) => record.event);
   }
 
   private factOf(record: TraceRecord, parts: readonly Part[]): Fact {
     const { node = '', event, timeUs } = record;
-    const { data, fields, events, nodes } = this.past.subject;
+    const { data, fields, events } = this.past.subject;
     const weighed = parts.map((part) => ({ part, mentions: mentionsInChange(data, part) }));
     const isField = ({ path }: Part): boolean => path.some((one) => fields.includes(String(one)));
     const weight = ({ part, mentions }: (typeof weighed)[number]): number =>
-      mentions.length + Number(isField(part)) + Number(!part.isOnDisk) / 2;
+      isComposite(part.old) && isComposite(part.value)
+        ? Math.sign(mentions.length) / 4
+        : mentions.length + Number(isField(part)) + (part.isOnDisk ? 0.5 : 1);
     const ordered = weighed.toSorted((a, b) => weight(b) - weight(a)).map(({ part }) => part);
     const mentions = weighed.flatMap((one) => one.mentions);
     const shapes = parts.map(({ path, value }) => {
@@ -145,24 +143,39 @@ export class Changes {
     const own = weighed.filter((one) => one.mentions.length > 0).map(({ part }) => part);
     const isLoss = parts.some(isLost);
     const shape = [...new Set(shapes), isLoss].join();
-    const hasFileNames = this.stateOf(record.to ?? node).hasSeveralFiles;
     return {
       ...{ type: 'change', event, timeUs, nodes: [node], isLoss },
-      places: (own.length > 0 ? own : parts).map(({ path }) =>
-        pathText(path).replace(/\[.*|\d+/g, ''),
-      ),
-      kind: [shape, kindOfMentions(mentions), nodes.includes(node)].join(),
+      places: (own.length > 0 ? own : parts).map(({ path }) => placeOf(path)),
+      kind: [shape, kindOfMentions(mentions)].join(),
       isAboutSubject: mentions.length > 0 || parts.some(isField),
       isCited: events.includes(event),
-      text: (room) => partsText(ordered, hasFileNames, room),
+      isOnDisk: parts.every(({ isOnDisk }) => isOnDisk),
+      text: (room) => partsText(ordered, room, (part, left) => this.partText(record, part, left)),
     };
   }
 
+  private partText(record: TraceRecord, part: Part, room: number): string {
+    const { path, old, value, isOnDisk } = part;
+    const { quote, subject } = this.past;
+    const file = { path: path.slice(0, 1), old: undefined, value: undefined };
+    const isWhole = !isOnDisk || mentionsInChange(subject.data, file).length > 0;
+    const name = isWhole ? pathText(path) : this.stateOf(record.to ?? record.node!).nameOf(path);
+    if (value === DELETED) return `${name} is deleted, and held ${quote(old, room)}`;
+    const [before, after] = [quote(old, room), quote(value, room)];
+    if (value === undefined && record.label === 'revert') return `${name} loses ${before}`;
+    // The old value of a list from which several elements were removed has only those elements.
+    if (value === undefined && Array.isArray(old)) return `${before} removed from ${name}`;
+    const change =
+      old === undefined || before === after ? ` = ${after}` : `: ${before} -> ${after}`;
+    return name + change + (part.isSaved === true ? ' (saved)' : '');
+  }
+
   private follow(record: TraceRecord): void {
-    const { kind, node, payload } = record;
-    if (kind === 'fault') this.wipe(payload);
+    const { kind, node } = record;
+    if (kind === 'fault') this.wipe(record);
     if (node === undefined) return;
     if (kind === 'crash') {
+      this.crashed.add(node);
       this.stateOf(node).isDown = true;
       this.stateOf(node).current.clear();
       this.changes.push({ record, parts: [] });
@@ -171,9 +184,12 @@ export class Changes {
     else if (kind === 'save') this.save(record, this.stateOf(record.to ?? node));
   }
 
-  private wipe(action: unknown): void {
-    const { wipe, node } = (action ?? {}) as { wipe?: boolean; node?: string | string[] };
-    for (const id of wipe === true ? [node ?? []].flat() : []) this.stateOf(id).files.clear();
+  private wipe(fault: TraceRecord): void {
+    for (const node of wipedBy(fault)) {
+      const state = this.stateOf(node);
+      for (const name of state.files.keys())
+        this.put({ ...fault, node, label: 'revert' }, state, name, undefined);
+    }
   }
 
   private publish(record: TraceRecord, state: NodeState): void {
@@ -197,6 +213,7 @@ export class Changes {
       return this.put(record, state, to, moved);
     }
     if (typeof payload !== 'string') return;
+    if (label === 'first read') state.readFiles.add(payload);
     if (label === 'remove' || (label === 'revert' && size === undefined))
       return this.put(record, state, payload, undefined);
     // Traces of versions before 0.7.0 have no sizes.
@@ -219,7 +236,8 @@ export class Changes {
     );
     if (file === undefined) files.delete(name);
     else files.set(name, file);
-    state.hasSeveralFiles ||= files.size > 1 || record.label === 'rename';
+    for (const field of isRecord(file?.value) ? Object.keys(file.value) : [])
+      state.owners.set(field, (state.owners.get(field) ?? new Set()).add(name));
   }
 
   private add(record: TraceRecord, found: readonly Difference[], isOnDisk: boolean): void {
@@ -243,13 +261,14 @@ export class Changes {
   }
 }
 
-/** Returns true for a change on disk that the node has also published, under any name. */
-function isCopy({ isOnDisk, path, old, value }: Part, all: readonly Part[]): boolean {
-  const isSame = (one: Part): boolean =>
-    isEqual(one.value, value) &&
-    (isEqual(one.path, path.slice(-one.path.length)) ||
-      (old !== undefined && isEqual(one.old, old)));
-  return isOnDisk && all.some((one) => !one.isOnDisk && isSame(one));
+/** Returns true if a change on disk is the same as a published one, under any name. */
+function isCopy(saved: Part, published: Part): boolean {
+  const { path, old, value } = published;
+  if (!saved.isOnDisk || published.isOnDisk || !isEqual(saved.value, value)) return false;
+  const [own, other] = [saved.path, path].map((one) => String(one.at(-1)).toLowerCase());
+  // Two counters may change in step by chance, so their names must be alike.
+  const isAlike = own!.includes(other!) || other!.includes(own!);
+  return isAlike || (typeof value !== 'number' && old !== undefined && isEqual(saved.old, old));
 }
 
 function isLost({ path, old, value }: Part): boolean {
@@ -259,31 +278,19 @@ function isLost({ path, old, value }: Part): boolean {
 }
 
 /** Describes as many parts as fit, and counts the rest. */
-function partsText(parts: readonly Part[], hasFileNames: boolean, room: number): string {
+function partsText(
+  parts: readonly Part[],
+  room: number,
+  partText: (part: Part, room: number) => string,
+): string {
   const describe = (count: number, valueRoom: number): string => {
     const places = groupBy(parts.slice(0, count), ({ isOnDisk }) => (isOnDisk ? 'disk ' : ''));
     const texts = [...places].map(
-      ([place, own]) =>
-        place + own.map((part) => partText(part, hasFileNames, valueRoom)).join(', '),
+      ([place, own]) => place + own.map((part) => partText(part, valueRoom)).join(', '),
     );
     return texts.join('; ') + (count < parts.length ? ` (+${parts.length - count})` : '');
   };
   let count = parts.length;
   while (count > 1 && describe(count, room / 3).length > room) count--;
   return fitting(room, (valueRoom) => describe(count, valueRoom));
-}
-
-function partText(
-  { path, old, value, isOnDisk }: Part,
-  hasFileNames: boolean,
-  room: number,
-): string {
-  const isNameless = isOnDisk && !hasFileNames && typeof path[1] === 'string';
-  const name = pathText(isNameless ? path.slice(1) : path);
-  const [before, after] = [abbreviated(old, room), abbreviated(value, room)];
-  if (value === DELETED) return `${name} is deleted, and held ${before}`;
-  if (value === undefined) return `${name} loses ${before}`;
-  return old === undefined || before === after
-    ? `${name} = ${after}`
-    : `${name}: ${before} -> ${after}`;
 }

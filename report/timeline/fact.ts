@@ -8,20 +8,26 @@ export interface Fact {
   readonly timeUs: number;
   /** The nodes to which the fact happened. Empty for a fault. */
   readonly nodes: string[];
+  /** The node that has sent a request. */
+  readonly sender?: string | undefined;
   /** Facts of one kind differ only in their details, so the latest ones can stand for the rest. */
   readonly kind: string;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */
   readonly places?: readonly string[];
-  /** True if the fact contains data of the failure's subject. */
+  /** True if the fact contains data of the failure's subject, or is a part of a cited operation. */
   readonly isAboutSubject?: boolean;
-  /** True if the failed check has named the fact itself. */
+  /** True for a change that is visible only on a disk. */
+  readonly isOnDisk?: boolean;
+  /** True if the fact results from a request about other data, such as another key. */
+  readonly isAboutOther?: boolean;
+  /** True if the failed check has named the fact itself, or has failed in it. */
   readonly isCited?: boolean;
-  /** True if a value was removed, replaced in a list, or lowered. */
+  /** True if a message was lost, or a value was removed, replaced in a list, or lowered. */
   readonly isLoss?: boolean;
   /** Returns the fact in about `room` characters. */
   text(room: number): string;
-  /** Returns the message or timer that led to the fact, if there is one. */
-  cause?(): string;
+  /** Describes what led to the fact in about `room` characters, or as briefly as possible. */
+  cause?(room: number): string;
 }
 
 /** The part of a run that precedes its failure. */
@@ -30,13 +36,23 @@ export interface Past {
   /** The records that are events, by their number. */
   readonly events: ReadonlyMap<number, TraceRecord>;
   readonly subject: SubjectParts;
+  /** The last event that can have caused the failure. A check may name an earlier one. */
+  readonly lastEvent: number;
+  /** True if the run has failed because it made no progress. */
+  readonly isStall: boolean;
   /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
   isHidden(name: string): boolean;
+  /** Formats a value in about `room` characters, and prefers the parts that have the subject. */
+  quote(value: unknown, room: number): string;
 }
 
 /** Returns the part of a fact's kind that says which data of the subject it contains. */
 export function kindOfMentions(mentions: readonly SubjectEntry[]): string {
   return [...new Set(mentions.map((entry) => entry.join('=')))].toSorted().join();
+}
+
+export function byTime(a: Fact, b: Fact): number {
+  return a.timeUs - b.timeUs || a.event - b.event;
 }
 
 /** Formats a time in µs as seconds, without the unit. */

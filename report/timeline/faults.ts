@@ -1,37 +1,22 @@
-/** Describes the faults, crashes and lost messages of a run. */
+/** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { blocksOf } from '../trace/cuts.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
-/** With more lost messages than this, the network is lossy, and no single loss stands out. */
-const LOSSES_MAX = 8;
-
 const OUTAGES: ReadonlySet<string> = new Set(['crash', 'cut', 'partition']);
 
-export function faultFacts({ records, isHidden }: Past): Fact[] {
+export function faultFacts({ records }: Past): Fact[] {
   const spans = faultSpans(records);
   const starts = records.filter(({ kind }) => kind === 'fault');
   const lasting = spans
-    .filter(({ action }) => !action.kind.startsWith('crash') || 'wipe' in action)
+    .filter(({ action }) => !action.kind.startsWith('crash'))
     .map(({ id, text, fromUs, untilUs, action }) => {
       const start = starts.find(({ label, timeUs }) => label === id && timeUs === fromUs)!;
       const end = untilUs === Infinity ? '' : `, until ${timeText(untilUs)}`;
       return faultAt(start, text + end, OUTAGES.has(action.kind) ? 'outage' : 'fault');
     });
-  // The line of an outage already says that its messages are lost.
-  const isExpected = ({ timeUs, from = '', to = '', label }: TraceRecord): boolean =>
-    spans.some((span) => {
-      const { fromUs, untilUs, nodes, action } = span;
-      if (timeUs < fromUs || timeUs > untilUs) return false;
-      if (action.kind === 'crash') return nodes.has(from) || nodes.has(to);
-      return blocksOf(action, label)?.(from, to) === true;
-    });
-  const lost = records.filter(
-    (one) => one.kind === 'lost' && !isHidden(one.label) && !isExpected(one),
-  );
-  const losses = lost.length > LOSSES_MAX ? [] : lossFacts(lost);
   const errors = records.flatMap((record) => {
     const { kind, node, label, payload } = record;
     const { call, file } = (kind === 'save' ? (payload ?? {}) : {}) as {
@@ -40,15 +25,35 @@ export function faultFacts({ records, isHidden }: Past): Fact[] {
     };
     return call === undefined
       ? []
-      : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`, 'loss')];
+      : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`, 'error')];
   });
-  return [...lasting, ...crashFacts(records), ...losses, ...errors];
+  return [...lasting, ...crashFacts(records), ...errors];
+}
+
+/** Returns a test for whether a message was lost while its link was cut, or one end was down. */
+export function outageTest(records: readonly TraceRecord[]): (lost: TraceRecord) => boolean {
+  const spans = faultSpans(records);
+  return ({ timeUs, from = '', to = '', label }) =>
+    spans.some(({ fromUs, untilUs, nodes, action }) => {
+      if (timeUs < fromUs || timeUs > untilUs) return false;
+      if (action.kind === 'crash') return nodes.has(from) || nodes.has(to);
+      return blocksOf(action, label)?.(from, to) === true;
+    });
+}
+
+/** Returns the nodes whose disk a fault's record wipes. */
+export function wipedBy({ kind, payload }: TraceRecord): string[] {
+  const { wipe, node = [] } = (kind === 'fault' ? (payload ?? {}) : {}) as {
+    wipe?: boolean;
+    node?: string | string[];
+  };
+  return wipe === true ? [node].flat() : [];
 }
 
 function faultAt(
   { event, timeUs }: TraceRecord,
   text: string,
-  kind: 'outage' | 'fault' | 'loss',
+  kind: 'outage' | 'fault' | 'error',
 ): Fact {
   return { type: 'fault', event, timeUs, nodes: [], kind, text: () => text };
 }
@@ -56,12 +61,13 @@ function faultAt(
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */
 function crashFacts(records: readonly TraceRecord[]): Fact[] {
   const lives = records.filter(({ kind }) => kind === 'crash' || kind === 'restart');
+  const wipes = new Set(records.flatMap((one) => wipedBy(one).map((id) => `${id} ${one.event}`)));
   const crashes = lives.flatMap((crash, i) => {
     if (crash.kind !== 'crash') return [];
     const restart = lives.find(({ node }, at) => at > i && node === crash.node);
-    return [
-      { crash, end: restart === undefined ? '' : `, restart at ${timeText(restart.timeUs)}` },
-    ];
+    const wipe = wipes.has(`${crash.node} ${crash.event}`) ? ' and wipe the disk' : '';
+    const end = restart === undefined ? '' : `, restart at ${timeText(restart.timeUs)}`;
+    return [{ crash, end: wipe + end }];
   });
   const groups = groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);
   return [...groups.values()].map((group) => {
@@ -69,14 +75,5 @@ function crashFacts(records: readonly TraceRecord[]): Fact[] {
     const nodes = group.map((one) => one.crash.node).join(' ');
     const how = crash.label === 'crash' ? '' : ` (${crash.label})`;
     return faultAt(crash, `crash ${nodes}${how}${end}`, 'outage');
-  });
-}
-
-function lossFacts(lost: readonly TraceRecord[]): Fact[] {
-  const groups = groupBy(lost, ({ from, label, timeUs }) => `${from} ${label} ${timeUs}`);
-  return [...groups.values()].map((group) => {
-    const { from, label } = group[0]!;
-    const receivers = group.map(({ to }) => to).join(' ');
-    return faultAt(group[0]!, `${label} from ${from} to ${receivers} is lost`, 'loss');
   });
 }

@@ -52,6 +52,29 @@ export function mentionsInChange(
   });
 }
 
+/**
+ * Returns the entries by which facts about a subject can be recognized. A version or a short value
+ * belongs to its key, and other keys have the same one by chance.
+ */
+export function distinctiveData(
+  data: readonly SubjectEntry[],
+  relatedFields: readonly string[],
+): readonly SubjectEntry[] {
+  if (!data.some(([name]) => name === 'key')) return data;
+  return data.filter(
+    ([name, value]) =>
+      [...relatedFields, 'key'].includes(name) ||
+      (typeof value === 'string' && value.length >= EMBEDDED_MIN),
+  );
+}
+
+/** Returns true if a request has a field of the subject, such as `key`, with another string. */
+export function isAboutOther(data: readonly SubjectEntry[], request: unknown): boolean {
+  const hasField = ([name, value]: SubjectEntry): boolean =>
+    isComposite(request) && typeof value === 'string' && typeof request[name] === 'string';
+  return data.some(hasField) && mentionsIn(data, request).length === 0;
+}
+
 /** Returns the given fields of the last message that has one of them, and contains the subject. */
 export function relatedData(
   records: readonly TraceRecord[],

@@ -57,11 +57,11 @@ test('shows what was written, what a crash lost, and the final state', async () 
     await timelineOf(put, [{ key: 'one' }, { key: 'two' }], { disk: 'lossy', crashMs: 100 }),
   ).toEqual([
     'Timeline (seconds):',
-    's disk log[0] = {key:one} <- put from c',
-    's disk log[1] = {key:two} <- put from c',
+    's disk log[0] = {key:one} <- put {key:one} from c',
+    's disk log[1] = {key:two} <- put {key:two} from c',
     'fault crash s, restart at 0.023',
     's disk log[1] loses {key:two} <- crash',
-    'State at the failure:',
+    'State at 0.023 s:',
     's disk: log=[{key:one}]',
   ]);
 });
@@ -75,7 +75,7 @@ test('a subject selects its changes and its refused requests from many others', 
 
   expect(lines.slice(1, -2)).toEqual([
     's put {key:early isRefused:true} -> no <- c',
-    's disk log[0] = {key:early} <- put from c',
+    's disk log[0] = {key:early} <- put {key:early} from c',
   ]);
   expect((await timelineOf(put, requests)).join()).not.toContain('= {key:early}');
 });
@@ -118,9 +118,9 @@ test('a lost message is listed, unless a cut explains it', () => {
   }
   const { lines } = failureTimeline({ result: {} as RunResult, trace: trace.toColumns() });
 
-  expect(lines.map(({ text }) => text)).toEqual([
+  expect(lines.map(({ nodes, text }) => [...nodes, text].join(' '))).toEqual([
     'cut store of all > b',
-    'store from a to c is lost',
+    'c store (request lost)',
   ]);
 });
 
@@ -162,4 +162,84 @@ test('equal changes share a line only if the first node has not changed again', 
 
   const takers = lines.filter(({ text }) => text.includes('false -> true'));
   expect(takers.map(({ nodes }) => nodes)).toEqual([['a'], ['b']]);
+});
+
+test('an abbreviation keeps the short fields, and the element that has the subject', () => {
+  const rows = ['a', 'wanted', 'c', 'd'].map((key) => ({ key, text: 'x'.repeat(20) }));
+  const weigh = (_: string, part: unknown): number =>
+    Number(JSON.stringify(part).includes('wanted'));
+
+  expect(abbreviated({ state: rows, num: 2 }, 26)).toBe('{state:[4 items] num:2}');
+  expect(abbreviated(rows, 40, weigh)).toBe('[…1 more {key:wanted …} …2 more]');
+});
+
+test('a file that is never read is left out, unless only it has the subject', async () => {
+  const setting = { subject: { key: 'one' }, crashMs: 100 };
+  const logging = (isStored: boolean) => (env: Env, order: unknown) => {
+    env.disk.read('log');
+    append(env, isStored ? order : 'nothing');
+    env.disk.append('access', `${JSON.stringify(order)}\n`);
+  };
+
+  expect((await timelineOf(logging(true), [{ key: 'one' }], setting)).join()).not.toContain(
+    'access',
+  );
+  expect((await timelineOf(logging(false), [{ key: 'one' }], setting)).join()).toContain('access');
+});
+
+test('a change says whether it was saved, if its node crashes', async () => {
+  const put = (env: Env, term: number): void => {
+    env.show({ term });
+    if (term === 1) env.disk.save('state', JSON.stringify({ currentTerm: term }));
+  };
+
+  expect((await timelineOf(put, [1, 2], { crashMs: 100 })).slice(1, 3)).toEqual([
+    's term = 1 (saved) <- put 1 from c',
+    's term: 1 -> 2 <- put 2 from c',
+  ]);
+});
+
+test('the changes that requests about another key have caused are left out', async () => {
+  const put = ({ disk }: Env, { key }: { key: string }): void => disk.save(key, '1');
+  const lines = await timelineOf(put, [{ key: 'one' }, { key: 'two' }], {
+    subject: { key: 'one' },
+  });
+
+  expect(lines.join()).toContain('disk one = 1');
+  expect(lines.join()).not.toContain('two = 1');
+});
+
+/** Lets a client try the servers a, b and c, of which only c accepts, and returns the timeline. */
+async function retryTimeline(subject: Subject): Promise<string[]> {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  const input = { op: 'put', key: 'one' };
+  for (const id of ['a', 'b', 'c'])
+    world.addNode(id, (env) => env.serve({ put: () => (id === 'c' ? 'ok' : 'elsewhere') }));
+  world.addNode('client', async (env) => {
+    for (const id of ['a', 'b', 'c']) await env.call(id, 'put', { key: 'one' });
+    world.show('client', { isDone: true });
+  });
+  await world.run();
+  const event = trace.records.find(({ kind }) => kind === 'state')!.event;
+  const { lines } = failureTimeline({
+    result: { verdict: 'violation', subject, event } as RunResult,
+    trace: trace.toColumns(),
+    history: [{ id: 0, client: 'client', invoked: 0, invokedUs: 0, status: 'pending', input }],
+  });
+  return lines.map(({ nodes, text }) => `${nodes.join()} ${text}`);
+}
+
+test('all attempts of the failing operation are shown, but only the last of another', async () => {
+  expect(await retryTimeline({ node: 'client', key: 'one' })).toEqual([
+    'client calls put {key:one}',
+    'a put {key:one} -> elsewhere',
+    'b put {key:one} -> elsewhere',
+    'c put {key:one} -> ok',
+    'client isDone = true',
+  ]);
+  expect(await retryTimeline({ key: 'one' })).toEqual([
+    'c put {key:one} -> ok',
+    'client isDone = true',
+  ]);
 });

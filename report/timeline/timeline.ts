@@ -2,16 +2,18 @@
  * Chooses the few recorded facts that concern a failure, as a model checker shows a counterexample.
  * It needs only the trace, and knows no protocol.
  */
-import { groupBy } from '../../harness/group-by.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
-import { byName } from '../lists.ts';
-import { Changes, type NodeState } from './changes.ts';
-import type { Fact, Past } from './fact.ts';
+import { Changes } from './changes.ts';
+import { Exchanges } from './exchanges.ts';
+import { byTime, type Fact, type Past } from './fact.ts';
 import { faultFacts } from './faults.ts';
-import { relatedData } from './mentions.ts';
-import { Requests } from './requests.ts';
+import { distinctiveData, mentionsIn, relatedData } from './mentions.ts';
+import { operationsOf } from './operations.ts';
+import { byRelevance, nearestFaults } from './relevance.ts';
+import { requestFacts } from './requests.ts';
+import { statesOf, type TimelineState } from './states.ts';
 import { abbreviated } from './values.ts';
 
 export interface TimelineLine {
@@ -25,18 +27,16 @@ export interface TimelineLine {
   readonly cause: string;
 }
 
-/** The state of the nodes that have the same one. */
-export interface TimelineState {
-  readonly nodes: readonly string[];
-  readonly text: string;
-}
+export type { TimelineState };
 
 export interface FailureTimeline {
   /** In the order of time. */
   readonly lines: readonly TimelineLine[];
   /** The number of faults before the failure that `lines` leaves out. */
   readonly omittedFaults: number;
-  /** The state at the failure. The nodes that the failure is about come first. */
+  /** The time of the failure, and of `states`, in µs. */
+  readonly endUs: number;
+  /** The nodes that the failure is about come first. */
   readonly states: readonly TimelineState[];
   /** The number of nodes whose state is left out. */
   readonly omittedNodes: number;
@@ -66,45 +66,93 @@ const STATE_SHARE = 1 / 4;
 /** A long cause leaves this many characters to the text. */
 const TEXT_MIN = 40;
 
+/** Separates the text of a line from its cause. */
+export const ARROW = '  <- ';
+
 export function failureTimeline(
   failure: TracedFailure,
   { lines: maxLines = 20, room = 86 }: TimelineSize = {},
 ): FailureTimeline {
   const past = pastOf(failure);
-  const [changes, requests] = [new Changes(past), new Requests(past)];
-  const changed = changes.facts((event) => requests.causeOf(event));
-  const changingEvents = changes.events();
-  const facts = [
-    ...changed,
-    ...requests.facts().filter(({ event }) => !changingEvents.has(event)),
-    ...requests.operationFacts(failure.history ?? [], failure.result),
-  ].toSorted(byTime);
+  const changes = new Changes(past);
+  const facts = byRelevance(factsOf(failure, past, changes), past);
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (facts.length === 0 && failure.focus !== undefined)
     return failureTimeline({ ...failure, focus: undefined }, { lines: maxLines, room });
-  const faults = faultFacts(past).toSorted(byTime);
-  const states = statesOf(changes.states, past.subject.nodes, room);
-  const stateLines = Math.min(states.length, Math.floor(maxLines * STATE_SHARE));
-  const lines = Math.min(LINES_MAX, maxLines - stateLines);
-  const reserved = Math.min(faults.length, Math.floor(lines * FAULT_SHARE));
-  const chosen = byRelevance(facts, failure.result.class === 'liveness').slice(0, lines - reserved);
-  const chosenFaults = nearestFaults(faults, chosen).slice(0, lines - chosen.length);
-  const shown = [...chosenFaults, ...chosen].toSorted(byTime);
-  const nodesWidth = Math.max(5, ...shown.map(({ nodes }) => nodesText(nodes).length));
-  return {
-    lines: shown.map((fact) => {
-      const { event, timeUs, nodes } = fact;
-      const leftBy = (cause: string): number => room - nodesWidth - `  <- ${cause}`.length;
-      const whole = fact.cause?.() ?? '';
-      // A remark such as "(after 7 ms)" gives way to the text.
-      const cause = leftBy(whole) < TEXT_MIN ? whole.replace(/ \(.*\)/, '') : whole;
-      const left = cause === '' ? room - nodesWidth : leftBy(cause);
-      return { event, timeUs, nodes, cause, text: fact.text(Math.max(left, TEXT_MIN)) };
-    }),
-    omittedFaults: faults.length - chosenFaults.length,
-    states: states.slice(0, maxLines - shown.length),
-    omittedNodes: states.slice(maxLines - shown.length).flatMap(({ nodes }) => nodes).length,
+  const faults = faultFacts(past)
+    .filter(({ event }) => event <= past.lastEvent)
+    .toSorted(byTime);
+  const best = facts.slice(0, LINES_MAX);
+  const stateLines = Math.min(
+    statesOf(past, changes.states, best, room).length,
+    Math.floor(maxLines * STATE_SHARE),
+  );
+  const textRoom = room - Math.max(5, ...best.map(({ nodes }) => nodesText(nodes).length));
+  const lines = new Map<Fact, TimelineLine>();
+  let left = Math.min(LINES_MAX, maxLines - stateLines);
+  const take = (candidates: readonly Fact[], reserved: number): void => {
+    for (const fact of candidates) {
+      const line = lineOf(fact, textRoom);
+      const length = line.text.length + (line.cause === '' ? 0 : (ARROW + line.cause).length);
+      const height = length > textRoom && fact.type !== 'fault' ? 2 : 1;
+      if (height > left - reserved) break;
+      lines.set(fact, line);
+      left -= height;
+    }
   };
+  take(best, Math.min(faults.length, Math.floor(left * FAULT_SHARE)));
+  const chosen = [...lines.keys()];
+  take(nearestFaults(faults, chosen), 0);
+  const states = statesOf(past, changes.states, chosen, room);
+  const shown = [...lines.keys()].toSorted((a, b) => byTime(a, b) || orderOf(a) - orderOf(b));
+  const stateCount = maxLines - Math.min(LINES_MAX, maxLines - stateLines) + left;
+  return {
+    lines: shown.map((fact, i) => {
+      const above = shown[i - 1];
+      const isCauseAbove = above?.type === 'request' && above.event === fact.event;
+      return { ...lines.get(fact)!, ...(isCauseAbove && fact.type === 'change' && { cause: '' }) };
+    }),
+    omittedFaults: faults.length - (lines.size - chosen.length),
+    endUs: past.records.at(-1)?.timeUs ?? 0,
+    states: states.slice(0, stateCount),
+    omittedNodes: states.slice(stateCount).flatMap(({ nodes }) => nodes).length,
+  };
+}
+
+/** Orders the facts of one event. A client's operation returns before it calls the next one. */
+function orderOf({ type, isLoss }: Fact): number {
+  return ['fault', 'request', 'change', 'operation'].indexOf(type) + (isLoss === true ? 0.5 : 0);
+}
+
+/** Returns the changes, requests and operations of a run, in the order of time. */
+function factsOf({ history = [], result }: TracedFailure, past: Past, changes: Changes): Fact[] {
+  const exchanges = new Exchanges(past);
+  const operations = operationsOf(past, history, result, exchanges);
+  const exchangesBehind = (events: readonly number[]): ReturnType<Exchanges['of']>[] =>
+    events.map((event) => exchanges.of(exchanges.causeOf(event)));
+  // The line of a change has its request as the cause, but lacks the request's reply.
+  const changing = changes.events().map((event) => exchanges.causeOf(event));
+  const covered = changing.filter((cause) => exchanges.of(cause)?.request === cause);
+  return [
+    ...changes.facts(exchanges),
+    ...operations.facts,
+    ...requestFacts(past, exchanges, {
+      cited: new Set(past.isStall ? [] : exchangesBehind(past.subject.events)),
+      attempts: operations.attempts,
+      covered: new Set([...operations.covered, ...covered.map((cause) => exchanges.of(cause))]),
+    }),
+  ].toSorted(byTime);
+}
+
+/** The text gets its room first. A cited fact gets a second line if that shows it whole. */
+function lineOf(fact: Fact, room: number): TimelineLine {
+  const { event, timeUs, nodes } = fact;
+  const brief = fact.cause?.(0) ?? '';
+  const left = Math.max(TEXT_MIN, brief === '' ? room : room - (ARROW + brief).length);
+  const whole = fact.isCited === true ? fact.text(left + room - TEXT_MIN / 2) : '…';
+  const text = whole.includes('…') ? fact.text(left) : whole;
+  const cause = fact.cause?.(room - text.length - ARROW.length) ?? '';
+  return { event, timeUs, nodes, text, cause };
 }
 
 /** Names the nodes of a line, or only the first if they are many. */
@@ -125,94 +173,19 @@ function pastOf({ result, trace, focus = {} }: TracedFailure): Past {
   const named = { event: result.event ?? [], ...result.subject };
   const subject = partsOfSubject(named, new Set(records.map(({ node }) => node)));
   const { relatedFields = [] } = focus;
-  // A number such as a version belongs to its key, and other keys have the same one by chance.
-  const hasKey = subject.data.some(([name]) => name === 'key');
-  const own = subject.data.filter(
-    ([name, value]) => !hasKey || typeof value === 'string' || relatedFields.includes(name),
-  );
-  const related = relatedData(records, own, relatedFields);
+  const own = distinctiveData(subject.data, relatedFields);
+  const data = [...own, ...relatedData(records, own, relatedFields)];
+  const weigh = (name: string, part: unknown): number => mentionsIn(data, part, name).length;
+  const isStall = result.class === 'liveness';
   const isLower = (name: string): boolean => focus.lowerLayerNames?.test(name) === true;
   const isAboutLower = [...Object.keys(named), ...subject.fields].some(isLower);
   return {
     records,
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
-    subject: { ...subject, data: [...own, ...related] },
+    subject: { ...subject, data },
+    isStall,
+    lastEvent: isStall || subject.events.length === 0 ? Infinity : Math.max(...subject.events),
     isHidden: (name) => !isAboutLower && isLower(name),
+    quote: (value, room) => abbreviated(value, room, weigh),
   };
-}
-
-function byTime(a: Fact, b: Fact): number {
-  return a.timeUs - b.timeUs || a.event - b.event;
-}
-
-/**
- * Orders facts by their claim to a line: those that the check cites, those about its subject,
- * losses, and then other changes. Within each group, the latest fact of every kind comes before the
- * second latest of any kind.
- * @param isStall true if the run made no progress, in which case its last requests matter too
- */
-function byRelevance(facts: readonly Fact[], isStall: boolean): Fact[] {
-  const own = facts.filter(({ isAboutSubject }) => isAboutSubject);
-  const hasSubject = own.length > 0;
-  const ownPlaces = new Set(own.flatMap(({ places = [] }) => places));
-  const isOtherData = ({ places = [] }: Fact): boolean => places.every((one) => ownPlaces.has(one));
-  const rankOf = (fact: Fact, later: number): number => {
-    if (fact.isCited === true) return -1;
-    if (fact.isAboutSubject === true) return later / 2;
-    // Other data in the subject's own lists and files says nothing about the subject.
-    if (fact.type === 'change' && hasSubject && (isOtherData(fact) || later > 1)) return Infinity;
-    if (fact.type === 'change') return later + (fact.isLoss === true ? 1.25 : 1.75);
-    if (fact.type === 'operation' && fact.isLoss === true) return isStall ? later : Infinity;
-    if (isStall) return 1 + 2 * later;
-    return hasSubject ? Infinity : 3 + later;
-  };
-  const kinds = groupBy(facts.toReversed(), ({ type, kind }) => `${type} ${kind}`);
-  return [...kinds.values()]
-    .flatMap((same) => same.map((fact, later) => ({ fact, rank: rankOf(fact, later) })))
-    .filter(({ rank }) => rank < Infinity)
-    .toSorted((a, b) => a.rank - b.rank || byTime(b.fact, a.fact))
-    .map(({ fact }) => fact);
-}
-
-/** Puts outages first and single losses last, each by how closely a chosen fact follows them. */
-function nearestFaults(faults: readonly Fact[], chosen: readonly Fact[]): Fact[] {
-  const endUs = Math.max(0, faults.at(-1)?.timeUs ?? 0);
-  const times = [...chosen.map(({ timeUs }) => timeUs), endUs];
-  const gapOf = ({ timeUs }: Fact): number =>
-    Math.min(...times.filter((us) => us >= timeUs)) - timeUs;
-  const tierOf = ({ kind }: Fact): number => ['outage', 'fault', 'loss'].indexOf(kind);
-  return faults.toSorted((a, b) => tierOf(a) - tierOf(b) || gapOf(a) - gapOf(b));
-}
-
-function statesOf(
-  states: ReadonlyMap<string, NodeState>,
-  first: readonly string[],
-  room: number,
-): TimelineState[] {
-  const described = [...states]
-    .toSorted(([a], [b]) => Number(first.includes(b)) - Number(first.includes(a)) || byName(a, b))
-    .map(([node, state]) => ({ node, text: stateText(state, room) }))
-    .filter(({ text }) => text !== '');
-  return [...groupBy(described, ({ text }) => text)].map(([text, same]) => ({
-    nodes: same.map(({ node }) => node),
-    text,
-  }));
-}
-
-/** Lists a node's fields. The longest values are abbreviated first, and then fields are counted. */
-function stateText(state: NodeState, room: number): string {
-  const entries = state.entries();
-  const describe = (count: number, valueRoom: number): string =>
-    [
-      ...(state.isDown ? ['(down)'] : []),
-      ...entries.slice(0, count).map(({ name, value, isOnDisk }, i) => {
-        const place = isOnDisk && entries[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
-        return `${place}${name}=${abbreviated(value, valueRoom)}`;
-      }),
-      ...(count < entries.length ? [`(+${entries.length - count})`] : []),
-    ].join(' ');
-  let [count, valueRoom] = [Math.min(entries.length, room), room];
-  while (valueRoom > room / 3 && describe(count, valueRoom).length > room) valueRoom -= 4;
-  while (count > 1 && describe(count, valueRoom).length > room) count--;
-  return describe(count, valueRoom);
 }

@@ -21,7 +21,7 @@ export class Sized {
 }
 
 /** Matches the checksums with which a record on a disk may start. */
-const CHECKSUM = /^([\da-f]{8} )+(?=[[{])/;
+const CHECKSUM = /^([\da-f]{8} )+(?=[[{]|$)/;
 
 /** Matches binary data, also if its bytes have been moved to the range from U+0100 for the disk. */
 const BINARY = /\0|[\u0100-\u01ff]{8}/;
@@ -35,6 +35,8 @@ const DEPTH_MAX = 12;
 /** A list in which more elements than this were replaced is shown as a whole. */
 const REPLACED_MAX = 3;
 
+const TUPLE_MAX = 4;
+
 export function isComposite(value: unknown): value is Readonly<Record<string, unknown>> {
   const isOpaque = value instanceof Sized || ArrayBuffer.isView(value);
   return typeof value === 'object' && value !== null && !isOpaque;
@@ -44,8 +46,10 @@ export function isComposite(value: unknown): value is Readonly<Record<string, un
 export function decoded(text: string): unknown {
   if (text.endsWith('\n') && !text.includes('\0'))
     return text.slice(0, -1).split('\n').map(decoded);
+  const content = text.replace(CHECKSUM, '');
+  if (content === '') return '';
   try {
-    return JSON.parse(text.replace(CHECKSUM, ''), revived);
+    return JSON.parse(content, revived);
   } catch {
     // A file may start with an attachment, such as a snapshot, and the length of that attachment.
     const [prefix, length] = /^(\d+) /.exec(text) ?? [];
@@ -94,11 +98,15 @@ export function differences(
 function listDifferences(old: unknown[], value: unknown[], path: Difference['path']): Difference[] {
   const found: Difference[] = [];
   for (let i = 0; i < Math.max(old.length, value.length); i++) {
-    if (!isEqual(old[i], value[i]))
+    if (!isEqual(old[i], value[i]) && !(old[i] === undefined && value[i] === ''))
       found.push({ path: [...path, i], old: old[i], value: value[i] });
   }
   const replaced = found.filter((one) => one.old !== undefined && one.value !== undefined);
   const isPlain = !old.some(isComposite) && !value.some(isComposite);
+  // A short list of numbers, such as a ballot number, is one value.
+  if (value.length <= TUPLE_MAX && value.length > 1 && value.every(Number.isFinite))
+    if (old.length === 0 || old.length === value.length)
+      return [{ path, old: old.length === 0 ? undefined : old, value }];
   if (replaced.length <= (isPlain ? 1 : REPLACED_MAX)) return found;
   // The elements have moved, so their positions say nothing.
   const [before, after] = [new Set(old), new Set(value)];
@@ -133,35 +141,74 @@ export function pathText(path: Difference['path']): string {
   return steps.join('').replace(/^\./, '');
 }
 
+/** Returns how much a field or an element says about the failure. */
+type Weigh = (name: string, value: unknown) => number;
+
 /**
  * Formats a value in about `room` characters. It leaves out only whole items, and marks the place,
  * so that parts of two items never look like one.
  */
-export function abbreviated(value: unknown, room: number): string {
+export function abbreviated(value: unknown, room: number, weigh: Weigh = () => 0): string {
   const whole = wholeText(value, Math.max(room, ROOM_MIN));
   if (whole !== undefined) return whole;
-  // A value that grows changes at its end, and so does a list.
-  if (typeof value === 'string')
+  if (typeof value === 'string') {
+    const data = /^[[{]/.test(value) ? decoded(value) : value;
+    if (isComposite(data)) return abbreviated(data, room, weigh);
+    // A value that grows changes at its end.
     return `…${JSON.stringify(value.slice(3 - Math.max(room, ROOM_MIN)))}`;
-  if (!isComposite(value)) return '';
-  const isList = Array.isArray(value);
-  const all = isList ? itemsOf(value).toReversed() : itemsOf(value);
-  const items: string[] = [];
-  let left = room - (isList ? `[…${all.length} more ]` : '{ …}').length;
-  for (const [label, item] of left > 0 ? all : []) {
-    // Only the first element of a list is abbreviated. The others are shown whole or counted.
-    const text =
-      isList && items.length > 0
-        ? wholeText(item, left)
-        : label + abbreviated(item, left - label.length);
-    if (text === undefined || text.length > left) break;
-    items.push(text);
-    left -= text.length + 1;
   }
-  const omitted = all.length - items.length;
-  if (!isList) return `{${[...items, ...(omitted > 0 ? ['…'] : [])].join(' ')}}`;
-  if (items.length === 0) return `[${omitted} ${omitted === 1 ? 'item' : 'items'}]`;
-  return `[${omitted > 0 ? `…${omitted} more ` : ''}${items.toReversed().join(' ')}]`;
+  if (!isComposite(value)) return '';
+  return Array.isArray(value) ? listText(value, room, weigh) : objectText(value, room, weigh);
+}
+
+/** Shows the last element that has the most weight, and as many before it as fit whole. */
+function listText(list: readonly unknown[], room: number, weigh: Weigh): string {
+  const weights = list.slice(-WEIGHED_MAX).map((item) => weigh('', item));
+  const after = weights.length - 1 - weights.lastIndexOf(Math.max(...weights));
+  const end = after === 0 ? '' : ` …${after} more`;
+  const items: string[] = [];
+  let [first, left] = [list.length - after, room - `[…${list.length} more ${end}]`.length];
+  while (first > 0 && left > 0) {
+    const item = list[first - 1];
+    const text = items.length > 0 ? wholeText(item, left) : abbreviated(item, left, weigh);
+    if (text === undefined || text.length > left || text === '{…}') break;
+    items.unshift(text);
+    left -= text.length + 1;
+    first--;
+  }
+  if (items.length === 0) return `[${list.length} ${list.length === 1 ? 'item' : 'items'}]`;
+  return `[${first > 0 ? `…${first} more ` : ''}${items.join(' ')}${end}]`;
+}
+
+/** Only this many of the last elements of a list, or the first fields of an object, are weighed. */
+const WEIGHED_MAX = 200;
+
+/** Gives room to the fields with the most weight, then to the short ones, and then to the rest. */
+function objectText(object: object, room: number, weigh: Weigh): string {
+  const all = itemsOf(object);
+  const fields = all.slice(0, WEIGHED_MAX).map(([label, item]) => {
+    const short = wholeText(item, ROOM_MIN);
+    const shortLength = short === undefined ? 0 : `${label}${short} `.length;
+    return { label, item, weight: weigh(label.slice(0, -1), item), shortLength, text: '' };
+  });
+  let left = room - '{ …}'.length;
+  const inOrder = fields.toSorted(
+    (a, b) =>
+      Math.sign(b.weight) - Math.sign(a.weight) ||
+      Math.sign(b.shortLength) - Math.sign(a.shortLength),
+  );
+  for (const [i, field] of inOrder.entries()) {
+    // A long field leaves up to a third of the room to the short ones that follow it.
+    const wanted = inOrder.slice(i + 1).reduce((sum, { shortLength }) => sum + shortLength, 0);
+    const own = left - field.label.length - Math.min(wanted, left / 3);
+    if (own <= 0 && field.shortLength === 0) continue;
+    const text = abbreviated(field.item, own, weigh);
+    if (field.label.length + text.length > left) continue;
+    field.text = field.label + text;
+    left -= field.text.length + 1;
+  }
+  const shown = fields.map(({ text }) => text).filter(Boolean);
+  return `{${[...shown, ...(shown.length < all.length ? ['…'] : [])].join(' ')}}`;
 }
 
 /** A value of this length is never abbreviated. */

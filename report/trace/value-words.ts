@@ -60,9 +60,9 @@ function shortened(text: string, max: number, focus: number = 0): string {
       ? Math.min(text.length - max, (focus || Infinity) - half)
       : 0;
   const start = Math.max(0, from);
-  // A number or a word that is cut off would read as another one.
+  // An item, a number or a word that is cut off would read as another one.
   let part = text.slice(start, start + max);
-  if (/\w/.test(text[start - 1] ?? '')) part = part.replace(/^\w{1,12}\b/, '');
-  if (/\w/.test(text[start + max] ?? '')) part = part.replace(/\b\w{1,12}$/, '');
+  if (start > 0) part = part.replace(/^(.{0,16}?(?=, )|\w{1,12}\b)/, '');
+  if (start + max < text.length) part = part.replace(/((?<=, )[^,]{0,20}|\b\w{1,12})$/, '');
   return `${start > 0 ? '…' : ''}${part}${start + max < text.length ? '…' : ''}`;
 }

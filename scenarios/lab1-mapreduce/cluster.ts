@@ -233,7 +233,10 @@ export class Cluster {
       const file = this.direct?.strandedFile(expected);
       const stranded = file === undefined ? '' : `. Missing lines are in ${file}`;
       return {
-        ...(file !== undefined && { subject: { file } }),
+        subject: {
+          ...(file !== undefined && { file }),
+          key: (expected[at] ?? found[at]!).split(' ')[0]!,
+        },
         kind:
           `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +
           foundInsteadOfExpected,
@@ -411,8 +414,10 @@ export class Cluster {
     if (this.direct !== undefined) return this.direct.recordExit(id);
     this.atFirstExit ??= this.outputs();
     const { files } = this.outputDisk();
-    const missing = [...this.outputNames].filter((name) => !files.has(name)).length;
+    const absent = [...this.outputNames].filter((name) => !files.has(name));
+    const missing = absent.length;
     return this.t.expect(NO_EARLY_EXIT, missing === 0, () => ({
+      subject: { node: id, file: absent.slice(0, 1) },
       kind: `${id} leaves while ${missing} of ${this.outputNames.size} outputs are missing`,
       message:
         `${id} exited while ${missing} of ${this.outputNames.size} output files were still ` +

@@ -68,7 +68,7 @@ class LockObserver {
     const holder = this.holders.get(name);
     this.t.expect('at most one client holds a lock at a time', holder === undefined, () => ({
       kind: 'acquire returns while another client holds the lock',
-      subject: { node: [id, holder!] },
+      subject: { node: [id, holder!], key: name },
       message: `${id}'s acquire of lock "${name}" returned while ${holder} was holding it`,
     }));
     this.holders.set(name, id);

@@ -109,6 +109,7 @@ export const putConcurrentReliable: Scenario = defineScenario({
     describeStep(t, () => `get "${key}", and expect version ${successes}`);
     const version = (await readBack(t, [key], (env) => addRecordedClerk(t, env))).get(key)?.version;
     t.expect('the version counts the successful puts', version === successes, () => ({
+      subject: { key },
       kind: `${successes} puts succeeded, and the final version is ${version}`,
       message:
         `${successes} puts returned OK, so the key's version should be ${successes}, but it ` +

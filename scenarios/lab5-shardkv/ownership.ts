@@ -128,6 +128,7 @@ export class Ownership {
         num >= (before?.num ?? 0),
         () => ({
           kind: `${at} is ${status} at configuration ${num}, after ${before?.num}`,
+          subject: { node, shard },
           message:
             `the configuration number of shard ${shard} on ${node} decreased from ` +
             `${before?.num} to ${num}; the shard is now ${status}`,

@@ -46,6 +46,7 @@ export class DiskStore implements CrashListener {
   flushes = 0;
   /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
   private hasFailedFsync = false;
+  private readonly readFiles = new Set<string>();
 
   constructor(
     name: string,
@@ -196,6 +197,11 @@ export class DiskStore implements CrashListener {
       const detail = this.detailOf(id, file, file, content);
       kernel.tell({ kind: 'save', node: id, incarnation, label: 'revert', ...detail });
     }
+  }
+
+  /** Returns true once for each name, so that a trace records which files were ever read. */
+  isFirstRead(file: string): boolean {
+    return !this.readFiles.has(file) && this.readFiles.add(file).has(file);
   }
 
   /**

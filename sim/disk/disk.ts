@@ -110,6 +110,11 @@ export class Disk {
     this.owner.enter('disk.read');
     this.admit('read', 'read', file);
     const seen = this.store.read(file);
+    const { kernel, id: node, incarnation } = this.owner;
+    if (kernel.isTraced && this.store.isFirstRead(file)) {
+      const to = this.store.name === node ? undefined : this.store.name;
+      kernel.tell({ kind: 'save', node, incarnation, label: 'first read', payload: file, to });
+    }
     if (seen === undefined) return undefined;
     if (seen.isDamaged) this.note(DAMAGED, hashContent(seen.content), file);
     return seen.content;

@@ -12,6 +12,7 @@ interface WatchHost extends Pick<
   'expect' | 'count' | 'probe' | 'reveal'
 > {
   readonly world: Pick<World, 'now' | 'observe' | 'show'> & {
+    readonly events?: number;
     machine(id: string): {
       readonly life: object | undefined;
       /** The node's clock. Undefined if it always shows the virtual time. */

@@ -72,7 +72,7 @@ export class DurablePromises implements MessageInvariant {
     if (currentTerm < term) {
       return {
         kind: `${id} is back in term ${currentTerm}; it was in ${term} before it crashed`,
-        subject: { node: id, term },
+        subject: { node: id, term, field: 'currentTerm' },
         message:
           `${id} restarted in term ${currentTerm}, although it was in term ${term} before it ` +
           'crashed',
@@ -81,14 +81,14 @@ export class DurablePromises implements MessageInvariant {
     if (currentTerm === term && vote !== undefined && votedFor !== vote) {
       return {
         kind: `${id} has forgotten its vote for s${vote} in term ${term}`,
-        subject: { node: id, term, vote },
+        subject: { node: id, term, field: 'votedFor' },
         message: `${id} restarted without the vote that it had granted to s${vote} in term ${term}`,
       };
     }
     if (index > log.snapshotIndex && server.hash(index) !== hash) {
       return {
         kind: `${id} has lost entries up to index ${index} that it acknowledged before it crashed`,
-        subject: { node: id, index },
+        subject: { node: id, index, field: 'log' },
         message:
           `${id} acknowledged entries up to index ${index} before it crashed, but no longer ` +
           'has all of them after the restart',

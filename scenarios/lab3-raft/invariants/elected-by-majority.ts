@@ -12,8 +12,8 @@ import { RAFT_CHECKS } from '../../../raft/check-names.ts';
 export class ElectedByMajority implements RaftInvariant {
   readonly name: string = RAFT_CHECKS.electedByMajority;
   private readonly ids: readonly string[];
-  /** The voters, by term and candidate. */
-  private readonly votes = new Map<string, Set<string>>();
+  /** The voters by term and candidate, each with the event of its vote if that is known. */
+  private readonly votes = new Map<string, Map<string, number | undefined>>();
   /**
    * True if all RequestVote messages so far had the paper's field names. False if one did not,
    * which disables this invariant. Undefined before the first RequestVote message.
@@ -28,7 +28,7 @@ export class ElectedByMajority implements RaftInvariant {
    * Records the vote, if any, in a RequestVote request or reply that server `id` sends. Must be
    * called before the message is sent.
    */
-  onMessage(id: string, { method, args, reply, isOwn }: ObservedMessage): void {
+  onMessage(id: string, { method, args, reply, isOwn }: ObservedMessage, event?: number): void {
     if (method !== 'RequestVote' || !isOwn) return;
     const { term, candidateId = -1 } = (args ?? {}) as Partial<RequestVoteArgs>;
     const isRequest = reply === undefined;
@@ -40,14 +40,15 @@ export class ElectedByMajority implements RaftInvariant {
       return;
     }
     this.isUnderstood ??= true;
-    if (voteGranted) this.votersOf(term, candidateId).add(id);
+    const voters = this.votersOf(term, this.ids[candidateId]!);
+    if (voteGranted && !voters.has(id)) voters.set(id, event);
   }
 
   look({ server, view, before }: Parameters<RaftInvariant['look']>[0]): Problem | undefined {
     const isElected = view.role === 'leader' && before?.role !== 'leader';
     if (!isElected || this.isUnderstood !== true) return undefined;
     const { ids } = this;
-    const voters = this.votersOf(view.currentTerm, ids.indexOf(server.id)).add(server.id);
+    const voters = new Set([...this.votersOf(view.currentTerm, server.id).keys(), server.id]);
     if (2 * voters.size > ids.length) return undefined;
     const voterIds = [...voters].toSorted().join(', ');
     return {
@@ -59,10 +60,11 @@ export class ElectedByMajority implements RaftInvariant {
     };
   }
 
-  private votersOf(term: number, candidate: number): Set<string> {
+  /** Returns the events in which servers have voted for a candidate, by the servers' IDs. */
+  votersOf(term: number, candidate: string): Map<string, number | undefined> {
     const key = `${term}/${candidate}`;
     let voters = this.votes.get(key);
-    if (voters === undefined) this.votes.set(key, (voters = new Set()));
+    if (voters === undefined) this.votes.set(key, (voters = new Map()));
     return voters;
   }
 }

@@ -58,7 +58,7 @@ export function logMatching(): RaftInvariant {
                 kind:
                   `the log of ${server.id} up to ${indexAndTerm} ` +
                   'differs from what it was before',
-                subject: { node: server.id, index },
+                subject: { node: server.id, index, field: 'log' },
                 message:
                   `${server.id} has an entry at index ${index} with term ${term}, as it had ` +
                   'before, but its log up to that entry has changed',
@@ -67,7 +67,7 @@ export function logMatching(): RaftInvariant {
                 kind:
                   `the logs of ${first.id} and ${server.id} share ` +
                   `${indexAndTerm} and differ up to there`,
-                subject: { node: [first.id, server.id], index },
+                subject: { node: [first.id, server.id], index, field: 'log' },
                 message:
                   `${first.id} and ${server.id} both have an entry at index ${index} with term ` +
                   `${term}, but their logs differ at or before that entry`,

@@ -87,7 +87,7 @@ export class Watch {
       // State Machine Safety records the committed entries, so it must run before Leader
       // Completeness, which reads them.
       stateMachineSafety(this.committed),
-      leaderCompleteness(this.committed),
+      leaderCompleteness(this.committed, this.elected),
       commitRule(ids.length),
       monotone(),
       conflictsOnly(false),
@@ -167,7 +167,7 @@ export class Watch {
     if (server === undefined) return;
     // Count votes immediately, because the sender may crash in this event and not be inspected
     // again.
-    this.elected.onMessage(id, message);
+    this.elected.onMessage(id, message, this.t.world.events);
     server.spoken.push(message);
   }
 

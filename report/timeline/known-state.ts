@@ -1,0 +1,75 @@
+/** Holds what one node has published and saved, and names its parts. */
+import { isComposite, isEqual, pathText, type Difference } from './values.ts';
+
+type Path = Difference['path'];
+
+export interface File {
+  /** Undefined if the trace has only the file's size. */
+  readonly text: string | undefined;
+  readonly value: unknown;
+}
+
+/** A published field, or a part of a file. */
+export interface StateEntry {
+  readonly path: Path;
+  readonly value: unknown;
+  readonly isOnDisk: boolean;
+  readonly name: string;
+}
+
+/** The state of one node, or of a disk that several nodes share. */
+export class NodeState {
+  isDown = false;
+  /** The published fields. A crash leaves them, so that a restart can be compared with them. */
+  readonly fields: Record<string, unknown> = {};
+  /** The fields that the running incarnation has published. */
+  readonly current: Set<string> = new Set();
+  readonly files: Map<string, File> = new Map();
+  /** The names of the files that were ever read. */
+  readonly readFiles: Set<string> = new Set();
+  /** For each field of the files, the names of the files that have ever had it. */
+  readonly owners: Map<string | number | undefined, Set<string>> = new Map();
+
+  /** Returns the published fields and the saved ones. A field that is both appears once. */
+  entries(): StateEntry[] {
+    const published = [...this.current].map((name) => ({
+      ...{ name, path: [name], value: this.fields[name], isOnDisk: false },
+    }));
+    const partsOf = (path: Path, value: unknown): StateEntry[] =>
+      isRecord(value) &&
+      this.hasShortName([...path, Object.keys(value)[0]!]) &&
+      isWrapper(path, value)
+        ? Object.entries(value).flatMap(([key, part]) => partsOf([...path, key], part))
+        : [{ name: this.nameOf(path), path, value, isOnDisk: true }];
+    const saved = [...this.files]
+      .flatMap(([file, { value }]) => partsOf([file], value))
+      .filter(({ path, value }) => {
+        const name = String(path.at(-1));
+        return !this.current.has(name) || !isEqual(value, this.fields[name]);
+      });
+    return [...published, ...saved];
+  }
+
+  /** Names a part of a file. The file is left out if no other one has such a field. */
+  nameOf(path: Path): string {
+    return pathText(this.hasShortName(path) ? path.slice(1) : path);
+  }
+
+  private hasShortName([, field]: Path): boolean {
+    return this.owners.get(field)?.size === 1 && /^\D/.test(String(field));
+  }
+}
+
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return isComposite(value) && !Array.isArray(value);
+}
+
+/** Returns true for a file, and for a field of a file that holds lists or objects itself. */
+function isWrapper(path: Path, value: object): boolean {
+  return path.length === 1 || (path.length === 2 && Object.values(value).some(isComposite));
+}
+
+/** Returns the field, list or file of a path, without the numbers that tell its like apart. */
+export function placeOf(path: Path): string {
+  return pathText(path).replace(/\[.*|\d+/g, '');
+}

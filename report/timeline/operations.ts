@@ -1,0 +1,121 @@
+/** Describes the clients' operations, and finds the requests that belong to them. */
+import type { HistoryLine } from '../../harness/define/history.ts';
+import { groupBy } from '../../harness/group-by.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import type { Exchange, Exchanges } from './exchanges.ts';
+import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
+import { mentionsIn } from './mentions.ts';
+import { isComposite, isEqual } from './values.ts';
+
+/** An operation's line names at most this many of the nodes that replied. */
+const REPLIERS_MAX = 3;
+
+export interface Operations {
+  readonly facts: readonly Fact[];
+  /** The requests of the operations that the check is about, with the events of their returns. */
+  readonly attempts: ReadonlyMap<Exchange, number>;
+  /** The requests that would only repeat the line of their operation. */
+  readonly covered: ReadonlySet<Exchange>;
+}
+
+/** Describes the operations that the check has listed, and those called before it failed. */
+export function operationsOf(
+  past: Past,
+  history: readonly HistoryLine[],
+  { story = [] }: RunResult,
+  exchanges: Exchanges,
+): Operations {
+  const { records, subject } = past;
+  const { event: lastEvent = 0, timeUs: endUs = 0 } = records.at(-1) ?? {};
+  const calls = records.filter(({ kind }) => kind === 'invocation');
+  const bySender = groupBy(exchanges.all, ({ sent }) => sent.from);
+  const hasSeveralServers = new Set(exchanges.all.map(({ sent }) => sent.to)).size > 1;
+  const failingNode = past.events.get(lastEvent)?.node;
+  const [unmatched, attempts, covered] = [
+    new Set(story),
+    new Map<Exchange, number>(),
+    new Set<Exchange>(),
+  ];
+  const facts = history.flatMap((line): Fact[] => {
+    const { client, input, output, invokedUs, completedUs } = line;
+    const told = story.find(
+      (one) =>
+        unmatched.has(one) && one.who === client && one.timeUs === (completedUs ?? invokedUs),
+    );
+    if (told !== undefined) unmatched.delete(told);
+    else if (invokedUs > endUs) return [];
+    const hasReturned = (line.event ?? Infinity) <= (told === undefined ? lastEvent : 2 ** 53);
+    const called = calls[line.id]?.event ?? 0;
+    const isCited =
+      told !== undefined ||
+      subject.events.includes(line.event ?? -1) ||
+      (!hasReturned && client === failingNode && subject.nodes.includes(client));
+    const own = between(bySender.get(client) ?? [], called, hasReturned ? line.event! : Infinity);
+    const isEcho = ({ reply }: Exchange): boolean => hasReturned && isEqual(reply?.payload, output);
+    const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
+    for (const one of own) {
+      if (isCited && !isPlain) attempts.set(one, hasReturned ? line.event! : Infinity);
+      else if (isPlain || isEcho(one)) covered.add(one);
+    }
+    const mentions = mentionsIn(subject.data, hasReturned ? [input, output] : input);
+    // Of the many operations in progress, only those that write a value of the subject matter.
+    const hasValue = mentions.some(([name]) => name === 'value');
+    if (!hasReturned && !isCited && !hasValue && !past.isStall) return [];
+    const text = (room: number): string => {
+      const call = inputText(past, input, room);
+      if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
+      return `${call} ${line.status === 'failed' ? 'failed' : `-> ${past.quote(output, room)}`}`;
+    };
+    const cause = (room: number): string => {
+      const repliers = own
+        .filter((one) => exchanges.isAnsweredBy(one, line.event!))
+        .map(({ sent }) => sent.to);
+      const last = [...new Set(repliers.toReversed())].slice(0, REPLIERS_MAX).toReversed();
+      const brief = `called at ${timeText(invokedUs)}`;
+      const whole = `${brief}, via ${last.join(' ')}`;
+      return hasSeveralServers && last.length > 0 && whole.length <= room ? whole : brief;
+    };
+    const fact: Fact = {
+      ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
+      timeUs: hasReturned ? completedUs! : invokedUs,
+      kind: `${hasReturned} ${kindOfMentions(mentions)}`,
+      isAboutSubject: mentions.length > 0,
+      isLoss: !hasReturned,
+      text: (room) => told?.text ?? fitting(room, text),
+      cause: (room) => (hasReturned ? cause(room) : ''),
+    };
+    return [fact];
+  });
+  const others = [...unmatched].map(({ timeUs, who, text }): Fact => {
+    const event = records.findLast((one) => one.timeUs <= timeUs)?.event ?? 0;
+    return {
+      ...{ type: 'operation', event, timeUs, nodes: [who], kind: '', isCited: true },
+      text: () => text,
+    };
+  });
+  return { facts: [...facts, ...others], attempts, covered };
+}
+
+/** Returns the requests that were sent from one event up to another, which is left out. */
+function between(exchanges: readonly Exchange[], first: number, end: number): Exchange[] {
+  // A request arrives after it was sent, so the search can start at the first later arrival.
+  let [low, high] = [0, exchanges.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (exchanges[middle]!.request.event < first) low = middle + 1;
+    else high = middle;
+  }
+  const own: Exchange[] = [];
+  for (let i = low; i < exchanges.length && exchanges[i]!.request.event <= end; i++) {
+    const { event } = exchanges[i]!.sent;
+    if (event >= first && event < end) own.push(exchanges[i]!);
+  }
+  return own;
+}
+
+/** Formats an operation like a request, such as `put {key:x}`. */
+function inputText(past: Past, input: unknown, room: number): string {
+  const { op, ...args } = isComposite(input) ? input : {};
+  if (typeof op !== 'string') return past.quote(input, room);
+  return Object.keys(args).length === 0 ? op : `${op} ${past.quote(args, room)}`;
+}

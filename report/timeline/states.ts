@@ -1,0 +1,78 @@
+/** Describes the state of each node at the failure. */
+import { groupBy } from '../../harness/group-by.ts';
+import { byName } from '../lists.ts';
+import type { Fact, Past } from './fact.ts';
+import { mentionsInChange } from './mentions.ts';
+import { placeOf, type NodeState, type StateEntry } from './known-state.ts';
+
+/** The state of the nodes that have the same one. */
+export interface TimelineState {
+  readonly nodes: readonly string[];
+  readonly text: string;
+}
+
+/** A state with this many entries is listed whole. With a subject, the limit is a third. */
+const ENTRIES_MAX = 12;
+
+/**
+ * Lists the published fields, and the saved ones that the subject or the timeline mentions. The
+ * nodes that the failure is about come first.
+ * @param facts the facts in the timeline
+ */
+export function statesOf(
+  past: Past,
+  states: ReadonlyMap<string, NodeState>,
+  facts: readonly Fact[],
+  room: number,
+): TimelineState[] {
+  const { nodes: first, data, fields } = past.subject;
+  const places = new Set(facts.flatMap((fact) => fact.places ?? []));
+  const tierOf = ({ path, value, isOnDisk }: StateEntry, count: number): number => {
+    if (!isOnDisk) return 0;
+    if (fields.includes(String(path.at(-1)))) return 0.5;
+    if (mentionsInChange(data, { path, old: undefined, value }).length > 0) return 1;
+    const place = placeOf(path);
+    const isShown = [...places].some((one) => one === place || one.startsWith(`${place}.`));
+    if (isShown) return 2;
+    return count <= (data.length === 0 ? ENTRIES_MAX : ENTRIES_MAX / 3) ? 3 : Infinity;
+  };
+  const described = [...states]
+    .toSorted(([a], [b]) => Number(first.includes(b)) - Number(first.includes(a)) || byName(a, b))
+    .map(([node, state]) => ({ node, text: stateText(past, state, tierOf, room) }))
+    .filter(({ text }) => text !== '');
+  return [...groupBy(described, ({ text }) => text)].map(([text, same]) => ({
+    nodes: same.map(({ node }) => node),
+    text,
+  }));
+}
+
+/** The longest values are abbreviated first, and then the fields of the last tiers are counted. */
+function stateText(
+  past: Past,
+  state: NodeState,
+  tierOf: (entry: StateEntry, count: number) => number,
+  room: number,
+): string {
+  const all = state.entries();
+  const tiers = new Map(all.map((entry) => [entry, tierOf(entry, all.length)]));
+  const entries = all
+    .filter((entry) => tiers.get(entry)! < Infinity)
+    .toSorted((a, b) => tiers.get(a)! - tiers.get(b)!)
+    .slice(0, room);
+  const describe = (shown: readonly StateEntry[], valueRoom: number): string =>
+    [
+      ...(state.isDown ? ['(down)'] : []),
+      ...shown.map(({ name, value, isOnDisk }, i) => {
+        const place = isOnDisk && shown[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
+        return `${place}${name}=${past.quote(value, valueRoom)}`;
+      }),
+      ...(shown.length > 0 && shown.length < all.length ? [`(+${all.length - shown.length})`] : []),
+    ].join(' ');
+  const shown: StateEntry[] = [];
+  for (const entry of entries)
+    if (shown.length === 0 || describe([...shown, entry], room / 3).length <= room)
+      shown.push(entry);
+  let valueRoom = room;
+  while (valueRoom > room / 3 && describe(shown, valueRoom).length > room) valueRoom -= 2;
+  return describe(shown, Math.max(valueRoom, room / 3));
+}
