@@ -137,8 +137,8 @@ function chooseLabelled(visible: readonly VisibleMessage[]): Set<VisibleMessage>
   return new Set([...broadcasts.values()].slice(0, MAX_LABELS));
 }
 
-/** The area in the middle of a node that holds its name, in px. */
-const NAME_SIZE = { width: 40, height: 12 };
+/** The area in the middle of a node that holds its name and the line below it, in px. */
+const NAME_SIZE = { width: 48, height: 32 };
 
 /**
  * Places the messages. A message in flight becomes a dot while its label would cover another label,
