@@ -76,7 +76,8 @@ describe.skipIf(!hasGo)('in Go', () => {
   });
 
   test('without test files, the ports of a missing lab or package earn no points', async () => {
-    const { unearned, withoutCode } = await grade(unlockedServer, '--lab 2,3A');
+    // The results of the server's own tests do not matter here, so their runs end at once.
+    const { unearned, withoutCode } = await grade(unlockedServer, '--lab 2,3A --timeout 1ms');
 
     expect(unearned).toMatchObject([
       { reason: 'the package kvsrv1/lock is missing or not started' },
