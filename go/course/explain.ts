@@ -46,12 +46,16 @@ export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
   ];
 }
 
-/** Returns one line for each place at which a lock was taken that stuck goroutines wait for. */
+/** Returns the stacks at which the locks were taken that stuck goroutines wait for. */
+export function stuckHolders(blocked: readonly BlockedGoroutines[]): (readonly Frame[])[] {
+  return blocked.flatMap(({ holder = [], waitedMs }) =>
+    holder.length === 0 || waitedMs < STUCK_MS ? [] : [holder],
+  );
+}
+
 function describeHolders(blocked: readonly BlockedGoroutines[]): string[] {
-  const lines = blocked.flatMap(({ holder = [], waitedMs }) =>
-    holder.length === 0 || waitedMs < STUCK_MS
-      ? []
-      : `A lock has not been released. It was taken at ${describeCalls(holder)}`,
+  const lines = stuckHolders(blocked).map(
+    (holder) => `A lock has not been released. It was taken at ${describeCalls(holder)}`,
   );
   return [...new Set(lines)].slice(0, MAX_HOLDERS);
 }

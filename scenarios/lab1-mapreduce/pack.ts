@@ -18,7 +18,6 @@ import { mapReduceViews } from './views.ts';
 import { withRules } from '../handout-rules.ts';
 import { lab1Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
-import { diagnoseStrandedOutput } from './stranded-output.ts';
 
 /** Lab 1: MapReduce. The course publishes no reference timings for this lab. */
 export const lab1: Pack = definePack({
@@ -69,7 +68,6 @@ export const lab1: Pack = definePack({
   ],
   contracts: { makeCoordinator: ['handlers', 'done'] },
   hints,
-  diagnoseViolation: diagnoseStrandedOutput,
   figures: [figure3],
   lessons: [lastTask],
   views: mapReduceViews,

@@ -47,17 +47,6 @@ export interface SnapshotLoss extends Cause {
   readonly isErased: boolean;
 }
 
-/** A step that has raised a server's commit index, which counts from 1. */
-export interface Commit {
-  readonly node: string;
-  readonly index: number;
-  /** Undefined if the entry has no command, or is part of a snapshot. */
-  readonly command: unknown;
-  readonly event: number;
-  readonly timeUs: number;
-  readonly site: RawSite | null;
-}
-
 /** One incarnation of a Raft server in a trace. */
 export interface TracedServer {
   readonly actor: Actor;
@@ -72,8 +61,6 @@ export interface TracedServer {
   readonly lostSnapshot: SnapshotLoss | undefined;
   /** The last index that the server has sent on applyCh. */
   applied?: { readonly index: number; readonly isSnapshot: boolean };
-  /** The last step that has raised the commit index. */
-  commit?: Commit;
 }
 
 /** The field of Figure 2 that a rule is about. All other rules are first of all about the log. */
@@ -142,16 +129,6 @@ export function unsavedChange(
   if (former === undefined || (site?.step ?? 0) <= (former.raft.lastSave?.step ?? 0))
     return undefined;
   return causeOf(former, site, `had not saved its state after changing ${name}`);
-}
-
-/** Returns the last change that has moved a server's applied index backwards, if there was one. */
-export function rewindOf(server: TracedServer, mapping: RaftFields | undefined): Cause | undefined {
-  // An index that is relative to the slice goes down with every snapshot.
-  if (mapping?.lastApplied === undefined || mapping.lastApplied.isRelative) return undefined;
-  const change = server.raft.lastDecreases.get(mapping.lastApplied.name);
-  return (
-    change && causeOf(server, change.site, `had lowered ${change.name} to ${Number(change.value)}`)
-  );
 }
 
 function causeOf(server: TracedServer, site: RawSite | null | undefined, action: string): Cause {

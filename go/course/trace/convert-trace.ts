@@ -14,7 +14,7 @@ import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts'
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import { describeFrame } from '../stacks.ts';
 import { NetworkFaults } from './partitions.ts';
-import { describeChange, type BrokenRule, type Commit } from './blame.ts';
+import { describeChange, type BrokenRule } from './blame.ts';
 import type { ClerkCall } from './clerk-calls.ts';
 import type { ClerkOperation } from './history.ts';
 import { RaftChecks } from './raft-checks.ts';
@@ -54,8 +54,6 @@ export interface ConvertedTrace extends Pick<TraceContext, 'module'> {
   /** True if Raft's logs were checked until the end of the trace. */
   readonly hasCheckedLogs: boolean;
   readonly applies: readonly Applied[];
-  /** The last commit of each running server. */
-  readonly commits: readonly Commit[];
   /** The operations that the tester has recorded for its check of linearizability. */
   readonly operations: readonly ClerkOperation[];
   readonly rpcs: readonly Rpc[];
@@ -92,9 +90,9 @@ export async function convertTrace(
   const { events, droppedUntil: thinnedUntil = 0 } = log.finish();
   const gapEnd = converter.paused.size > 0 ? converter.builder.event : converter.gapEnd;
   const droppedUntil = Math.max(thinnedUntil, gapEnd) || undefined;
-  const { violations, hasCheckedLogs, commits } = checks;
+  const { violations, hasCheckedLogs } = checks;
   return {
-    ...{ trace, revealed, violations, hasCheckedLogs, commits, applies, operations, rpcs },
+    ...{ trace, revealed, violations, hasCheckedLogs, applies, operations, rpcs },
     module: context.module,
     calls: [...calls.values()],
     recording: { files, sites, events, droppedUntil, problems },

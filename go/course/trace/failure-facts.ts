@@ -1,4 +1,5 @@
 /** Describes a failed test of the course in the terms of the explanation engine. */
+import { stuckHolders } from '../explain.ts';
 import { describeCall, rejectedCall, stuckCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { crashFacts } from './crash-facts.ts';
@@ -34,7 +35,9 @@ export function failureFacts(traced: ConvertedTrace, context: FailureContext): F
   if (crash !== undefined) return crash;
   const facts = rejectionFacts(traced, context);
   const isStall = facts.class === 'liveness' && !context.isTruncated;
-  const diagnosis = isStall ? context.diagnoseStall?.(traced.trace) : undefined;
+  // The state behind a lock that stays held is not recorded, so a diagnosis would use old values.
+  const isLocked = stuckHolders(context.outcome.blocked).length > 0;
+  const diagnosis = isStall && !isLocked ? context.diagnoseStall?.(traced.trace) : undefined;
   // A rule that Raft has broken may have nothing to do with the failure of a service above it.
   if (!context.isRaftTest) return { ...facts, diagnosis };
   return raftFacts(traced, context.outcome, { ...facts, diagnosis });

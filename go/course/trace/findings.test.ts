@@ -5,7 +5,7 @@ import { NO_CODE } from '../../record/code-tables.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import type { ClerkCall } from './clerk-calls.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
-import { explainComplaint, explainMissingApply } from './raft-complaints.ts';
+import { explainComplaint } from './raft-complaints.ts';
 import type { RawRecord } from './raw-trace.ts';
 import { LOG_RECOVERY } from './restarts.ts';
 import { suspectCall } from './suspect-calls.ts';
@@ -18,14 +18,7 @@ describe("a complaint about Raft's RPCs", () => {
     explainComplaint(traceWith({ rpcs }), reason)?.findings[0];
   const rpc = (node: string, method: string, args: object): object => ({
     ...{ caller: { node }, to: 's2', method, args: { term: 3, ...args } },
-    ...{ sentNs: 0, reply: { voteGranted: true } },
-  });
-
-  test('names a second vote, but not a repeated one', () => {
-    const votes = (...nodes: string[]): unknown =>
-      explain('term 3 has 2 (>1) leaders', ...nodes.map((node) => rpc(node, 'RequestVote', {})));
-    expect(votes('s0', 's1')).toBe('For term 3, s2 granted votes to s0 and s1.');
-    expect(votes('s0', 's0')).toBeUndefined();
+    ...{ sentNs: 0 },
   });
 
   test('counts requests and copies of an entry', () => {
@@ -73,15 +66,11 @@ describe('a Raft that has committed index 1', () => {
     return convertTrace(records, { module: 'labs', fields, watch: watchRaft, code: NO_CODE });
   }
 
-  test('must apply it', async () => {
-    expect(explainMissingApply(await run(), 2e6, 'one(7)')?.findings[0]).toContain(
-      'received nothing',
-    );
-    expect(explainMissingApply(await run(apply(1)), 2e6, 'one(7)')).toBeUndefined();
-    expect(explainMissingApply(await run(), 2e6, 'one(8)')).toBeUndefined();
-    expect(
-      explainComplaint(await run(apply(1), apply(3)), 'server 0 apply out of order')?.findings,
-    ).toEqual(['The last messages of s0 on applyCh were index 1 and index 3.']);
+  test('must apply it first', async () => {
+    expect((await run(apply(1))).violations).toEqual([]);
+    expect((await run(apply(2))).violations).toMatchObject([
+      { message: 's0 applied index 2 first' },
+    ]);
   });
 
   test('is blamed for a missing save only if there was none', async () => {

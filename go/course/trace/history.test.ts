@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { explainHistory, type ClerkOperation } from './history.ts';
+import type { Rpc } from './rpcs.ts';
 
 /** Returns an operation on the key `k` that runs during the given second. A get has no version. */
 function operation(second: number, Value: string, Version?: number, Err = 'OK'): ClerkOperation {
@@ -33,8 +34,10 @@ test('an error that only a server may return is named', () => {
   expect(sentences).toEqual(['Contradiction: Put returned "ErrWrongGroup" to the tester.']);
 });
 
-test('a read of a value whose put was rejected is explained at that put', () => {
+test('a read of a value whose put was rejected is explained at that put if a server applied it', () => {
   const history = [operation(1, 'a', 0), operation(2, 'b', 1, 'ErrVersion'), operation(3, 'b')];
+  expect(explainHistory(history)!.call).toBe(history[2]!.call);
+  history[1]!.call!.rpcs.push({ method: 'Put', reply: { err: 'OK' } } as Rpc);
   expect(explainHistory(history)!.call).toBe(history[1]!.call);
 });
 

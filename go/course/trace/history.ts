@@ -21,6 +21,7 @@ import {
 } from '../../../porcupine-ts/index.ts';
 import type { ClerkCall } from './clerk-calls.ts';
 import type { RawRecord } from './raw-trace.ts';
+import { errOf } from './rpcs.ts';
 
 /** An operation in the tester's log, with the call of the clerk that has performed it. */
 export interface ClerkOperation {
@@ -52,9 +53,6 @@ const MAYBE_RULE =
 
 const APPLIED_RULE = 'A put whose earlier attempt may have been applied must return ErrMaybe.';
 
-/** Matches the kinds of violation in which a value or version has no successful writer. */
-const UNWRITTEN = /nobody wrote|another value/;
-
 /** Returns the contradiction in a history, or undefined if there is none. */
 export function explainHistory(operations: readonly ClerkOperation[]): HistoryFinding | undefined {
   if (operations.some(({ record }) => !('Version' in record.input)))
@@ -66,9 +64,7 @@ export function explainHistory(operations: readonly ClerkOperation[]): HistoryFi
   const shown = [...new Set(involved)].slice(0, MAX_OPERATIONS);
   const hasMaybe = shown.some((index) => history[index]!.output!.err === 'ErrMaybe');
   // If a rejected put has had an effect, its result is wrong, and not that of the later operation.
-  const applied = UNWRITTEN.test(violation.kind ?? '')
-    ? shown.slice(1).find((index) => history[index]!.output!.err === 'ErrVersion')
-    : undefined;
+  const applied = shown.find((index) => isDenied(operations[index]!));
   const culprit = applied ?? violation.index;
   const rule = applied === undefined ? hasMaybe && MAYBE_RULE : APPLIED_RULE;
   return {
@@ -82,6 +78,12 @@ export function explainHistory(operations: readonly ClerkOperation[]): HistoryFi
       .filter((index) => index !== culprit)
       .flatMap((index) => operations[index]!.call ?? []),
   };
+}
+
+/** Returns true for a put that has returned ErrVersion, although a server had replied OK to it. */
+function isDenied({ record, call }: ClerkOperation): boolean {
+  const attempts = call?.rpcs.filter(({ method }) => method === 'Put') ?? [];
+  return record.output.Err === 'ErrVersion' && attempts.some((rpc) => errOf(rpc) === 'OK');
 }
 
 /** Checks the gets, puts and appends of the editions until 2024. */
@@ -116,7 +118,6 @@ function explainAppends(operations: readonly ClerkOperation[]): HistoryFinding |
 }
 
 interface Violation {
-  readonly kind?: string | undefined;
   readonly reason: string;
   readonly index: number;
   readonly operations: readonly number[];

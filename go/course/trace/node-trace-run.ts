@@ -11,6 +11,7 @@ import { inferFields } from '../../wasm/node-program.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import { readConfig } from '../../wasm/raft-fields/node-config.ts';
 import { withoutFields, type Inference } from '../../wasm/raft-fields/node-infer-fields.ts';
+import { stuckHolders } from '../explain.ts';
 import { buildTests, type BuildResult, type Variant } from '../node-build-tests.ts';
 import { OUTPUT_FILE, runTest, type RunSettings } from '../node-run-test.ts';
 import { makeWorkFolder } from '../node-test-runner.ts';
@@ -47,6 +48,8 @@ export interface TracedRun extends ConvertedTrace {
 }
 
 const UNCHECKED = "Not all of Raft's invariants could be checked. The viewer says why.";
+
+const OLD_STATE = 'if a Raft holds its lock, its state is shown as of its last Unlock';
 
 /** The output of a traced run is not read if it is larger than this. V8's limit is 512 MB. */
 const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
@@ -165,13 +168,14 @@ export class RunTracer {
     const context = { outcome, diagnoseStall, isRaftTest, shardCount, isTruncated };
     const facts = failureFacts(converted, context);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
+    const isLocked = hasRaft && stuckHolders(outcome.blocked).length > 0;
     const truncation = isTruncated && !interrupted.aborted ? [describeTruncation(converted)] : [];
     return {
       ...converted,
       recording: withDiagnosis(
         {
           ...recording,
-          problems: [...problems, ...(recording.problems ?? [])],
+          problems: [...problems, ...(isLocked ? [OLD_STATE] : []), ...(recording.problems ?? [])],
           findings: rejected === undefined ? facts.findings : [`${rejected}.`],
           related: facts.related,
           starts: facts.starts,

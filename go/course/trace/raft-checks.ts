@@ -5,8 +5,8 @@ import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import { GoRaftView } from '../../wasm/raft-fields/raft-view.ts';
 import { groupOf, type FieldChange, type RawRecord, type RawSite } from './raw-trace.ts';
 import { APPLY_ORDER, SNAPSHOT_COVERAGE } from './blame.ts';
-import { lastChange, rewindOf, unsavedChange, wrongVote } from './blame.ts';
-import type { BrokenRule, Cause, Commit, TracedServer } from './blame.ts';
+import { lastChange, unsavedChange, wrongVote } from './blame.ts';
+import type { BrokenRule, Cause, TracedServer } from './blame.ts';
 import type { Rpc } from './rpcs.ts';
 import { SavedSnapshot } from './saved-snapshots.ts';
 import type { Actor, TraceBuilder } from './trace-builder.ts';
@@ -84,14 +84,7 @@ export class RaftChecks {
     else if (server.view !== undefined) {
       // Reading the fields runs the checks, unless one of Raft's locks is held.
       this.suspect = this.suspectOf(server, 'releases its lock');
-      const committed = server.view.commitIndex;
       server.view.refresh();
-      if (server.view.commitIndex > committed) {
-        const { event, nowUs: timeUs } = this.builder;
-        const { site } = server.raft.lastChanges.get(this.mapping!.commitIndex.name)!;
-        const { commitIndex: index, log } = server.view;
-        server.commit = { node, index, command: log.command(index), event, timeUs, site };
-      }
       if (server.view.inspection.isStale) return changes;
       this.inspect(server, 'releases its lock');
       this.snapshotOf(node).logStartsAfter(server.view.log.snapshotIndex);
@@ -106,11 +99,6 @@ export class RaftChecks {
     this.events.set(site, this.builder.event);
     if (server?.actor === actor && isOwn) server.raft.lastSave = site;
     this.snapshotOf(node).saved(snapshot ?? undefined, isOwn ? { node, owner, site } : undefined);
-  }
-
-  /** The last commit of each running server. */
-  get commits(): Commit[] {
-    return [...this.servers.values()].flatMap(({ actor, commit }) => (actor.isUp && commit) || []);
   }
 
   /** True if the checks on the logs have stayed on in all groups. */
@@ -163,13 +151,14 @@ export class RaftChecks {
       const message = `${actor.node} restarted without the entries before index ${index}`;
       this.reportLoss(server.lostSnapshot, message);
     }
-    if (before === undefined || index === before.index + 1) return;
+    // A server that has restarted may continue after the snapshot that its service has read.
+    const next = (before?.index ?? (actor.incarnation === 1 ? 0 : index - 1)) + 1;
+    if (index === next) return;
     const action = `sent index ${index} on applyCh`;
-    const cause = { node: actor.node, owner, site: site ?? server.lastSite, action };
-    this.suspect = () =>
-      (index <= before.index ? rewindOf(server, this.mapping) : undefined) ?? cause;
-    const previous = `${before.isSnapshot ? 'a snapshot up to ' : ''}index ${before.index}`;
-    const message = `${actor.node} applied index ${index} after ${previous}`;
+    this.suspect = () => ({ node: actor.node, owner, site: site ?? server.lastSite, action });
+    const previous = `${before?.isSnapshot ? 'a snapshot up to ' : ''}index ${before?.index}`;
+    const position = before === undefined ? 'first' : `after ${previous}`;
+    const message = `${actor.node} applied index ${index} ${position}`;
     this.report(new InvariantViolation(APPLY_ORDER, message));
   }
 

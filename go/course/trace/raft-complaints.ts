@@ -1,14 +1,14 @@
 /**
- * Explains the failures of Raft's tests from what the tester itself can see: the results of Start
- * and GetState, the messages on applyCh, and the RPCs. None of this depends on Raft's fields.
+ * Explains the failures of Raft's tests from what the tester itself can see: the results of Start,
+ * the messages on applyCh, and the RPCs. None of this depends on Raft's fields.
  */
 import { startAt, type Pointer } from '../../../harness/explain/diagnosis.ts';
 import type { Recording, Start } from '../../../harness/explain/recording.ts';
-import { groupBy, largestGroups } from '../../../harness/group-by.ts';
-import type { Applied, ConvertedTrace } from './convert-trace.ts';
+import { largestGroups } from '../../../harness/group-by.ts';
+import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf, type RecordedResult } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';
-import { fieldOf, type Rpc } from './rpcs.ts';
+import type { Rpc } from './rpcs.ts';
 
 export interface ComplaintFacts {
   readonly findings: readonly string[];
@@ -20,21 +20,12 @@ export interface ComplaintFacts {
 /** @param match the match of the tester's message */
 type Explainer = (traced: ConvertedTrace, match: RegExpExecArray) => ComplaintFacts | undefined;
 
-/** The tester asks all servers for their state within this time. */
-const POLL_US = 100_000;
-
 const EXPLAINERS: readonly (readonly [RegExp, Explainer])[] = [
-  [/term (\d+) has \d+ \(>1\) leaders/, doubleVote],
-  [/\(>1\) leaders|claims to be leader|disagree on term|^term is/, reportedStates],
   [/too many RPC bytes/, resentEntries],
   [/too many( or few)? RPCs/, busiestSender],
-  [/(?:apply error|commit index).*?server[ =](\d+)/, lastApplies],
-  [/server (\d+) apply out of order/, lastApplies],
-  [/committed but no majority|committed before Start|wrong value|snapshot.*decode/i, lastApplies],
   [/Start\(\)|(got|expected) index|missing in/, startResults],
   [/one\((\d+)\) failed to reach agreement/, appliedElsewhere],
   [/got none/, noRequests],
-  [/got none/, reportedStates],
 ];
 
 /** Returns undefined if the tester's message is of another kind, or nothing is known about it. */
@@ -50,76 +41,8 @@ export function explainComplaint(
   return undefined;
 }
 
-/** Describes a server that has committed the tester's command, but not sent it on applyCh. */
-export function explainMissingApply(
-  traced: ConvertedTrace,
-  endUs: number,
-  reason: string,
-): ComplaintFacts | undefined {
-  for (const { node, index, command, timeUs } of traced.commits) {
-    const last = traced.applies.findLast(({ actor }) => actor.node === node && actor.isUp);
-    if (endUs - timeUs < 1e6 || (last?.index ?? 0) >= index) continue;
-    // A Raft may hide its own entries from the tester, and number the others without them.
-    const isAwaited = reason.includes(`one(${String(command)})`);
-    if (!isAwaited || (last?.index !== undefined && command === last.command)) continue;
-    const applied =
-      last === undefined
-        ? 'the tester has received nothing on its applyCh'
-        : `its last message on applyCh was ${describeApplied(last)}`;
-    const finding =
-      `${node} had committed index ${index} by ${(timeUs / 1e6).toFixed(3)} s, ` +
-      `but ${applied}.`;
-    return { findings: [finding], starts: [] };
-  }
-  return undefined;
-}
-
 function startsAt(recording: Recording, pointer: Pointer): Start[] {
   return [startAt(recording, pointer) ?? []].flat();
-}
-
-function doubleVote(
-  { rpcs, recording }: ConvertedTrace,
-  [, term]: RegExpExecArray,
-): ComplaintFacts | undefined {
-  const grants = rpcs
-    .filter((rpc) => raftRequest(rpc)?.term === Number(term))
-    .filter(({ reply }) => fieldOf(reply, 'voteGranted') === true)
-    .toSorted((a, b) => a.repliedNs! - b.repliedNs!);
-  for (const [voter, [first, ...others]] of groupBy(grants, ({ to }) => to)) {
-    const second = others.find(({ caller }) => caller.node !== first!.caller.node);
-    if (second === undefined) continue;
-    const event = second.handlerEvent!;
-    return {
-      findings: [
-        `For term ${term}, ${voter} granted votes to ` +
-          `${first!.caller.node} and ${second.caller.node}.`,
-      ],
-      starts: startsAt(recording, {
-        event,
-        role: 'write',
-        field: /grant/i,
-        remark: 'the second vote',
-      }),
-      event,
-    };
-  }
-  return undefined;
-}
-
-function reportedStates({ recording, trace }: ConvertedTrace): ComplaintFacts | undefined {
-  const all = resultsOf(recording, 'Raft.GetState');
-  // The tester no longer asks a server that it has disconnected.
-  const timeOf = ({ event }: RecordedResult): number => trace.of(event)[0]!.timeUs;
-  const polled = all.filter((one) => timeOf(all.at(-1)!) - timeOf(one) < POLL_US);
-  const latest = [...new Map(polled.map((result) => [result.node, result])).values()];
-  if (latest.length === 0) return undefined;
-  return {
-    findings: [
-      `GetState last returned ${latest.map((x) => `${x.value} on ${x.node}`).join(', ')}.`,
-    ],
-    starts: [],
-  };
 }
 
 function noRequests({ rpcs }: ConvertedTrace): ComplaintFacts | undefined {
@@ -167,33 +90,6 @@ function appliedElsewhere(
     `On ${result.node}, Start(${command}) returned ${result.value}, but ${applied.actor.node} ` +
     `applied ${own.length > 0 ? 'that' : 'another'} command with CommandIndex ${applied.index}.`;
   return { findings: [finding], starts };
-}
-
-function lastApplies(
-  traced: ConvertedTrace,
-  [, server]: RegExpExecArray,
-): ComplaintFacts | undefined {
-  const last = traced.applies.findLast(
-    ({ actor }) => server === undefined || actor.node === `s${server}`,
-  );
-  if (last === undefined) return undefined;
-  const { actor, event, site } = last;
-  const own = traced.applies.filter((one) => one.actor === actor).slice(-2);
-  const start = actor.incarnation > 1 ? 'restart' : 'start';
-  const finding =
-    own.length === 1
-      ? `The first message that ${actor.node} sent on applyCh after its ${start} was ` +
-        `${describeApplied(last)}.`
-      : `The last messages of ${actor.node} on applyCh were ` +
-        `${own.map(describeApplied).join(' and ')}.`;
-  const step = findStatement(traced, actor.node, event, site);
-  const starts = step ? [{ step: step.id }] : [];
-  return { findings: [finding], starts, event };
-}
-
-function describeApplied({ index, isSnapshot }: Applied): string {
-  if (index === undefined) return 'one without CommandValid';
-  return `${isSnapshot ? 'a snapshot up to ' : ''}index ${index}`;
 }
 
 function busiestSender({ rpcs, recording }: ConvertedTrace): ComplaintFacts | undefined {

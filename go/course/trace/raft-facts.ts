@@ -6,7 +6,7 @@ import type { BrokenRule } from './blame.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
 import { findStatement } from './find-step.ts';
-import { explainComplaint, explainMissingApply } from './raft-complaints.ts';
+import { explainComplaint } from './raft-complaints.ts';
 import { describeViolation, findWrongStep, repeatedWrongStep } from './wrong-step.ts';
 import { RPC_RULES } from './rpc-rules.ts';
 
@@ -38,9 +38,7 @@ export function raftFacts(
     wrong ??= repeated;
   if (wrong === undefined) {
     if (facts.diagnosis !== undefined) return facts;
-    const complaint =
-      explainComplaint(traced, reason) ??
-      (isStall ? explainMissingApply(traced, endUs, reason) : undefined);
+    const complaint = explainComplaint(traced, reason);
     // If the group looks healthy at the end, the tester is waiting for an entry that is gone.
     const isLost = complaint === undefined && isStall && outcome.stop === undefined;
     wrong = isLost ? findWrongStep(violations, reason) : undefined;

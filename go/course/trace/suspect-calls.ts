@@ -4,7 +4,7 @@ import type { Subject } from '../../../sim/index.ts';
 import { describeCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findLastStep } from './find-step.ts';
-import { errOf, fieldOf } from './rpcs.ts';
+import { fieldOf } from './rpcs.ts';
 
 export interface SuspectCall {
   readonly findings: readonly string[];
@@ -25,10 +25,7 @@ export function suspectCall(
       (call.returned?.event ?? Infinity) <= (rejected.returned?.event ?? 0) &&
       keyOf(call) === keyOf(rejected),
   );
-  return (
-    wrongAppend(traced.recording, earlier, reason) ??
-    rejectedError(traced.recording, rejected, reason)
-  );
+  return wrongAppend(traced.recording, earlier, reason);
 }
 
 /** Returns the step with which a call has returned to the tester. */
@@ -39,21 +36,6 @@ export function returnOf(recording: Recording, { returned, method }: ClerkCall):
     ({ kind, within }) => kind === 'return' && within === method,
   );
   return step === undefined ? [] : [{ step: step.id, remark: 'returns to the tester' }];
-}
-
-/** Describes a call that has passed an error to the tester which a clerk must handle itself. */
-function rejectedError(
-  recording: Recording,
-  call: ClerkCall,
-  reason: string,
-): SuspectCall | undefined {
-  const last = call.rpcs.at(-1);
-  const err = last && errOf(last);
-  if (!err || err === 'OK' || !reason.includes(err)) return undefined;
-  // ErrNoKey and ErrVersion are results, unless the group had said that it lacks the shard.
-  const isMisdirected = call.rpcs.slice(-2).some((rpc) => errOf(rpc) === 'ErrWrongGroup');
-  if (['ErrNoKey', 'ErrVersion'].includes(err) && !isMisdirected) return undefined;
-  return { findings: [describeCall(call)], starts: returnOf(recording, call), related: [] };
 }
 
 /** Finds the append whose value is missing from a result, or is in it twice. */
