@@ -19,6 +19,8 @@ const NOT_FOR_GO = [
   // They demand what the course does not, such as parallel moves or a timeout for each call.
   ...['shardkv/half-moved', 'shardkv/dead-destination', 'shardkv/skipped-number'],
   ...['kvraft/steady-load', 'kvraft/stuck-leader'],
+  // Like kvraft/any-request, it needs a clerk that gives up.
+  'kvraft/any-snapshot',
 ];
 
 /** The tests, by name, whose limits or situations come from Faultlab's handouts. */
