@@ -141,6 +141,11 @@ export interface RaftView {
      * bytes. The checker removes them.
      */
     readonly promises?: { method: string; args: unknown; reply: unknown }[];
+    /**
+     * Registers a callback for a state that reports must show, but that the invariants cannot
+     * check, because the server holds its lock or the run has just failed.
+     */
+    readonly onUncheckedState?: (show: (view: RaftView) => void) => void;
   };
 }
 

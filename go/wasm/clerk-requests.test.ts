@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { edited, hasGo, run, unlockedServer } from '../testing/node-solutions.ts';
+import { edited, explained, hasGo, open, run, unlockedServer } from '../testing/node-solutions.ts';
 
 const SCENARIO = 'kv/unreliable-net';
 const ANSWERED = 'a clerk returns only after a server has sent a result';
@@ -23,5 +23,6 @@ describe.skipIf(!hasGo)('the requests of a clerk in Go', () => {
         unlockedServer,
       );
     expect((await run(retrying, SCENARIO)).check).toBe(PROVEN);
+    expect(await explained(await open(retrying, SCENARIO))).toMatch(/> +\d+ \| +return reply\.Err/);
   }, 120_000);
 });

@@ -160,7 +160,8 @@ class Client {
     onReturn?: () => void,
   ): Promise<string> {
     return new Promise((resolve) => {
-      this.process.invoke(question, id, parts.map(utf8), ({ parts: [answer = ''] }) => {
+      this.process.invoke(question, id, parts.map(utf8), ({ parts: [answer = ''], step }) => {
+        this.process.resultStep = step;
         onReturn?.();
         resolve(decodeUtf8(answer));
       });

@@ -1,5 +1,5 @@
 import { perRun, runEndOf } from '../../harness/define/per-run.ts';
-import type { Env, Peer, Timer } from '../../sim/index.ts';
+import { CrashSignal, type Env, type Peer, type Timer } from '../../sim/index.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
@@ -87,6 +87,8 @@ export class GoProcess implements LockWatcher {
   shape: Shape | undefined = undefined;
   /** Called each time the program has run and all its goroutines are blocked again. */
   afterEntry: (() => void) | undefined = undefined;
+  /** Called instead of `afterEntry` if the program has panicked, or a check has rejected it. */
+  onFailure: (() => void) | undefined = undefined;
   /** Called when the program takes a lock, if Raft's commit index has changed in its memory. */
   changed: LockWatcher['changed'] = undefined;
   /** Called with each RPC that may have promised something. See shims/host/outline.go. */
@@ -99,6 +101,8 @@ export class GoProcess implements LockWatcher {
   private readonly system: ProcessSystem | undefined;
   private readonly fileCalls: FileCall[] = [];
   hasExited = false;
+  /** The step of a result that is checked after the program's effects, but in the same event. */
+  resultStep: number | undefined = undefined;
   /** Called once, when the process terminates for any reason. */
   afterExit: (() => void) | undefined = undefined;
   /** True once the trace has reported a blocked call. */
@@ -131,6 +135,8 @@ export class GoProcess implements LockWatcher {
   private readonly slowHandlers = new SlowHandlers();
   private readonly flood = new FloodWatch();
   private lastCallId = 0;
+  /** In a recorded run, the step that has produced the frame that is being handled. */
+  private frameStep: number | undefined = undefined;
 
   constructor(env: Env, start: Start, receiver?: Receiver, system?: ProcessSystem) {
     this.env = env;
@@ -311,7 +317,12 @@ export class GoProcess implements LockWatcher {
     this.readClocks();
     this.drawSwitches();
     resume();
-    this.applyEffects();
+    try {
+      this.applyEffects();
+    } catch (error) {
+      if (!(error instanceof CrashSignal)) this.onFailure?.();
+      throw error;
+    }
   }
 
   private wake(): void {
@@ -339,7 +350,7 @@ export class GoProcess implements LockWatcher {
   /** Applies the messages, saves and other effects that the program queued while it was running. */
   private applyEffects(): void {
     // The handler of a frame may call into the program again.
-    const outerStep = this.program.recorder?.log.outputStep;
+    const outerStep = this.frameStep;
     this.setOutputStep(undefined);
     if (this.violation !== undefined) throw this.violation.error;
     if (this.system !== undefined) this.executeFileCalls(this.system);
@@ -365,12 +376,14 @@ export class GoProcess implements LockWatcher {
     this.env.log(this.slowHandlerLine);
     this.setTimer();
     this.afterEntry?.();
-    this.setOutputStep(outerStep);
+    this.setOutputStep(outerStep, this.resultStep);
+    this.resultStep = undefined;
   }
 
-  private setOutputStep(step: number | undefined): void {
+  private setOutputStep(frameStep: number | undefined, resultStep?: number): void {
     const { recorder } = this.program;
-    if (recorder !== undefined) recorder.log.outputStep = step;
+    this.frameStep = frameStep;
+    if (recorder !== undefined) recorder.log.outputStep = frameStep ?? resultStep;
   }
 
   /** Executes the queued file calls. Each result resumes the program, which may queue more. */

@@ -125,7 +125,11 @@ export function attachView(
   if (program === undefined || fields === undefined) return undefined;
   const view = new GoRaftView(new MemoryReader(program), fields, program.isServiceObserved);
   if (env.incarnation > 1 && !fields.isValidAfterRestart) view.distrustLog();
-  process.afterEntry = () => view.refresh();
+  process.afterEntry = () => {
+    view.refresh();
+    if (view.inspection.isStale) view.showUnchecked();
+  };
+  process.onFailure = () => view.showUnchecked();
   if (checksPromises) process.onPromise = (method, outline) => view.promised(method, outline);
   return view;
 }

@@ -40,18 +40,23 @@ export class GoRaftView implements RaftView {
   private readonly replied: { method: string; args: Record<string, unknown>; reply: unknown }[] =
     [];
   private check: (() => void) | undefined = undefined;
+  private show: ((view: RaftView) => void) | undefined = undefined;
 
   /** @param isServiceObserved true if the service above Raft reports its snapshots to the checks */
   constructor(reader: FieldReader, mapping: RaftFields, isServiceObserved: boolean) {
     this.reader = reader;
     this.mapping = mapping;
-    this.inspection = { isStale: false, isLogUncertain: false, isServiceObserved, promises: [] };
+    this.inspection = {
+      ...{ isStale: false, isLogUncertain: false, isServiceObserved, promises: [] },
+      onUncheckedState: (show) => void (this.show = show),
+    };
     this.log = new GoLogView(reader, mapping);
     this.refresh();
   }
 
   readonly beforeCuts = (check: () => void): void => {
     this.check = check;
+    this.reader.watch?.(this.mapping.commitIndex.name);
     // Read Raft's state at a lock only if a mutex protects it. If Raft has no mutex, the lock that
     // was just acquired is unrelated, and Raft may be in the middle of an update.
     if (this.mapping.locks.length > 0) this.reader.onChange?.(() => this.refresh());
@@ -77,6 +82,7 @@ export class GoRaftView implements RaftView {
     if (this.inspection.isStale) return;
     this.readTermAndRole();
     this.readLog();
+    if (this.check !== undefined) this.reader.watch?.(this.mapping.commitIndex.name);
     // The state may have moved on since the reply, and a pre-vote promises nothing.
     for (let one = this.replied.shift(); one !== undefined; one = this.replied.shift()) {
       const { term, candidateId } = one.args;
@@ -84,6 +90,11 @@ export class GoRaftView implements RaftView {
       if (term === this.currentTerm && isVoted) this.inspection.promises.push(one);
     }
     this.check?.();
+  }
+
+  /** Publishes the current state, even if it is half updated. The view itself does not change. */
+  showUnchecked(): void {
+    this.show?.(new GoRaftView(this.reader, { ...this.mapping, locks: [] }, false));
   }
 
   private readTermAndRole(): void {
@@ -114,7 +125,6 @@ export class GoRaftView implements RaftView {
       Math.max(this.lastApplied, applied, log.snapshotIndex),
       this.commitIndex,
     );
-    this.reader.watch?.(mapping.commitIndex.name);
   }
 
   private index({ name, offset, isRelative }: IndexField): number {

@@ -114,6 +114,7 @@ export class Watch {
     this.look(server);
     const missing = this.checksDurability ? this.promises.missing(server) : undefined;
     if (missing !== undefined) this.broken(this.promises.name, missing);
+    view.inspection?.onUncheckedState?.((current) => this.showFields(id, current));
     let deadline: number | undefined;
     const revealTimer = (): void => {
       if (view.electionDeadline === deadline) return;
@@ -242,12 +243,17 @@ export class Watch {
     this.t.expect(name, false, () => problem);
   }
 
+  private showFields(id: string, view: RaftView): void {
+    const { role, currentTerm: term, commitIndex, lastApplied, log } = view;
+    this.t.world.show(id, { role, term, lastIndex: log.lastIndex, commitIndex, lastApplied });
+  }
+
   /** Publishes a server's state for replays and the viewer. */
   private show({ server, view, before, newFrom }: Observation): void {
-    const { role, currentTerm: term, votedFor, commitIndex, lastApplied, log } = view;
+    const { votedFor, log } = view;
     const { lastIndex, snapshotIndex } = log;
     const { id } = server;
-    this.t.world.show(id, { role, term, lastIndex, commitIndex, lastApplied });
+    this.showFields(id, view);
     if (before?.votedFor !== votedFor || before?.snapshotIndex !== snapshotIndex) {
       const vote = votedFor === undefined ? 'none' : (this.ids[votedFor] ?? String(votedFor));
       this.t.reveal('fields', id, () => ({ vote, snapshotIndex }));
