@@ -282,7 +282,7 @@ export function wrapCommand(line: string): string[] {
 function invariantNotes(traced: TracedRun): readonly string[] {
   const { violations, facts, isChecked, briefRemarks, module } = traced;
   if (facts.broken !== undefined)
-    return ['Debug: repeat the test with --debug --stop-at wrong-step'];
+    return ['Debug: repeat the test with --debug --stop-at wrong-step', ...briefRemarks];
   const other = mostSerious(violations);
   if (other === undefined)
     return isChecked ? ["No violation of Raft's invariants was found."] : briefRemarks;

@@ -15,7 +15,7 @@ export function describeLastRpcs(records: readonly RawRecord[]): string[] {
   for (const record of records) {
     if (record.kind === 'call') {
       const method = record.method.slice(record.method.indexOf('.') + 1);
-      rpcs.set(record.call, { method, to: '', outcome: 'no reply' });
+      rpcs.set(record.call, { method, to: '', outcome: 'no reply yet' });
     }
     const rpc = rpcs.get(record.call);
     if (rpc === undefined) continue;

@@ -101,7 +101,8 @@ export class RunTracer {
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
-    if (run !== undefined && hasTooMuchCode(run.records)) {
+    // A truncated trace does not reach the failure, so another window would not help.
+    if (run !== undefined && !run.isTruncated && hasTooMuchCode(run.records)) {
       const failureNs = await this.timeOfFailure(settings, run, interrupted);
       const window = windowAround(run.records, ending, failureNs);
       if (window !== undefined) {

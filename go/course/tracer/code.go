@@ -43,14 +43,14 @@ func init() {
 	if process != 0 {
 		startBytes, windowBytes = startBytes/3, windowBytes/3
 	}
-	recorder.IsOn = func() bool { return isTraced && *freeBytes() > 0 && writtenBytes <= maxBytes }
+	recorder.IsOn = func() bool { return isTraced && *freeBytes() > 0 && !isFull() }
 	recorder.Write = func(step []byte) {
 		goroutine, ns := runtime.FaultlabCurrent(), elapsedNs()
 		if goroutine != open.goroutine || *goroutine != open.context || ns-open.ns > sameRecordNs || runtime.FaultlabIsFlushed() {
 			emit("code", "process", process)
 			open.goroutine, open.context, open.ns = goroutine, *goroutine, ns
 		}
-		if writtenBytes > maxBytes {
+		if isFull() {
 			return
 		}
 		runtime.FaultlabWriteRecord(step)

@@ -72,6 +72,9 @@ func sampleOwner(owner int64) {
 
 // sample records the fields that have changed. The lock that is being released counts as free.
 func (raft *watched) sample(released unsafe.Pointer) {
+	if isFull() {
+		return
+	}
 	var held, changes []string
 	for _, lock := range raft.locks {
 		if lock.address != released && *(*int32)(lock.address)&1 == 1 {

@@ -37,7 +37,7 @@ func Step(fields ...string) bool {
 	if !isTraced {
 		return rpcsFrom == "" && isStop() && awaitDebugger()
 	}
-	if len(fields) > 0 {
+	if len(fields) > 0 && !isFull() {
 		here := site{step: steps}
 		runtime.Callers(2, here.stack[:])
 		for _, field := range fields {

@@ -50,6 +50,10 @@ func elapsedNs() int64 {
 	return time.Now().UnixNano() - runtime.FaultlabStartNs()
 }
 
+func isFull() bool {
+	return writtenBytes > maxBytes
+}
+
 func isLastRPC(kind string) bool {
 	isRPC := kind == "call" || kind == "route" || kind == "reply" || kind == "return"
 	return rpcsFrom != "" && isRPC && elapsedNs() >= rpcsFromNs
@@ -57,7 +61,7 @@ func isLastRPC(kind string) bool {
 
 // emit writes a record. The arguments after the kind are pairs of a key and a value.
 func emit(kind string, pairs ...interface{}) {
-	if !(isTraced || isLastRPC(kind)) || writtenBytes > maxBytes {
+	if !(isTraced || isLastRPC(kind)) || isFull() {
 		return
 	}
 	open.goroutine = nil
@@ -74,7 +78,7 @@ func emit(kind string, pairs ...interface{}) {
 	}
 	record = append(record, "}\n"...)
 	runtime.FaultlabWriteRecord(record)
-	if writtenBytes += len(record); writtenBytes > maxBytes {
+	if writtenBytes += len(record); isFull() {
 		runtime.FaultlabWriteRecord([]byte("\x1e{\"kind\":\"truncated\"}\n"))
 	}
 }
