@@ -29,3 +29,21 @@ test.each([
   const { log } = new GoRaftView(reader, FIELDS, false);
   expect([log.lastIndex, log.term(2)]).toEqual([2, 5]);
 });
+
+test('shows the state behind a held lock, but keeps it from the invariants', () => {
+  let term = 1;
+  const reader = {
+    value: (name: string) => (name === 'term' ? term : 0),
+    length: () => 1,
+    entryTerm: () => 0,
+    entryCommand: () => undefined,
+    isHeld: () => term > 1,
+  };
+  const view = new GoRaftView(reader, { ...FIELDS, locks: ['mu'] }, false);
+  const shown: number[] = [];
+  view.inspection.onUncheckedState(({ currentTerm }) => void shown.push(currentTerm));
+  term = 2;
+  view.refresh();
+  view.showUnchecked();
+  expect([view.currentTerm, shown]).toEqual([1, [2]]);
+});
