@@ -34,7 +34,7 @@ test('an error that only a server may return is named', () => {
   expect(sentences).toEqual(['Contradiction: Put returned "ErrWrongGroup" to the tester.']);
 });
 
-test('a read of a value whose put was rejected is explained at that put if a server applied it', () => {
+test("a read of a rejected put's value is explained at the put, if it was applied", () => {
   const history = [operation(1, 'a', 0), operation(2, 'b', 1, 'ErrVersion'), operation(3, 'b')];
   expect(explainHistory(history)!.call).toBe(history[2]!.call);
   history[1]!.call!.rpcs.push({ method: 'Put', reply: { err: 'OK' } } as Rpc);
