@@ -141,11 +141,14 @@ export class Changes {
       return `${pathText(path)} ${isLabel ? value : ''}`.replace(/\d+/g, '');
     });
     const own = weighed.filter((one) => one.mentions.length > 0).map(({ part }) => part);
+    // A new file also has fields that only describe its format.
+    const replaced = parts.filter(({ old }) => old !== undefined);
+    const main = [own, replaced, parts].find(({ length }) => length > 0)!;
     const isLoss = parts.some(isLost);
     const shape = [...new Set(shapes), isLoss].join();
     return {
       ...{ type: 'change', event, timeUs, nodes: [node], isLoss },
-      places: (own.length > 0 ? own : parts).map(({ path }) => placeOf(path)),
+      places: main.map(({ path }) => placeOf(path)),
       kind: [shape, kindOfMentions(mentions)].join(),
       isAboutSubject: mentions.length > 0 || parts.some(isField),
       isCited: events.includes(event),

@@ -46,6 +46,9 @@ export interface Past {
   quote(value: unknown, room: number): string;
 }
 
+/** With at most this many faults in a run, the timeline has room for the effect of each. */
+export const FEW_FAULTS = 4;
+
 /** Returns the part of a fact's kind that says which data of the subject it contains. */
 export function kindOfMentions(mentions: readonly SubjectEntry[]): string {
   return [...new Set(mentions.map((entry) => entry.join('=')))].toSorted().join();

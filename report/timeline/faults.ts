@@ -3,7 +3,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { blocksOf } from '../trace/cuts.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
-import { timeText, type Fact, type Past } from './fact.ts';
+import { FEW_FAULTS, timeText, type Fact, type Past } from './fact.ts';
 
 const OUTAGES: ReadonlySet<string> = new Set(['crash', 'cut', 'partition']);
 
@@ -30,9 +30,13 @@ export function faultFacts({ records }: Past): Fact[] {
   return [...lasting, ...crashFacts(records), ...errors];
 }
 
-/** Returns a test for whether a message was lost while its link was cut, or one end was down. */
+/**
+ * Returns a test for whether a message was lost while its link was cut, or one end was down. The
+ * test is always false in a run with few faults, whose losses are worth a line.
+ */
 export function outageTest(records: readonly TraceRecord[]): (lost: TraceRecord) => boolean {
   const spans = faultSpans(records);
+  if (spans.length <= FEW_FAULTS) return () => false;
   return ({ timeUs, from = '', to = '', label }) =>
     spans.some(({ fromUs, untilUs, nodes, action }) => {
       if (timeUs < fromUs || timeUs > untilUs) return false;

@@ -56,7 +56,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       return messageName(label) + args + result + fate;
     };
     const isLoss = isLost || isReplyLost;
-    const topic = mentions.length > 0 ? kindOfMentions(mentions) : to;
+    // One periodic request stands for those on the other links.
+    const topic = mentions.length > 0 || same.length > 1 ? kindOfMentions(mentions) : to;
     return {
       ...{ type: 'request', event, timeUs, nodes: [to], sender: from, isLoss },
       kind: attempts.has(exchange)

@@ -107,21 +107,42 @@ test('a deleted file is called that', async () => {
   );
 });
 
-test('a lost message is listed, unless a cut explains it', () => {
+test.each([
+  [1, ['b', 'c']],
+  [5, ['c']],
+])('with %i cuts, the lost messages to %s are listed', (cuts, receivers) => {
   const trace = new Trace();
   const at = { event: 1, cause: 1, timeUs: 0 };
   const payload = { kind: 'cut', to: 'b', types: ['store'] };
-  trace.record({ ...at, kind: 'fault', label: 'f', text: 'cut store of all > b', payload });
+  for (let i = 0; i < cuts; i++)
+    trace.record({ ...at, kind: 'fault', label: `f${i}`, text: 'cut store of all > b', payload });
   for (const to of ['b', 'c']) {
     trace.record({ ...at, kind: 'start', node: to, label: 'start' });
     trace.record({ ...at, kind: 'lost', node: 'a', from: 'a', to, label: 'store', n: 0 });
   }
   const { lines } = failureTimeline({ result: {} as RunResult, trace: trace.toColumns() });
 
-  expect(lines.map(({ nodes, text }) => [...nodes, text].join(' '))).toEqual([
-    'cut store of all > b',
-    'c store (request lost)',
-  ]);
+  const lost = lines.filter(({ text }) => text === 'store (request lost)');
+  expect(lost.flatMap(({ nodes }) => nodes).toSorted()).toEqual(receivers);
+});
+
+test('with few faults, the last change before a crash is shown despite many later ones', async () => {
+  const counts = Array.from({ length: 40 }, (_, i) => i + 1);
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  world.addNode('other', () => {});
+  world.addNode('s', async (env) => {
+    for (const count of counts) {
+      await env.sleep(10);
+      env.show({ count });
+    }
+  });
+  await world.run({ untilMs: 55 });
+  world.crash('other');
+  await world.run();
+  const { lines } = failureTimeline({ result: {} as RunResult, trace: trace.toColumns() });
+
+  expect(lines.map(({ text }) => text)).toContain('count: 4 -> 5');
 });
 
 test('an abbreviation keeps whole items, and never joins parts of two', () => {

@@ -75,13 +75,13 @@ export function failureTimeline(
 ): FailureTimeline {
   const past = pastOf(failure);
   const changes = new Changes(past);
-  const facts = byRelevance(factsOf(failure, past, changes), past);
-  // A service without clients has no facts of its own, so those of the layer below are shown.
-  if (facts.length === 0 && failure.focus !== undefined)
-    return failureTimeline({ ...failure, focus: undefined }, { lines: maxLines, room });
   const faults = faultFacts(past)
     .filter(({ event }) => event <= past.lastEvent)
     .toSorted(byTime);
+  const facts = byRelevance(factsOf(failure, past, changes), faults, past);
+  // A service without clients has no facts of its own, so those of the layer below are shown.
+  if (facts.length === 0 && failure.focus !== undefined)
+    return failureTimeline({ ...failure, focus: undefined }, { lines: maxLines, room });
   const best = facts.slice(0, LINES_MAX);
   const stateLines = Math.min(
     statesOf(past, changes.states, best, room).length,
@@ -104,12 +104,15 @@ export function failureTimeline(
   const chosen = [...lines.keys()];
   take(nearestFaults(faults, chosen), 0);
   const states = statesOf(past, changes.states, chosen, room);
-  const shown = [...lines.keys()].toSorted((a, b) => byTime(a, b) || orderOf(a) - orderOf(b));
+  const shown = [...lines.keys()].toSorted(
+    (a, b) => byTime(a, b) || orderOf(a, past) - orderOf(b, past),
+  );
   const stateCount = maxLines - Math.min(LINES_MAX, maxLines - stateLines) + left;
   return {
     lines: shown.map((fact, i) => {
       const above = shown[i - 1];
-      const isCauseAbove = above?.type === 'request' && above.event === fact.event;
+      const isCauseAbove =
+        above?.type === 'request' && above.event === fact.event && above.nodes[0] === fact.nodes[0];
       return { ...lines.get(fact)!, ...(isCauseAbove && fact.type === 'change' && { cause: '' }) };
     }),
     omittedFaults: faults.length - (lines.size - chosen.length),
@@ -120,7 +123,9 @@ export function failureTimeline(
 }
 
 /** Orders the facts of one event. A client's operation returns before it calls the next one. */
-function orderOf({ type, isLoss }: Fact): number {
+function orderOf({ type, isLoss, event, nodes }: Fact, { events }: Past): number {
+  // A request that is lost at once is recorded in the event that sent it.
+  if (type === 'request' && events.get(event)?.node !== nodes[0]) return 4;
   return ['fault', 'request', 'change', 'operation'].indexOf(type) + (isLoss === true ? 0.5 : 0);
 }
 
