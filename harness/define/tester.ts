@@ -202,7 +202,7 @@ export interface Tester<P, L> {
   heapBytes(): number | undefined;
   /**
    * Returns the approximate size in bytes of the data that the code under test keeps in memory.
-   * Unlike the heap size, it is deterministic. Returns undefined in a browser.
+   * Unlike the heap size, it is deterministic. Returns undefined if the code cannot be inspected.
    * @param roots objects of that code, and at least one of its functions
    */
   retainedBytes(roots: readonly object[]): number | undefined;

@@ -43,3 +43,10 @@ test('data in the objects of another script does not count', () => {
 
   expect(growthOf({ add: (text) => streams.stream(text) })).toBe(0);
 });
+
+test("code in the simulator's own script, and code with many functions, is not measured", () => {
+  const functions = Array.from({ length: 2000 }, () => JSON.parse.bind(undefined));
+
+  expect(retainedBytes([retainedBytes])).toBeUndefined();
+  expect(retainedBytes([closureStore, functions])).toBeUndefined();
+});

@@ -7,6 +7,8 @@ import { createRequire } from 'node:module';
 
 /** The size of a property, an element or a variable, without the string or object that it holds. */
 const SLOT_BYTES = 8;
+/** Inspecting a function is slow, and many more would look like a hang of the code under test. */
+const MAX_FUNCTIONS = 1000;
 /** The global through which objects pass to and from the inspector. */
 const BRIDGE = '__faultlabInspected';
 
@@ -105,7 +107,8 @@ class Inspector {
  * once. It follows only containers, and the closures and classes of the scripts that define the
  * functions among the roots, so it never enters the simulator. It misses what the inspector hides:
  * the variables of waiting tasks, and the `this` of an arrow function.
- * Returns undefined if this Node.js has no inspector, or may not use it.
+ * Returns undefined if Node.js may not use its inspector, if the code cannot be told from the
+ * simulator's, or if it has too many functions.
  */
 export function retainedBytes(roots: readonly object[]): number | undefined {
   let inspector: Inspector;
@@ -121,10 +124,12 @@ export function retainedBytes(roots: readonly object[]): number | undefined {
   }
 }
 
-function measure(inspector: Inspector, roots: readonly object[]): number {
+function measure(inspector: Inspector, roots: readonly object[]): number | undefined {
   const functions = roots.filter((root) => typeof root === 'function');
   const scripts = new Set(functions.map((code) => inspector.scriptOf(code)));
-  scripts.delete(undefined);
+  // The command is bundled into one script, which has both the simulator and the reference code.
+  for (const foreign of [undefined, inspector.scriptOf(measure)]) scripts.delete(foreign);
+  if (scripts.size === 0) return undefined;
   const isOwn = (code: unknown): boolean =>
     typeof code === 'function' && scripts.has(inspector.scriptOf(code));
   /** For each prototype, whether the code defines its class, and with private fields. */
@@ -146,8 +151,9 @@ function measure(inspector: Inspector, roots: readonly object[]): number {
   };
   // The loop also visits the values that it adds.
   const reached = new Set<unknown>(roots);
-  let bytes = 0;
+  let [bytes, functionCount] = [0, 0];
   for (const value of reached) {
+    if (typeof value === 'function' && ++functionCount > MAX_FUNCTIONS) return undefined;
     if (typeof value === 'string') bytes += value.length;
     else if (ArrayBuffer.isView(value)) bytes += value.byteLength;
     else if (Object(value) === value && value !== globalThis) {

@@ -24,8 +24,11 @@ export interface Growth<Key extends string> {
   readonly size: string;
   readonly sizes: readonly [small: number, large: number];
   readonly costs: Readonly<Record<Key, Cost>>;
-  /** Runs the workload at one size, and returns its costs. The small size runs first. */
-  measure(size: number): Promise<Readonly<Record<Key, number>>>;
+  /**
+   * Runs the workload at one size, and returns its costs. The small size runs first. A cost that is
+   * undefined is left out, which the caller must report with `t.skipCheck`.
+   */
+  measure(size: number): Promise<Readonly<Record<Key, number | undefined>>>;
 }
 
 /** Runs a workload at both sizes, and fails `check` if a cost has grown more than it may. */
@@ -39,7 +42,9 @@ export async function expectBoundedGrowth<Key extends string>(
   const after = await growth.measure(large);
   for (const key of Object.keys(growth.costs) as Key[]) {
     const { name, maxSlope, kind = name, check: own = check } = growth.costs[key];
-    const [from, to] = [Math.round(before[key]), Math.round(after[key])];
+    const [first, second] = [before[key], after[key]];
+    if (first === undefined || second === undefined) continue;
+    const [from, to] = [Math.round(first), Math.round(second)];
     const limit = from + Math.round(maxSlope * (large - small));
     t.row({ cost: name, small: `${from}`, large: `${to}`, limit: `${limit}` });
     t.expectWithin(own, to <= limit, () => ({

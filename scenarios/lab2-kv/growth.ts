@@ -45,8 +45,11 @@ export const kvGrowth: Scenario = defineScenario({
         });
         await t.clientsDone();
         if (memory < Infinity) return { stored, memory };
-        t.skipCheck(MEMORY_CHECK, 'it needs the inspector of Node.js');
-        return { stored, memory: 0 };
+        t.skipCheck(
+          MEMORY_CHECK,
+          'only Node.js can inspect a server, and only a small one of your own',
+        );
+        return { stored, memory: undefined };
       },
     });
   },
