@@ -119,14 +119,14 @@ export class LabGrader implements UnitGrader {
   }
 
   async score(solution: Solution, onChange: (status: string) => void): Promise<void> {
-    const { plan, unsupported } = this;
+    const { plan, unsupported, progress } = this;
     if (plan === undefined || this.scored !== undefined) return;
-    const passed = this.progress.passedVersions();
+    const passed = progress.steps.filter((step) => progress.resultOf(step)?.kind === 'passed');
     const lab = {
       plan,
       range,
       unsupported,
-      hasPassed: ({ name }: GradedTest) => name in passed,
+      hasPassed: (test: GradedTest) => passed.some((step) => step.test === test),
       optionsOf: (test: GradedTest) => this.optionsOf(test),
     };
     this.scored = { version: this.version(), score: await scoreLab(solution, lab, onChange) };

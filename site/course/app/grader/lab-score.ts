@@ -17,7 +17,7 @@ export interface ScoredLab {
   readonly range: SeedRange;
   /** The tests that cannot run in a browser. */
   readonly unsupported: readonly GradedTest[];
-  /** Returns true if a test has passed all of its seeds and checks with this code. */
+  /** Returns true if a test has passed all of its seeds with this code. */
   hasPassed(test: GradedTest): boolean;
   optionsOf(test: GradedTest): TestOptions;
 }

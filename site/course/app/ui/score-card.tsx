@@ -22,7 +22,7 @@ export function ScoreCard({ lab, score }: { lab: number; score: LabScore }): VNo
       <p class="dim">
         {notRun > 0 ? (
           <>
-            The tests of memory did not run. If your export passes them, {command} gives it{' '}
+            The checks of memory did not run. If your export passes them, {command} gives it{' '}
             {bestScore}.
           </>
         ) : (
