@@ -128,7 +128,7 @@ async function regressionTable(): Promise<Table> {
   }
   return {
     title: 'Regressions that lose their failure after an added draw and message',
-    columns: ['regression', 'verdict', 'first nearby plan that fails'],
+    columns: ['regression', 'verdict', 'first variation that fails'],
     rows,
     notes: [`The other ${kept} regressions still fail with their saved plan.`],
   };
