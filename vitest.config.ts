@@ -29,9 +29,11 @@ const slow = [
   'testing/*.e2e.test.ts',
   'examples/gallery/*.test.ts',
   'scenarios/{lab*,regressions}/**/*.test.ts',
-  'scenarios/{handout-rules,lessons,planted-bugs,questions,system-examples}.test.ts',
+  'scenarios/{handout-rules,lessons,planted-bugs,questions,standard-variants,system-examples}.test.ts',
   'systems/!(parts)/*.test.ts',
   'sim/node/memory.test.ts',
+  'nodejs/search.test.ts',
+  'porcupine-ts/exact/collections/collections.test.ts',
   'viewer/{play/spec-changes,model/message-labels}.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
