@@ -1,5 +1,6 @@
 import { type Gid, gidsOf, joined, left, type ShardConfig } from '../../shardkv/index.ts';
 import { hasCourseRules } from '../../harness/define/params.ts';
+import { Traffic } from '../../harness/system/traffic.ts';
 import { FIRST_GID } from './cluster.ts';
 import {
   addGroup,
@@ -36,6 +37,7 @@ export async function cutOffInAChange(run: ScriptRun, round: number): Promise<Cu
   const old = new ScriptedCtrler(run, `old${round}`);
   await old.recover();
   const before = await old.query();
+  const traffic = new Traffic(t, { from: old.id });
   const stage = { isOver: false, gid: FIRST_GID };
   const work = (async () => {
     while (!stage.isOver) {
@@ -49,7 +51,10 @@ export async function cutOffInAChange(run: ScriptRun, round: number): Promise<Cu
   old.cutOff();
   stage.isOver = true;
   cluster.group(FIRST_GID).startAgain();
-  await recover(run, round, before, stage.gid);
+  const { num, atMs } = old.requested;
+  const servers = [...cluster.groups.values()].flatMap(({ ids }) => ids);
+  const hasMoves = traffic.messages({ to: servers, sinceMs: atMs }).length > 0;
+  await recover(run, round, before, { gid: stage.gid, movingTo: hasMoves ? num : 0 });
   return {
     async comeBack() {
       old.reconnect();
@@ -64,11 +69,15 @@ function joinOrLeave({ cluster }: ScriptRun, config: ShardConfig, gid: Gid): Sha
   return gid in config.groups ? left(config, [gid]) : joined(config, cluster.serversOf(gid));
 }
 
+/**
+ * @param gid the group that the old controller was adding or removing
+ * @param movingTo the number of the configuration for which it has sent requests to groups, or 0
+ */
 async function recover(
   run: ScriptRun,
   round: number,
   before: ShardConfig,
-  gid: Gid,
+  { gid, movingTo }: { readonly gid: Gid; readonly movingTo: number },
 ): Promise<void> {
   const { t } = run;
   const ctrler = new ScriptedCtrler(run, `new${round}`);
@@ -80,6 +89,9 @@ async function recover(
     kind: `it has not, ${ms} ms after the group is back`,
     message: `InitController did not return within ${ms} ms after the group restarted`,
   }));
+  const isCourse = hasCourseRules(t.params);
+  // If its messages to the store were lost, the old controller may have been between two changes.
+  if (!outcome.hadWork && movingTo <= stuck.num && !isCourse) return;
   t.expect('a new controller finds the interrupted change', outcome.hadWork, () => ({
     kind: `configuration ${stuck.num} was in force, and there was nothing to finish`,
     message:
@@ -88,7 +100,6 @@ async function recover(
   }));
   t.count('recoveries');
   const now = await ctrler.query();
-  const isCourse = hasCourseRules(t.params);
   const isNext = now.num === stuck.num + 1 || isCourse;
   t.expect(
     'the configuration number continues to increase after a recovery',

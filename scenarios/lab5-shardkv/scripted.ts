@@ -41,6 +41,8 @@ const CHANGE_MS = 20_000;
 
 /** A controller whose operations are issued by a test script. */
 export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
+  /** The number of the configuration that was requested last, and the time of that call in ms. */
+  requested: { readonly num: number; readonly atMs: number } = { num: 0, atMs: 0 };
   private readonly run: ScriptRun;
   private cuts = 0;
 
@@ -82,6 +84,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
 
   /** Asks the controller to switch to `config`. Returns the outcome, which may be a rejection. */
   request(config: ShardConfig): Promise<Attempt> {
+    this.requested = { num: config.num, atMs: this.run.t.now() };
     return this.ask((ctrler) => this.run.cluster.change(ctrler, config));
   }
 
