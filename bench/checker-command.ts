@@ -22,18 +22,18 @@ export function measureCheckCommand(options: WorkloadOptions): Promise<CommandCo
   return withTempFolder((folder) => {
     const file = join(folder, 'history.jsonl');
     writeHistory(file, options);
-    return measureCommand(['check', file], folder, 0);
+    return measureCommand(['check', file], folder, [0]);
   });
 }
 
 /**
- * Measures a complete `faultlab` process, which must end with the given exit code.
+ * Measures a complete `faultlab` process, which must end with one of the given exit codes.
  * @param command the URL of the command's main module. Default: this version's
  */
 export function measureCommand(
   args: readonly string[],
   cwd: string,
-  exitCode: number,
+  exitCodes: readonly number[],
   command: string = COMMAND,
 ): CommandCost {
   const script = fileURLToPath(import.meta.url);
@@ -41,7 +41,7 @@ export function measureCommand(
     cwd,
     encoding: 'utf8',
   });
-  if (child.status !== exitCode)
+  if (!exitCodes.includes(child.status ?? -1))
     throw new Error(
       `faultlab ${args[0]} exited with code ${child.status}:\n${child.stdout}${child.stderr}`,
     );

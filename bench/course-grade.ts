@@ -21,7 +21,8 @@ export async function run(
   for (const [version, command] of versions) {
     const { cpuS, peakMb } = await withTempFolder((folder) => {
       for (const [, name] of BUGS) writeFileSync(join(folder, `${name}.ts`), sourceOf(name));
-      return measureCommand(args, folder, 0, command);
+      // A stricter check of 0.6.0 raises a false alarm, but the grade still runs every test.
+      return measureCommand(args, folder, command === undefined ? [0] : [0, 1], command);
     });
     rows.push([version, cpuS, peakMb]);
   }

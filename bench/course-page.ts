@@ -133,7 +133,7 @@ async function measurePart(visit: Visit, url: string, folder: string): Promise<R
   const page = await visit.test(code, '.card.done');
   writeFileSync(join(folder, 'raft.ts'), code);
   const { wallMs, value } = await time(() =>
-    measureCommand(['grade', 'raft.ts', '--lab', '3A'], folder, 0),
+    measureCommand(['grade', 'raft.ts', '--lab', '3A'], folder, [0]),
   );
   return [
     rowOf('all seeds of 3A in the page (one sample)', [page]),
