@@ -23,6 +23,11 @@ func isClone(libraryName string) bool {
 	return libraryName == "slices.Clone" || libraryName == "maps.Clone"
 }
 
+// isOnContents reports whether a function changes the elements of its first argument.
+func isOnContents(libraryName string) bool {
+	return libraryName == "delete" || changesElements.MatchString(libraryName)
+}
+
 // call instruments a call, and returns the hooks that must run before and after it.
 func (f *file) call(e *ast.CallExpr) (x *expression, before, after hooks) {
 	if f.isCallOrReceive(e) {
@@ -60,7 +65,7 @@ func (f *file) call(e *ast.CallExpr) (x *expression, before, after hooks) {
 		for _, argument := range e.Args[1:] {
 			x.Operands = append(x.Operands, f.operand(argument).id)
 		}
-	case name == "delete" || changesElements.MatchString(name):
+	case isOnContents(name):
 		return f.mutation(e, f.collectionIn(e.Args[0]), func(changed ast.Expr) *expression {
 			return f.contents(f.untouched(changed), changed)
 		})
@@ -124,6 +129,9 @@ func (f *file) mutation(
 	for i, argument := range e.Args {
 		if i == 1 && f.libraryName(e) == "delete" {
 			place = f.element(place, f.value(argument), argument)
+		} else if argument == changed && isOnContents(f.libraryName(e)) {
+			// Only the instrumented argument reports the keys on its path, as in m[k].set.
+			place = f.contents(f.operand(argument), argument)
 		} else if argument != changed || !decodes.MatchString(f.libraryName(e)) {
 			f.operand(argument)
 		}

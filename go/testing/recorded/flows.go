@@ -51,12 +51,16 @@ func (s *server) elements() {
 	alias := s.data
 	alias["x"] = 1 // x
 	alias["y"] = 2
-	use(s.data["x"])              // s.data["x"] from x
-	delete(s.data, "x")           // deletion
+	use(s.data["x"])               // s.data["x"] from x
+	delete(s.data, "x")            // deletion
 	if _, ok := s.data["x"]; !ok { // s.data["x"] from deletion
 		use()
 	}
-	index, _ := s.last() // s.last() from result
+	servers, name := map[string]*server{}, "a"
+	servers[name] = s
+	delete(servers[name].data, "y") // nested
+	use(s.data["y"])                // s.data["y"] from nested
+	index, _ := s.last()            // s.last() from result
 	numbers := []int{index, 0}
 	sort.Ints(numbers) // sorting
 	use(numbers[0])    // numbers[0] from sorting
