@@ -13,7 +13,14 @@ export function crashFacts(
   if (frame === undefined || outcome.stop !== undefined || isTruncated) return undefined;
   const { recording } = traced;
   const last = recording.events.at(-1);
-  const step = findLastStep(recording, (one) => one === last, isOnLine(recording, frame));
+  // A statement may start above the line that fails. A step on that line is then an older one.
+  const step = findLastStep(
+    recording,
+    (one) => one === last,
+    (site) =>
+      frame.function.startsWith(site.within) &&
+      isOnLine(recording, { ...frame, line: Math.min(site.line, frame.line) })(site),
+  );
   const starts = step === undefined ? [] : [{ step: step.id, remark: 'fails here' }];
   return { event: last?.event, findings: [], related: [], starts, isCrash: true };
 }

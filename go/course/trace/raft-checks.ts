@@ -151,9 +151,7 @@ export class RaftChecks {
       const message = `${actor.node} restarted without the entries before index ${index}`;
       this.reportLoss(server.lostSnapshot, message);
     }
-    // A server that has restarted may continue after the snapshot that its service has read.
-    const next = (before?.index ?? (actor.incarnation === 1 ? 0 : index - 1)) + 1;
-    if (index === next) return;
+    if (before === undefined ? mayStartAt(server, index) : index === before.index + 1) return;
     const action = `sent index ${index} on applyCh`;
     this.suspect = () => ({ node: actor.node, owner, site: site ?? server.lastSite, action });
     const previous = `${before?.isSnapshot ? 'a snapshot up to ' : ''}index ${before?.index}`;
@@ -274,4 +272,11 @@ export class RaftChecks {
       },
     };
   }
+}
+
+/** Returns false if a server's first command on applyCh is known to leave a gap. */
+function mayStartAt({ actor, view }: TracedServer, index: number): boolean {
+  if (actor.incarnation === 1) return index === 1;
+  // After a restart, the service has read the snapshot itself.
+  return view?.inspection.isLogUncertain !== false || index <= view.log.snapshotIndex + 1;
 }

@@ -23,7 +23,7 @@ type Explainer = (traced: ConvertedTrace, match: RegExpExecArray) => ComplaintFa
 const EXPLAINERS: readonly (readonly [RegExp, Explainer])[] = [
   [/too many RPC bytes/, resentEntries],
   [/too many( or few)? RPCs/, busiestSender],
-  [/Start\(\)|(got|expected) index|missing in/, startResults],
+  [/Start\(\)|^(got|(un)?expected) index|missing in/, startResults],
   [/one\((\d+)\) failed to reach agreement/, appliedElsewhere],
   [/got none/, noRequests],
 ];

@@ -70,7 +70,13 @@ function wrongAppend(
     );
   }
   const subject = { key: String(fieldOf(first.args, 'key')), value: String(value) };
-  return { findings, starts: repeatedAppend(recording, subject.value), related, subject };
+  const starts = repeatedAppend(recording, subject.value);
+  const guard = guardOf(recording, starts);
+  return {
+    findings: [...findings, ...(guard === undefined ? [] : [guard.finding])],
+    starts: guard?.writer === undefined ? starts : [guard.writer, starts[1]!],
+    ...{ related, subject },
+  };
 }
 
 /** Returns two executions of a statement that appends a value, if the second found it there. */
@@ -89,6 +95,40 @@ function repeatedAppend({ events, sites }: Recording, value: string): Start[] {
   if (again === undefined) return [];
   const earlier = first === again ? [] : [{ step: first!.id, remark: 'appends the value' }];
   return [...earlier, { step: again.id, remark: 'appends it again' }];
+}
+
+/**
+ * Describes a variable that the first of two executions set, and that the second one tested. If its
+ * value had changed in between, also returns the step that wrote it last.
+ */
+function guardOf(
+  { events, sites }: Recording,
+  starts: readonly Start[],
+): { finding: string; writer: Start | undefined } | undefined {
+  const [first = [], second = []] = starts.map(({ step: id }) => {
+    const { steps, dependencies = [] } = events.find((one) =>
+      one.dependencies?.some((step) => step.id === id),
+    )!;
+    const { parent } = dependencies.find((step) => step.id === id)!;
+    return dependencies
+      .map((step, i) => ({ ...step, site: sites[steps[i]![0]]! }))
+      .filter((step) => step.parent === parent);
+  });
+  const writes = first.flatMap((step) => step.writes).filter(({ old }) => old !== undefined);
+  for (const { site, reads } of second.filter((step) => step.site.kind === 'condition')) {
+    const write = writes.find(({ name }) => reads.some((read) => read.name === name));
+    if (write === undefined) continue;
+    const { value, from } = reads.find(({ name }) => name === write.name)!;
+    const finding =
+      `Its first execution set ${write.name} to ${write.value}. In the second, the condition ` +
+      `${site.text} on line ${site.line} read ${value} there.`;
+    const isChanged = from !== undefined && value !== write.value;
+    return {
+      finding,
+      writer: isChanged ? { step: from, remark: `the last write to ${write.name}` } : undefined,
+    };
+  }
+  return undefined;
 }
 
 /** Says what the tester's message shows about an appended value, if anything is wrong with it. */
