@@ -141,9 +141,11 @@ export interface RaftView {
      * bytes. The checker removes them.
      */
     readonly promises?: { method: string; args: unknown; reply: unknown }[];
+    /** The values of the fields, for reports. The view adjusts them for the invariants. */
+    readonly actual?: { readonly commitIndex: number; readonly lastApplied: number };
     /**
      * Registers a callback for a state that reports must show, but that the invariants cannot
-     * check, because the server holds its lock or the run has just failed.
+     * check, for example because the server holds its lock or the run has just failed.
      */
     readonly onUncheckedState?: (show: (view: RaftView) => void) => void;
   };

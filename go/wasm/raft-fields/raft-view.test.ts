@@ -30,6 +30,19 @@ test.each([
   expect([log.lastIndex, log.term(2)]).toEqual([2, 5]);
 });
 
+test('shows a lastApplied below the snapshot as it is, and adjusts it for the invariants', () => {
+  const reader = {
+    value: (name: string) => (name === 'first' ? 10 : 0),
+    length: () => 1,
+    entryTerm: () => 0,
+    entryCommand: () => undefined,
+    isHeld: () => false,
+  };
+  const lastApplied = { name: 'lastApplied', offset: 0, isRelative: false };
+  const view = new GoRaftView(reader, { ...FIELDS, lastApplied }, false);
+  expect([view.lastApplied, view.inspection.actual.lastApplied]).toEqual([9, 0]);
+});
+
 test('shows the state behind a held lock, but keeps it from the invariants', () => {
   let term = 1;
   const reader = {

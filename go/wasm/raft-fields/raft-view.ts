@@ -48,6 +48,7 @@ export class GoRaftView implements RaftView {
     this.mapping = mapping;
     this.inspection = {
       ...{ isStale: false, isLogUncertain: false, isServiceObserved, promises: [] },
+      actual: { commitIndex: 0, lastApplied: 0 },
       onUncheckedState: (show) => void (this.show = show),
     };
     this.log = new GoLogView(reader, mapping);
@@ -81,7 +82,7 @@ export class GoRaftView implements RaftView {
     this.inspection.isStale = this.mapping.locks.some((lock) => this.reader.isHeld(lock));
     if (this.inspection.isStale) return;
     this.readTermAndRole();
-    this.readLog();
+    if (this.readLog()) this.show?.(this);
     if (this.check !== undefined) this.reader.watch?.(this.mapping.commitIndex.name);
     // The state may have moved on since the reply, and a pre-vote promises nothing.
     for (let one = this.replied.shift(); one !== undefined; one = this.replied.shift()) {
@@ -112,8 +113,10 @@ export class GoRaftView implements RaftView {
     this.role = role === leader ? 'leader' : role === follower ? 'follower' : 'candidate';
   }
 
-  private readLog(): void {
+  /** Returns true if a field has changed in a way that the invariants do not see. */
+  private readLog(): boolean {
     const { mapping, log } = this;
+    const [before, checked] = [this.inspection.actual, [this.commitIndex, this.lastApplied]];
     log.refresh();
     // Never let the commit index or the applied index fall below the snapshot's index or below
     // their previous values. A solution's fields may do so without harm, for example when a new
@@ -125,6 +128,10 @@ export class GoRaftView implements RaftView {
       Math.max(this.lastApplied, applied, log.snapshotIndex),
       this.commitIndex,
     );
+    const lastApplied = applied === Infinity ? this.lastApplied : applied;
+    const isChanged = committed !== before.commitIndex || lastApplied !== before.lastApplied;
+    if (isChanged) this.inspection.actual = { commitIndex: committed, lastApplied };
+    return isChanged && this.commitIndex === checked[0] && this.lastApplied === checked[1];
   }
 
   private index({ name, offset, isRelative }: IndexField): number {

@@ -244,7 +244,8 @@ export class Watch {
   }
 
   private showFields(id: string, view: RaftView): void {
-    const { role, currentTerm: term, commitIndex, lastApplied, log } = view;
+    const { role, currentTerm: term, log } = view;
+    const { commitIndex, lastApplied } = view.inspection?.actual ?? view;
     this.t.world.show(id, { role, term, lastIndex: log.lastIndex, commitIndex, lastApplied });
   }
 
