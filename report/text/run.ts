@@ -344,7 +344,7 @@ export function wrap(
 }
 
 /** Returns the stack frames of the code under test, without the simulator's frames. */
-function stackLines(stack: string): string[] {
+export function stackLines(stack: string): string[] {
   const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
   const own = frames.filter(
     (line) => !/node:internal|<faultlab>\/nodejs\/|\/(sim|scenarios)\//.test(line),

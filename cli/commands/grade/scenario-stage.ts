@@ -33,6 +33,7 @@ import {
 import { policyFor, type FailedTest, type ScenarioPolicy } from './scenario-policy.ts';
 import { packs } from '../../packs.ts';
 import { TestRunner } from '../../running/test-runner.ts';
+import { stackLines } from '../../../report/text/run.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { counted } from '../../../report/text/run.ts';
@@ -234,11 +235,15 @@ export class ScenarioRunner {
     const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;
-    const story = plainLines(await explanationOf(runs, report, STORY_LINES, [], STORY_WIDTH));
-    if (!this.policy.explainsAtOnce) return story;
+    // The reporter prints the innermost frame itself.
+    const callers = plainLines(stackLines(failure.stack ?? '')).slice(1, 1 + MAX_CALLERS);
+    const room = STORY_LINES - callers.length;
+    const story = plainLines(await explanationOf(runs, report, room, [], STORY_WIDTH));
+    if (!this.policy.explainsAtOnce) return [...callers, ...story];
     const hint = hintForRun(packs, failure);
     const folder = writeRun(runFolder(runs.info.name, seed), report);
     return [
+      ...callers,
       ...(hint === undefined ? [] : wrapDetail(`Expected: ${hint.guarantee} (${hint.source})`)),
       ...story,
       ...(folder === undefined ? [] : [`Trace: npx faultlab replay ${quoted(folder)}`]),
@@ -249,6 +254,8 @@ export class ScenarioRunner {
 /** The room that a screen of 30 by 100 has left after a failure's other lines and indentation. */
 const STORY_LINES = 21;
 const STORY_WIDTH = 97;
+
+const MAX_CALLERS = 3;
 
 function isMachineBusy(): boolean {
   return loadavg()[0]! > availableParallelism();
