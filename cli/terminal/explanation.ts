@@ -29,7 +29,7 @@ function codeLinesFor({ rule }: RunResult): number {
 }
 
 /** The lines for the empty ones and for the end of a report. */
-const FRAME_LINES = 5;
+const FRAME_LINES = 6;
 
 /** The lines for the timeline and the code in a report that has its own headline. */
 const EXPLANATION_LINES = 32;

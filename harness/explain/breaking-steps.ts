@@ -43,8 +43,13 @@ function breakingStep(
     step && { step, remark };
   const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
   if (change !== undefined) {
-    const isStart = isNodeStart(event.record);
-    return cite(change, isStart ? 'the value at the restart' : 'the change that breaks the rule');
+    if (isNodeStart(event.record)) return cite(change, 'the value at the restart');
+    // Unless the check enforces a stated rule, the change may only reveal an earlier mistake.
+    const isRule = result.rule !== undefined;
+    return cite(
+      change,
+      isRule ? 'the change that breaks the rule' : 'the check fails after this change',
+    );
   }
   const { rejectedStep, failedStep, isInCall } =
     number === result.event ? graph.recording : NO_RECORDING;
@@ -65,7 +70,7 @@ function breakingStep(
   const isTrigger = Object.entries(content).some((one) =>
     data.some(([name, value]) => name === one[0] && value === one[1]),
   );
-  if (!isNamed || !isTrigger) return undefined;
+  if (!isNamed || !isTrigger || !graph.servers.has(event.node)) return undefined;
   const isOfSubject = (write: Write): boolean =>
     isChange(write) && data.some(([, value]) => write.value === JSON.stringify(value));
   const reaction =

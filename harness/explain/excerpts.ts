@@ -14,9 +14,9 @@ export interface CitedStep {
 
 const TRAIL_EXCERPTS_MAX = 12;
 
-/** An excerpt has this many lines above and below its statement, within the function. */
+/** An excerpt has at most this many lines above and below its statement, within the function. */
 const LINES_ABOVE = 6;
-const LINES_BELOW = 1;
+const LINES_BELOW = 3;
 
 /** The lines on which a statement depends are shown up to this distance; see {@link Lead}. */
 const DISTANCE_MAX = 4.5;
@@ -51,10 +51,13 @@ export class Excerpts {
     const { graph } = this;
     const { step } = cited;
     const calls = new Set([step, ...graph.callersOf(step)].map(({ parent }) => parent));
+    const isOfEarlierIteration = ({ parent, site }: GraphStep): boolean =>
+      parent === step.parent && site.kind === 'condition' && site.line > step.site.line;
     const leads = followTrail(graph, [step]).filter(
       ({ step: one }) =>
         one.site.file === step.site.file &&
         one.site.kind !== 'function' &&
+        !isOfEarlierIteration(one) &&
         (one.event === step.event || calls.has(one.parent)),
     );
     const remoteness = ({ step: one, distance }: Lead): number =>
@@ -81,7 +84,14 @@ export class Excerpts {
     }
     const start = call[0]!.site.kind === 'function' ? call[0]!.site.line : 1;
     const from = Math.min(site.line, Math.max(start, site.line - LINES_ABOVE));
-    const to = Math.max(site.line, Math.min(source.length, site.line + LINES_BELOW));
+    const later = call.slice(call.indexOf(step) + 1).filter((one) => one.event === event);
+    const end = later.findIndex((one) => one.site.line < site.line);
+    const next = (end === -1 ? later : later.slice(0, end)).filter(
+      (one) => one.site.line <= site.line + LINES_BELOW,
+    );
+    for (const one of next) if (!ran.has(one.site.line)) ran.set(one.site.line, one);
+    const last = Math.max(site.line + 1, ...next.map((one) => one.site.line));
+    const to = Math.max(site.line, Math.min(source.length, last));
     const distances = new Map<number, number>();
     for (let line = from; line <= to; line++)
       distances.set(line, line === site.line ? 0 : 1 + Math.abs(line - site.line) / 2);

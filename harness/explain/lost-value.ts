@@ -52,7 +52,12 @@ export function lostValue(
     }
   }
   const replaces = (write: Write): boolean =>
-    isEntry(write) && isChange(write) && write.old !== 'undefined';
+    isChange(write) &&
+    write.old !== 'undefined' &&
+    // An entry for a node, as in a table of clients, is not the data that the check is about.
+    keys.some(
+      (key) => write.name.includes(key) && !graph.index.nodes.has(JSON.parse(key) as string),
+    );
   const last = trail.find(
     ({ step }) => graph.servers.has(step.event.node) && step.writes.some(replaces),
   );

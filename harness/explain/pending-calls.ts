@@ -10,6 +10,7 @@ export interface PendingCall {
 }
 
 const CALLS_MAX = 2;
+const NODES_MAX = 5;
 
 /** A call that is younger than this share of the run may still have returned in time. */
 const AGE_MIN = 0.1;
@@ -54,11 +55,14 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
     .toSorted((a, b) => a.entry.order - b.entry.order);
   return [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
     .slice(0, CALLS_MAX)
-    .map(([first]) => {
+    .map(([first, ...others]) => {
       const { event, site } = first!.entry;
       const name = site.within === '' ? 'a call' : site.within;
       const call = `On ${event.node}, ${name} was called at ${timeOf(event)}`;
-      return { title: `${call} and has not returned:`, steps: first!.steps };
+      const nodes = new Set(others.map(({ entry }) => entry.event.node));
+      nodes.delete(event.node);
+      const more = nodes.size === 0 ? '' : ` (nor on ${[...nodes].slice(0, NODES_MAX).join(', ')})`;
+      return { title: `${call} and has not returned${more}:`, steps: first!.steps };
     });
 }
 

@@ -2,7 +2,7 @@
 import { isNodeStart } from '../../harness/explain/run-index.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import type { Exchanges } from './exchanges.ts';
+import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
 import { isAboutOther, mentionsInChange } from './mentions.ts';
@@ -26,6 +26,9 @@ const FOLDED_MAX = 20;
 /** An event is described by at most this many of its differences. */
 const PARTS_MAX = 40;
 
+/** A line has room for about this many parts of a change. */
+const PLACES_MAX = 2;
+
 /** Stands for the content of a file that no longer exists. */
 const DELETED = Symbol('deleted');
 
@@ -45,6 +48,7 @@ export class Changes {
   readonly states: Map<string, NodeState> = new Map();
   private readonly past: Past;
   private readonly changes: Change[] = [];
+  private readonly wiped = new Set<string>();
   private readonly crashed = new Set<string>();
 
   constructor(past: Past) {
@@ -73,8 +77,11 @@ export class Changes {
     }
   }
 
-  /** Returns one fact for each event that has changed a node's state. */
-  facts(exchanges: Exchanges): Fact[] {
+  /**
+   * Returns one fact for each event that has changed a node's state.
+   * @param attempts the requests of the operations that the check is about
+   */
+  facts(exchanges: Exchanges, attempts: ReadonlyMap<Exchange | undefined, unknown>): Fact[] {
     const facts: { fact: Fact; parts: Part[]; cause: string }[] = [];
     let foldsFrom = 0;
     for (const { record, parts } of this.changes) {
@@ -110,6 +117,8 @@ export class Changes {
       const own = this.factOf(record, distinct);
       const fact: Fact = {
         ...own,
+        ...(trigger?.kind === 'message' &&
+          attempts.has(exchanges.of(trigger)) && { isAboutSubject: true, kind: `attempt ${node}` }),
         isAboutOther: isAboutOther(this.past.subject.data, trigger?.payload),
         // The nodes that share a line may have received messages with different content.
         cause: (room) => causeText(own.nodes.length > 1 ? 0 : room),
@@ -147,8 +156,11 @@ export class Changes {
     const isLoss = parts.some(isLost);
     const shape = [...new Set(shapes), isLoss].join();
     return {
-      ...{ type: 'change', event, timeUs, nodes: [node], isLoss },
-      places: main.map(({ path }) => placeOf(path)),
+      ...{ type: 'change', record, event, timeUs, nodes: [node], isLoss },
+      places: ordered
+        .filter((part) => main.includes(part))
+        .slice(0, PLACES_MAX)
+        .map(({ path }) => placeOf(path)),
       kind: [shape, kindOfMentions(mentions)].join(),
       isAboutSubject: mentions.length > 0 || parts.some(isField),
       isCited: events.includes(event),
@@ -175,24 +187,27 @@ export class Changes {
 
   private follow(record: TraceRecord): void {
     const { kind, node } = record;
-    if (kind === 'fault') this.wipe(record);
+    for (const id of wipedBy(record)) {
+      this.wiped.add(id);
+      if (this.stateOf(id).isDown) this.wipe({ ...record, node: id }, this.stateOf(id));
+    }
     if (node === undefined) return;
     if (kind === 'crash') {
       this.crashed.add(node);
       this.stateOf(node).isDown = true;
       this.stateOf(node).current.clear();
       this.changes.push({ record, parts: [] });
+      this.wipe(record, this.stateOf(node));
     } else if (kind === 'restart') this.stateOf(node).isDown = false;
     else if (kind === 'state') this.publish(record, this.stateOf(node));
     else if (kind === 'save') this.save(record, this.stateOf(record.to ?? node));
   }
 
-  private wipe(fault: TraceRecord): void {
-    for (const node of wipedBy(fault)) {
-      const state = this.stateOf(node);
-      for (const name of state.files.keys())
-        this.put({ ...fault, node, label: 'revert' }, state, name, undefined);
-    }
+  /** Deletes the files of a node, if the fault that has crashed it also wipes its disk. */
+  private wipe(crash: TraceRecord, state: NodeState): void {
+    if (!this.wiped.delete(crash.node!)) return;
+    for (const name of state.files.keys())
+      this.put({ ...crash, kind: 'save', label: 'revert' }, state, name, undefined);
   }
 
   private publish(record: TraceRecord, state: NodeState): void {

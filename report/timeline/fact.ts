@@ -6,6 +6,8 @@ export interface Fact {
   readonly type: 'fault' | 'operation' | 'change' | 'request';
   readonly event: number;
   readonly timeUs: number;
+  /** Orders the facts of one event. An operation has none, and comes last. */
+  readonly record?: TraceRecord;
   /** The nodes to which the fact happened. Empty for a fault. */
   readonly nodes: string[];
   /** The node that has sent a request. */

@@ -54,12 +54,9 @@ export function wipedBy({ kind, payload }: TraceRecord): string[] {
   return wipe === true ? [node].flat() : [];
 }
 
-function faultAt(
-  { event, timeUs }: TraceRecord,
-  text: string,
-  kind: 'outage' | 'fault' | 'error',
-): Fact {
-  return { type: 'fault', event, timeUs, nodes: [], kind, text: () => text };
+function faultAt(record: TraceRecord, text: string, kind: 'outage' | 'fault' | 'error'): Fact {
+  const { event, timeUs } = record;
+  return { type: 'fault', record, event, timeUs, nodes: [], kind, text: () => text };
 }
 
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */

@@ -14,7 +14,7 @@ export interface Operations {
   readonly facts: readonly Fact[];
   /** The requests of the operations that the check is about, with the events of their returns. */
   readonly attempts: ReadonlyMap<Exchange, number>;
-  /** The requests that would only repeat the line of their operation. */
+  /** The requests for which the line of their operation stands. */
   readonly covered: ReadonlySet<Exchange>;
 }
 
@@ -53,13 +53,14 @@ export function operationsOf(
     const own = between(bySender.get(client) ?? [], called, hasReturned ? line.event! : Infinity);
     const isEcho = ({ reply }: Exchange): boolean => hasReturned && isEqual(reply?.payload, output);
     const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
-    for (const one of own) {
-      if (isCited && !isPlain) attempts.set(one, hasReturned ? line.event! : Infinity);
-      else if (isPlain || isEcho(one)) covered.add(one);
-    }
     const mentions = mentionsIn(subject.data, hasReturned ? [input, output] : input);
     // Of the many operations in progress, only those that write a value of the subject matter.
     const hasValue = mentions.some(([name]) => name === 'value');
+    const isAside = subject.data.length > 0 && !hasValue && !past.isStall;
+    for (const one of own) {
+      if (isCited && !isPlain) attempts.set(one, hasReturned ? line.event! : Infinity);
+      else if (isPlain || isAside || isEcho(one)) covered.add(one);
+    }
     if (!hasReturned && !isCited && !hasValue && !past.isStall) return [];
     const text = (room: number): string => {
       const call = inputText(past, input, room);
@@ -78,7 +79,7 @@ export function operationsOf(
     const fact: Fact = {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
-      kind: `${hasReturned} ${kindOfMentions(mentions)}`,
+      kind: `${nameOf(input) ?? ''} ${hasReturned} ${kindOfMentions(mentions)}`,
       isAboutSubject: mentions.length > 0,
       isLoss: !hasReturned,
       text: (room) => told?.text ?? fitting(room, text),
@@ -113,9 +114,14 @@ function between(exchanges: readonly Exchange[], first: number, end: number): Ex
   return own;
 }
 
+function nameOf(input: unknown): string | undefined {
+  return isComposite(input) && typeof input['op'] === 'string' ? input['op'] : undefined;
+}
+
 /** Formats an operation like a request, such as `put {key:x}`. */
 function inputText(past: Past, input: unknown, room: number): string {
-  const { op, ...args } = isComposite(input) ? input : {};
-  if (typeof op !== 'string') return past.quote(input, room);
+  const op = nameOf(input);
+  if (op === undefined) return past.quote(input, room);
+  const { op: _, ...args } = input as Record<string, unknown>;
   return Object.keys(args).length === 0 ? op : `${op} ${past.quote(args, room)}`;
 }

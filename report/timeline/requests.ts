@@ -59,7 +59,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     // One periodic request stands for those on the other links.
     const topic = mentions.length > 0 || same.length > 1 ? kindOfMentions(mentions) : to;
     return {
-      ...{ type: 'request', event, timeUs, nodes: [to], sender: from, isLoss },
+      ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from, isLoss },
       kind: attempts.has(exchange)
         ? `attempt of ${from} ${retried.has(exchange) ? '' : to} ${label} ${isLoss}`
         : `${messageName(label)} ${isLoss ? 'lost' : topic}`,

@@ -33,7 +33,7 @@ export function statesOf(
     if (mentionsInChange(data, { path, old: undefined, value }).length > 0) return 1;
     const place = placeOf(path);
     const isShown = [...places].some((one) => one === place || one.startsWith(`${place}.`));
-    if (isShown) return 2;
+    if (isShown && count <= ENTRIES_MAX) return 2;
     return count <= (data.length === 0 ? ENTRIES_MAX : ENTRIES_MAX / 3) ? 3 : Infinity;
   };
   const described = [...states]

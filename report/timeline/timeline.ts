@@ -66,6 +66,9 @@ const STATE_SHARE = 1 / 4;
 /** A long cause leaves this many characters to the text. */
 const TEXT_MIN = 40;
 
+/** A check fails in the handling of a message if that arrived at most this long ago, in µs. */
+const HANDLING_US = 50_000;
+
 /** Separates the text of a line from its cause. */
 export const ARROW = '  <- ';
 
@@ -123,26 +126,27 @@ export function failureTimeline(
 }
 
 /** Orders the facts of one event. A client's operation returns before it calls the next one. */
-function orderOf({ type, isLoss, event, nodes }: Fact, { events }: Past): number {
-  // A request that is lost at once is recorded in the event that sent it.
-  if (type === 'request' && events.get(event)?.node !== nodes[0]) return 4;
-  return ['fault', 'request', 'change', 'operation'].indexOf(type) + (isLoss === true ? 0.5 : 0);
+function orderOf({ record, isLoss }: Fact, { records }: Past): number {
+  const position = record === undefined ? -1 : records.lastIndexOf(record);
+  return position === -1 ? records.length + Number(isLoss === true) : position;
 }
 
 /** Returns the changes, requests and operations of a run, in the order of time. */
 function factsOf({ history = [], result }: TracedFailure, past: Past, changes: Changes): Fact[] {
   const exchanges = new Exchanges(past);
   const operations = operationsOf(past, history, result, exchanges);
-  const exchangesBehind = (events: readonly number[]): ReturnType<Exchanges['of']>[] =>
-    events.map((event) => exchanges.of(exchanges.causeOf(event)));
+  const cited = (past.isStall ? [] : past.subject.events).flatMap((event) => {
+    const [cause, timeUs = 0] = [exchanges.causeOf(event), past.events.get(event)?.timeUs];
+    return cause === undefined || timeUs - cause.timeUs > HANDLING_US ? [] : [exchanges.of(cause)];
+  });
   // The line of a change has its request as the cause, but lacks the request's reply.
   const changing = changes.events().map((event) => exchanges.causeOf(event));
   const covered = changing.filter((cause) => exchanges.of(cause)?.request === cause);
   return [
-    ...changes.facts(exchanges),
+    ...changes.facts(exchanges, operations.attempts),
     ...operations.facts,
     ...requestFacts(past, exchanges, {
-      cited: new Set(past.isStall ? [] : exchangesBehind(past.subject.events)),
+      cited: new Set(cited),
       attempts: operations.attempts,
       covered: new Set([...operations.covered, ...covered.map((cause) => exchanges.of(cause))]),
     }),
@@ -170,7 +174,11 @@ function pastOf({ result, trace, focus = {} }: TracedFailure): Past {
   const all = Trace.from(trace);
   const records: TraceRecord[] = [];
   let end = all.length;
-  while (end > 0 && trace.numbers.event[end - 1]! > (result.event ?? Infinity)) end--;
+  // A check of the history may cite operations that return after the one that fails.
+  const toldUs = Math.max(-1, ...(result.story ?? []).map(({ timeUs }) => timeUs));
+  const { event: numbers, timeUs: times } = trace.numbers;
+  while (end > 0 && numbers[end - 1]! > (result.event ?? Infinity) && times[end - 1]! > toldUs)
+    end--;
   for (let i = 0; i < end; i++) {
     const record = all.at(i);
     if (i >= end - RECENT_RECORDS || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
@@ -189,7 +197,10 @@ function pastOf({ result, trace, focus = {} }: TracedFailure): Past {
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
-    lastEvent: isStall || subject.events.length === 0 ? Infinity : Math.max(...subject.events),
+    lastEvent:
+      isStall || toldUs >= 0 || subject.events.length === 0
+        ? Infinity
+        : Math.max(...subject.events),
     isHidden: (name) => !isAboutLower && isLower(name),
     quote: (value, room) => abbreviated(value, room, weigh),
   };

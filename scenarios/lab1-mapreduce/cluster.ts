@@ -235,7 +235,8 @@ export class Cluster {
       return {
         subject: {
           ...(file !== undefined && { file }),
-          key: (expected[at] ?? found[at]!).split(' ')[0]!,
+          // Of the two lines, the one that sorts first is missing from the other side.
+          key: [expected[at], found[at]].toSorted()[0]!.split(' ')[0]!,
         },
         kind:
           `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +

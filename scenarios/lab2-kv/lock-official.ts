@@ -99,6 +99,7 @@ function lockClients(test: string, name: string, clients: number, profile: strin
     }),
     setup(t) {
       addServer(t);
+      const acquisitions = new Map<string, number>();
       for (const client of t.clients) {
         const intents = t.intentsOf(client, lockLoopIntent);
         t.addClient(client.id, async (env) => {
@@ -114,13 +115,21 @@ function lockClients(test: string, name: string, clients: number, profile: strin
             // The key must exist before any client reads it. Exactly one of the racing puts creates
             // it.
             await clerk.put(PROTECTED, '', 0);
-            while (env.now() < until) await runCriticalSection(t, env, clerk, lock);
+            while (env.now() < until)
+              await runCriticalSection(t, env, clerk, { lock, name: lockName, acquisitions });
           }
         });
       }
     },
     run: untilClientsDone,
   });
+}
+
+interface SharedLock {
+  readonly lock: Lock;
+  readonly name: string;
+  /** For each client, the event in which its `acquire` last returned. */
+  readonly acquisitions: Map<string, number>;
 }
 
 /**
@@ -131,15 +140,21 @@ async function runCriticalSection<P>(
   t: Tester<P, KvLayers>,
   env: Env,
   clerk: KvClerk,
-  lock: Lock,
+  { lock, name, acquisitions }: SharedLock,
 ): Promise<void> {
   await lock.acquire();
+  acquisitions.set(env.id, t.world.events);
   const entry = await clerk.get(PROTECTED);
   t.expect('the protected key can be read', entry.err === 'OK', () => ({
     kind: `get: "${entry.err}"`,
     message: `a get of the key that the lock protects returned ${entry.err}; expected OK`,
   }));
   t.expect('only the lock holder is in the critical section', entry.value === '', () => ({
+    subject: {
+      node: [entry.value, env.id],
+      key: name,
+      event: [entry.value, env.id].flatMap((id) => acquisitions.get(id) ?? []),
+    },
     kind: `${env.id} entered while "${entry.value}" was inside`,
     message: `${env.id} acquired the lock while "${entry.value}" was still in the critical section`,
   }));

@@ -184,6 +184,7 @@ export class Ownership {
     owners.set(name, gid);
     t.expect('each shard has one owner per configuration', owner === gid, () => ({
       kind: `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`,
+      subject: { shard },
       message:
         `groups ${owner} and ${gid} both served shard ${shard} in configuration ${num} (seen ` +
         `at ${node})`,
@@ -192,6 +193,7 @@ export class Ownership {
       const isServing = other !== gid && shards[shard]?.status === 'serving';
       t.expect('at most one group serves a shard at a time', !isServing, () => ({
         kind: `${at} is served by group ${gid} at configuration ${num}, while ${other} serves it`,
+        subject: { shard },
         message:
           `group ${gid} started to serve shard ${shard} in configuration ${num} while group ` +
           `${other} was still serving it (seen at ${node})`,
