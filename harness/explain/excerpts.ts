@@ -52,7 +52,7 @@ export class Excerpts {
     const { step } = cited;
     const calls = new Set([step, ...graph.callersOf(step)].map(({ parent }) => parent));
     const isOfEarlierIteration = ({ parent, site }: GraphStep): boolean =>
-      parent === step.parent && site.kind === 'condition' && site.line > step.site.line;
+      parent === step.parent && site.kind !== 'variable' && site.line > step.site.line;
     const leads = followTrail(graph, [step]).filter(
       ({ step: one }) =>
         one.site.file === step.site.file &&

@@ -37,8 +37,6 @@ export class DependencyGraph {
   private readonly starts: readonly RunEvent[];
   /** The nodes that have received a request. */
   readonly servers: ReadonlySet<string | undefined>;
-  /** The arrivals of requests, by the number of the event that sent them. */
-  private readonly requests: ReadonlyMap<number | undefined, readonly RunEvent[]>;
   private firstUses: Map<string, GraphStep> | undefined = undefined;
 
   /** @param last the number of the last event to include */
@@ -61,8 +59,6 @@ export class DependencyGraph {
     this.byEvent = groupBy(this.steps, ({ event }) => event);
     this.byCall = groupBy(this.steps, callOf);
     this.starts = this.index.events.filter(({ record }) => isNodeStart(record));
-    const requests = this.index.events.filter(({ record }) => record.kind === 'message');
-    this.requests = groupBy(requests, ({ record }) => record.cause);
     this.servers = serversOf(this.index.events);
   }
 
@@ -156,15 +152,6 @@ export class DependencyGraph {
     return this.stepsOf(event).findLast(
       (one) => one.order < order && one.site.kind === 'call' && one.raw[1] === value,
     );
-  }
-
-  /** Returns the last step of each handler that a wait for several RPCs has waited for. */
-  repliersOf(resume: GraphStep): GraphStep[] {
-    const siblings = this.siblingsOf(resume);
-    const sent = siblings[siblings.indexOf(resume) - 1]?.event.record.event;
-    return (this.requests.get(sent) ?? [])
-      .flatMap((request) => this.stepsOf(request).at(-1) ?? [])
-      .filter(({ order }) => order < resume.order);
   }
 
   /** Returns the last step before an event in its chain of causes. */

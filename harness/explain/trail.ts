@@ -56,8 +56,6 @@ function dataSources(graph: DependencyGraph, { step, distance, sought }: Lead): 
   if (graph.isInput(step) && sought !== undefined) {
     const source = graph.senderOf(step, sought) ?? earlierUse(graph, step, sought);
     if (source !== undefined) return [{ step: source, distance, sought }];
-    const repliers = step.site.kind === 'resume' ? graph.repliersOf(step) : [];
-    if (repliers.length > 1) return repliers.map((one) => ({ step: one, distance: distance + 1 }));
   }
   if (step.site.kind === 'function') {
     const caller = graph.isInput(step) ? triggerOf(graph, step) : graph.step(step.parent);

@@ -12,7 +12,7 @@ const REPLIERS_MAX = 3;
 
 export interface Operations {
   readonly facts: readonly Fact[];
-  /** The requests of the operations that the check is about, with the events of their returns. */
+  /** The requests of the operations that have failed the check, with the events of their returns. */
   readonly attempts: ReadonlyMap<Exchange, number>;
   /** The requests for which the line of their operation stands. */
   readonly covered: ReadonlySet<Exchange>;
@@ -46,11 +46,13 @@ export function operationsOf(
     else if (invokedUs > endUs) return [];
     const hasReturned = (line.event ?? Infinity) <= (told === undefined ? lastEvent : 2 ** 53);
     const called = calls[line.id]?.event ?? 0;
-    const isCited =
-      told !== undefined ||
+    const end = hasReturned ? line.event! : Infinity;
+    const isFailing =
+      told?.isCulprit === true ||
       subject.events.includes(line.event ?? -1) ||
       (!hasReturned && client === failingNode && subject.nodes.includes(client));
-    const own = between(bySender.get(client) ?? [], called, hasReturned ? line.event! : Infinity);
+    const isCited = isFailing || told !== undefined;
+    const own = between(bySender.get(client) ?? [], called, end);
     const isEcho = ({ reply }: Exchange): boolean => hasReturned && isEqual(reply?.payload, output);
     const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
     const mentions = mentionsIn(subject.data, hasReturned ? [input, output] : input);
@@ -58,32 +60,20 @@ export function operationsOf(
     const hasValue = mentions.some(([name]) => name === 'value');
     const isAside = subject.data.length > 0 && !hasValue && !past.isStall;
     for (const one of own) {
-      if (isCited && !isPlain) attempts.set(one, hasReturned ? line.event! : Infinity);
+      if (isFailing && !isPlain) attempts.set(one, end);
       else if (isPlain || isAside || isEcho(one)) covered.add(one);
     }
     if (!hasReturned && !isCited && !hasValue && !past.isStall) return [];
-    const text = (room: number): string => {
-      const call = inputText(past, input, room);
-      if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
-      return `${call} ${line.status === 'failed' ? 'failed' : `-> ${past.quote(output, room)}`}`;
-    };
-    const cause = (room: number): string => {
-      const repliers = own
-        .filter((one) => exchanges.isAnsweredBy(one, line.event!))
-        .map(({ sent }) => sent.to);
-      const last = [...new Set(repliers.toReversed())].slice(0, REPLIERS_MAX).toReversed();
-      const brief = `called at ${timeText(invokedUs)}`;
-      const whole = `${brief}, via ${last.join(' ')}`;
-      return hasSeveralServers && last.length > 0 && whole.length <= room ? whole : brief;
-    };
+    const repliers = own.filter((one) => hasSeveralServers && exchanges.isAnsweredBy(one, end));
     const fact: Fact = {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
       kind: `${nameOf(input) ?? ''} ${hasReturned} ${kindOfMentions(mentions)}`,
       isAboutSubject: mentions.length > 0,
       isLoss: !hasReturned,
-      text: (room) => told?.text ?? fitting(room, text),
-      cause: (room) => (hasReturned ? cause(room) : ''),
+      text: (room) =>
+        told?.text ?? fitting(room, (left) => operationText(past, line, hasReturned, left)),
+      cause: (room) => (hasReturned ? callText(line, repliers, room) : ''),
     };
     return [fact];
   });
@@ -112,6 +102,21 @@ function between(exchanges: readonly Exchange[], first: number, end: number): Ex
     if (event >= first && event < end) own.push(exchanges[i]!);
   }
   return own;
+}
+
+function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room: number): string {
+  const call = inputText(past, line.input, room);
+  if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
+  return `${call} ${line.status === 'failed' ? 'failed' : `-> ${past.quote(line.output, room)}`}`;
+}
+
+/** Says when an operation was called and, if there is room, which nodes sent the last replies. */
+function callText({ invokedUs }: HistoryLine, answered: readonly Exchange[], room: number): string {
+  const latest = new Set(answered.map(({ sent }) => sent.to).toReversed());
+  const last = [...latest].slice(0, REPLIERS_MAX).toReversed();
+  const brief = `called at ${timeText(invokedUs)}`;
+  const whole = `${brief}, via ${last.join(' ')}`;
+  return last.length > 0 && whole.length <= room ? whole : brief;
 }
 
 function nameOf(input: unknown): string | undefined {

@@ -73,7 +73,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
   return [...links.values()].flatMap((all) => {
     let first = 0;
     return all.flatMap((exchange, i) => {
-      if (isRepetition(exchange, all[i + 1]) && !cited.has(exchange)) return [];
+      const isAlike = attempts.get(exchange) === attempts.get(all[i + 1]!) && !cited.has(exchange);
+      if (isAlike && isRepetition(exchange, all[i + 1])) return [];
       const same = all.slice(first, i + 1);
       first = i + 1;
       if (same.length < REPEATS_MIN) return same.map((one) => factOf(one, [one]));

@@ -126,7 +126,7 @@ test.each([
   expect(lost.flatMap(({ nodes }) => nodes).toSorted()).toEqual(receivers);
 });
 
-test('with few faults, the last change before a crash is shown despite many later ones', async () => {
+test('the last change before the only crash is shown despite many later ones', async () => {
   const counts = Array.from({ length: 40 }, (_, i) => i + 1);
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });

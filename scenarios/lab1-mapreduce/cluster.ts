@@ -236,7 +236,7 @@ export class Cluster {
         subject: {
           ...(file !== undefined && { file }),
           // Of the two lines, the one that sorts first is missing from the other side.
-          key: [expected[at], found[at]].toSorted()[0]!.split(' ')[0]!,
+          key: [expected[at] ?? [], found[at] ?? []].flat().toSorted()[0]!.split(' ')[0]!,
         },
         kind:
           `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +

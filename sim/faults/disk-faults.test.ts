@@ -598,7 +598,8 @@ describe('a disk fault', () => {
       const reported = trace.records
         .filter(({ kind, timeUs }) => kind === 'save' && timeUs > 0)
         .map(({ label, payload }) => [label, payload]);
-      const expected = [[], [['damaged', 'f']], [['EIO', { call: 'read', file: 'f' }]]];
+      const read = ['first read', 'f'];
+      const expected = [[read], [read, ['damaged', 'f']], [['EIO', { call: 'read', file: 'f' }]]];
       expect(reported).toEqual(expected[digests.size - 1]);
     }
     expect(digests.size).toBe(3);

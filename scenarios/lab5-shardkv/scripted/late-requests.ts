@@ -59,7 +59,7 @@ export async function moveTwice(run: ScriptRun, isMovingBack: boolean): Promise<
       value === `newer ${key}` && version === 2,
       () => ({
         kind: `${key} was put twice, and get answered version ${version}: ${value}`,
-        subject: { key },
+        subject: { key, shard: shardOf(key, cluster.shards) },
         message:
           `after old controller requests were redelivered, a get of ${key} returned "${value}" ` +
           `with version ${version}; expected "newer ${key}" with version 2`,
