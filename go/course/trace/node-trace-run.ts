@@ -101,8 +101,7 @@ export class RunTracer {
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
-    // A truncated trace does not reach the failure, so another window would not help.
-    if (run !== undefined && !run.isTruncated && hasTooMuchCode(run.records)) {
+    if (run !== undefined && hasTooMuchCode(run.records)) {
       const failureNs = await this.timeOfFailure(settings, run, interrupted);
       const window = windowAround(run.records, ending, failureNs);
       if (window !== undefined) {
