@@ -59,7 +59,9 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
       const { event, site } = first!.entry;
       const name = site.within === '' ? 'a call' : site.within;
       const call = `On ${event.node}, ${name} was called at ${timeOf(event)}`;
-      const nodes = new Set(others.map(({ entry }) => entry.event.node));
+      const nodes = new Set(
+        others.filter(({ entry }) => entry.site === site).map(({ entry }) => entry.event.node),
+      );
       nodes.delete(event.node);
       const more = nodes.size === 0 ? '' : ` (nor on ${[...nodes].slice(0, NODES_MAX).join(', ')})`;
       return { title: `${call} and has not returned${more}:`, steps: first!.steps };

@@ -40,7 +40,7 @@ export function readFlatKvLine(line: JsonLine, modelName: string): ReadOperation
     call: line.timestamp('call', 'start'),
     ...(returned
       ? {
-          output: isKv ? result : { ...output, ...result },
+          output: isKv ? result : { ...otherResultsOf(fields['op'], output), ...result },
           return: line.timestamp('return', 'end'),
         }
       : {}),
@@ -54,6 +54,12 @@ type Fields = Readonly<Record<string, unknown>>;
 function inputOf({ op, key, value, version }: Fields): Fields {
   if (op === 'get') return { op, key };
   return version === undefined ? { op, key, value } : { op, key, value, version };
+}
+
+/** The three fields of a get's or a put's output are converted, and not passed on as they are. */
+function otherResultsOf(op: unknown, output: Fields): Fields {
+  const { value: _value, version: _version, error: _error, ...others } = output;
+  return op === 'get' || op === 'put' ? others : output;
 }
 
 function argumentsOf(fields: Fields): Fields {

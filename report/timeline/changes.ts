@@ -1,6 +1,7 @@
 /** Follows the state that nodes publish and save, and describes each event that changes it. */
 import { isNodeStart } from '../../harness/explain/run-index.ts';
 import { groupBy } from '../../harness/group-by.ts';
+import type { SubjectEntry } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
@@ -58,8 +59,8 @@ export class Changes {
   }
 
   /**
-   * Leaves out the files that were never read, such as an access log, if their node has restarted
-   * and keeps the subject in a file that it does read. Such files cannot have affected the run.
+   * Leaves out the files of a crashed node that were never read, such as an access log, if they say
+   * nothing about the subject that a file which was read does not say too.
    */
   private dropUnreadCopies(): void {
     for (const node of this.crashed) {
@@ -67,11 +68,13 @@ export class Changes {
       const own = this.changes.filter(({ record }) => (record.to ?? record.node) === node);
       const isUnread = ({ isOnDisk, path }: Part): boolean =>
         isOnDisk && !readFiles.has(String(path[0]));
-      const keepsSubject = (part: Part): boolean =>
-        part.isOnDisk &&
-        !isUnread(part) &&
-        mentionsInChange(this.past.subject.data, part).some(([, one]) => typeof one === 'string');
-      if (!own.some(({ parts }) => parts.some(keepsSubject))) continue;
+      const mentionsOf = (isWanted: (part: Part) => boolean): SubjectEntry[] =>
+        own
+          .flatMap(({ parts }) => parts.filter((part) => part.isOnDisk && isWanted(part)))
+          .flatMap((part) => mentionsInChange(this.past.subject.data, part));
+      const read = new Set(mentionsOf((part) => !isUnread(part)));
+      const hasString = [...read].some(([, value]) => typeof value === 'string');
+      if (!hasString || !mentionsOf(isUnread).every((entry) => read.has(entry))) continue;
       for (const change of own) change.parts = change.parts.filter((part) => !isUnread(part));
       for (const name of files.keys()) if (!readFiles.has(name)) files.delete(name);
     }

@@ -2,6 +2,7 @@
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
+import type { StoryLine } from '../../harness/judge/verdict.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
@@ -28,6 +29,11 @@ export function operationsOf(
   const { records, subject } = past;
   const { event: lastEvent = 0, timeUs: endUs = 0 } = records.at(-1) ?? {};
   const calls = records.filter(({ kind }) => kind === 'invocation');
+  const nextCalls = new Map(
+    [...groupBy(history, ({ client }) => client).values()].flatMap((own) =>
+      own.map((line, i) => [line, calls[own[i + 1]?.id ?? -1]?.event] as const),
+    ),
+  );
   const bySender = groupBy(exchanges.all, ({ sent }) => sent.from);
   const hasSeveralServers = new Set(exchanges.all.map(({ sent }) => sent.to)).size > 1;
   const failingNode = past.events.get(lastEvent)?.node;
@@ -47,12 +53,17 @@ export function operationsOf(
     const hasReturned = (line.event ?? Infinity) <= (told === undefined ? lastEvent : 2 ** 53);
     const called = calls[line.id]?.event ?? 0;
     const end = hasReturned ? line.event! : Infinity;
+    // A client that calls again has given up, or runs several operations at once.
+    const nextCall = nextCalls.get(line) ?? Infinity;
     const isFailing =
       told?.isCulprit === true ||
       subject.events.includes(line.event ?? -1) ||
-      (!hasReturned && client === failingNode && subject.nodes.includes(client));
+      (!hasReturned &&
+        nextCall === Infinity &&
+        client === failingNode &&
+        subject.nodes.includes(client));
     const isCited = isFailing || told !== undefined;
-    const own = between(bySender.get(client) ?? [], called, end);
+    const own = between(bySender.get(client) ?? [], called, Math.min(end, nextCall));
     const isEcho = ({ reply }: Exchange): boolean => hasReturned && isEqual(reply?.payload, output);
     const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
     const mentions = mentionsIn(subject.data, hasReturned ? [input, output] : input);
@@ -77,14 +88,22 @@ export function operationsOf(
     };
     return [fact];
   });
-  const others = [...unmatched].map(({ timeUs, who, text }): Fact => {
-    const event = records.findLast((one) => one.timeUs <= timeUs)?.event ?? 0;
-    return {
-      ...{ type: 'operation', event, timeUs, nodes: [who], kind: '', isCited: true },
-      text: () => text,
-    };
-  });
+  const others = [...unmatched].map((told) => storyFact(past, told));
   return { facts: [...facts, ...others], attempts, covered };
+}
+
+/** Describes a line of a check's story that matches no operation. */
+function storyFact({ records }: Past, { timeUs, who, text }: StoryLine): Fact {
+  const event = records.findLast((one) => one.timeUs <= timeUs)?.event ?? 0;
+  return {
+    type: 'operation',
+    event,
+    timeUs,
+    nodes: [who],
+    kind: '',
+    isCited: true,
+    text: () => text,
+  };
 }
 
 /** Returns the requests that were sent from one event up to another, which is left out. */

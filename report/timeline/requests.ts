@@ -45,7 +45,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const content = contentOf(isLost ? sent : request) ?? '';
     const end = attempts.get(exchange) ?? Infinity;
     const isLate = reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end);
-    const lateness = isLate ? ' (reply too late)' : '';
+    const lateness = isLate ? ' (reply after the result)' : '';
     const text = (room: number): string => {
       const args = content === '' ? '' : ` ${past.quote(content, room)}`;
       const result =

@@ -190,6 +190,9 @@ export class ClerkGuard {
    * its own, and return `ErrNoKey` after an unanswered attempt.
    */
   private checkCoursePut(put: PutArgs, outcome: PutOutcome, all: readonly ClerkRequest[]): void {
+    // After an attempt that may have been applied, `ErrMaybe` is true without any result.
+    const isOpen = all.some(({ reply }) => reply === undefined || reply.err === 'ErrWrongLeader');
+    if (outcome === 'ErrMaybe' && isOpen) return;
     this.checkAnswered('put', put.key, outcome, all);
     const hasKnownErr = ({ reply = { err: 'OK' } }: ClerkRequest): boolean =>
       reply.err === 'OK' || REDIRECTS.has(reply.err) || REJECTIONS.has(reply.err);
