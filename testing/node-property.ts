@@ -37,7 +37,7 @@ export interface PropertyOptions
   extends Omit<RegressionOptions, 'scenarios' | 'autoFaults'>, PlanOverrides {
   /**
    * The number of runs of the search. Unless this or `durationMs` is set, the search ends after
-   * 4,000 runs or two million events.
+   * 1,500 runs or 800,000 events.
    */
   readonly runs?: number | undefined;
   /**

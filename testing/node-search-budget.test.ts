@@ -33,7 +33,7 @@ test('a search that starts late in a test ends before the timeout', ({ task }) =
 
 test.each([
   [1, 'the limit of runs'],
-  [100_000, 'the limit of 2 million events'],
+  [100_000, 'the limit of events'],
 ])('a search whose runs have %d events says that it stopped at %s', (events, limit) => {
   const budget = new SearchBudget(undefined, undefined);
   onTestFinished(() => budget.close());

@@ -8,11 +8,12 @@ import {
 import { currentTest, timeLeftInTestMs } from './node-test-runner.ts';
 
 /**
- * The default budget counts work, so that a seed gives the same verdict on every machine. For a
- * small protocol, it takes a little less than {@link DEFAULT_CPU_MS}.
+ * The default budget counts work, so that a seed gives the same verdict on every machine. It is
+ * enough for the bugs in docs/gallery.md that the search finds at all. A larger one could time out
+ * existing tests under a runner whose timeout is unknown.
  */
-const DEFAULT_RUNS = 4000;
-const DEFAULT_EVENTS = 2_000_000;
+const DEFAULT_RUNS = 1500;
+const DEFAULT_EVENTS = 800_000;
 
 /** Ends the default search early if the scenario's events are slow, as in a large program. */
 const DEFAULT_CPU_MS = 10_000;
@@ -60,8 +61,7 @@ export class SearchBudget {
   /** Describes the limit that the search has reached, if any, and then the way to raise it. */
   private reachedLimit(): string | undefined {
     if (this.runsLeft <= 0) return 'at the limit of runs; raise runs';
-    if (this.eventsLeft <= 0)
-      return `at the limit of ${DEFAULT_EVENTS / 1e6} million events; set runs or durationMs`;
+    if (this.eventsLeft <= 0) return 'at the limit of events; set runs or durationMs';
     const isLate = performance.now() >= this.deadlineMs;
     if (!isLate && this.hasCpuTime()) return undefined;
     const when = isLate ? 'before the test timed out' : `after ${this.maxMs / 1000} CPU seconds`;
