@@ -3,6 +3,7 @@ import type { HistoryLine } from '../../harness/define/history.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
+import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
@@ -29,19 +30,13 @@ export function operationsOf(
   const { records, subject } = past;
   const { event: lastEvent = 0, timeUs: endUs = 0 } = records.at(-1) ?? {};
   const calls = records.filter(({ kind }) => kind === 'invocation');
-  const nextCalls = new Map(
-    [...groupBy(history, ({ client }) => client).values()].flatMap((own) =>
-      own.map((line, i) => [line, calls[own[i + 1]?.id ?? -1]?.event] as const),
-    ),
-  );
+  const nextCalls = nextCallsOf(history, calls);
   const bySender = groupBy(exchanges.all, ({ sent }) => sent.from);
   const hasSeveralServers = new Set(exchanges.all.map(({ sent }) => sent.to)).size > 1;
   const failingNode = past.events.get(lastEvent)?.node;
-  const [unmatched, attempts, covered] = [
-    new Set(story),
-    new Map<Exchange, number>(),
-    new Set<Exchange>(),
-  ];
+  const unmatched = new Set(story);
+  const attempts = new Map<Exchange, number>();
+  const covered = new Set<Exchange>();
   const facts = history.flatMap((line): Fact[] => {
     const { client, input, output, invokedUs, completedUs } = line;
     const told = story.find(
@@ -90,6 +85,18 @@ export function operationsOf(
   });
   const others = [...unmatched].map((told) => storyFact(past, told));
   return { facts: [...facts, ...others], attempts, covered };
+}
+
+/** Returns, for each operation, the event in which its client called the next one. */
+function nextCallsOf(
+  history: readonly HistoryLine[],
+  calls: readonly TraceRecord[],
+): Map<HistoryLine, number | undefined> {
+  return new Map(
+    [...groupBy(history, ({ client }) => client).values()].flatMap((own) =>
+      own.map((line, i) => [line, calls[own[i + 1]?.id ?? -1]?.event] as const),
+    ),
+  );
 }
 
 /** Describes a line of a check's story that matches no operation. */

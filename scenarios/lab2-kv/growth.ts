@@ -21,7 +21,8 @@ export const kvGrowth: Scenario = defineScenario({
     let version = 0;
     return expectBoundedGrowth(t, 'the disk stores nothing per client or request', {
       size: 'the number of clerks that put to one key',
-      sizes: [MEASURED_PUTS, 3 * MEASURED_PUTS],
+      // The first puts are not measured, so that a buffer of limited size has already filled.
+      sizes: [2 * MEASURED_PUTS, 4 * MEASURED_PUTS],
       costs: {
         stored: { name: "the size of the server's files in bytes", maxSlope: 10 },
         memory: {

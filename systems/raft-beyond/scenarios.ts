@@ -320,6 +320,8 @@ const cheapReads: RaftScenario = {
     const servers = fleet('s', t.params.nodes);
     const diskWrites = (): number => servers.reduce((sum, id) => sum + t.world.disk(id).version, 0);
     await t.sleep(t.params.warmUpMs + t.params.chaosMs);
+    if (t.params.safetyOnly) return;
+    t.heal();
     await expectBoundedGrowth(t, 'reads bypass the log', {
       size: 'the number of reads',
       sizes: [4, 44],
