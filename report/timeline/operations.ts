@@ -14,7 +14,7 @@ const REPLIERS_MAX = 3;
 
 export interface Operations {
   readonly facts: readonly Fact[];
-  /** The requests of the operations that have failed the check, with the events of their returns. */
+  /** The requests of the failing operations, with the events in which those returned. */
   readonly attempts: ReadonlyMap<Exchange, number>;
   /** The requests for which the line of their operation stands. */
   readonly covered: ReadonlySet<Exchange>;

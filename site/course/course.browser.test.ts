@@ -61,8 +61,10 @@ describePages('the course page', (pages) => {
   });
 
   test('a visitor sees the bank fail, asks why, and fixes it', async () => {
+    await page.locator('.cm-content').waitFor();
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
+    await page.locator('.cm-focused').waitFor();
     await page.keyboard.press('Control+s');
     await page.locator('.cited').waitFor();
     expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
