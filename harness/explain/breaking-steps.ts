@@ -44,7 +44,7 @@ function breakingStep(
   const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
   if (change !== undefined) {
     if (isNodeStart(event.record)) return cite(change, 'the value at the restart');
-    // Unless the check enforces a stated rule, the change may only reveal an earlier mistake.
+    // Unless the check enforces a stated rule, the change may only reveal an earlier bug.
     const isRule = result.rule !== undefined;
     return cite(
       change,

@@ -21,7 +21,7 @@ const LINES_BELOW = 3;
 /** The lines on which a statement depends are shown up to this distance; see {@link Lead}. */
 const DISTANCE_MAX = 4.5;
 
-/** A line counts as this much remoter in a helper, or if another function only copies there. */
+/** The distances added to a line in a helper, and to a mere copy in another function. */
 const CALLEE_COST = 1.5;
 const COPY_COST = 4;
 

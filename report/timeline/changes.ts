@@ -59,8 +59,8 @@ export class Changes {
   }
 
   /**
-   * Leaves out the files of a crashed node that were never read, such as an access log, if they say
-   * nothing about the subject that a file which was read does not say too.
+   * Leaves out the files of a crashed node that were never read, such as an access log. They stay
+   * unless the files that were read contain all the data of the subject that they contain.
    */
   private dropUnreadCopies(): void {
     for (const node of this.crashed) {
@@ -82,7 +82,7 @@ export class Changes {
 
   /**
    * Returns one fact for each event that has changed a node's state.
-   * @param attempts the requests of the operations that the check is about
+   * @param attempts the requests of the failing operations
    */
   facts(exchanges: Exchanges, attempts: ReadonlyMap<Exchange | undefined, unknown>): Fact[] {
     const facts: { fact: Fact; parts: Part[]; cause: string }[] = [];

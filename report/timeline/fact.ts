@@ -16,7 +16,7 @@ export interface Fact {
   readonly kind: string;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */
   readonly places?: readonly string[];
-  /** True if the fact contains data of the failure's subject, or is a part of a cited operation. */
+  /** True if the fact contains data of the failure's subject, or is part of a failing operation. */
   readonly isAboutSubject?: boolean;
   /** True for a change that is visible only on a disk. */
   readonly isOnDisk?: boolean;

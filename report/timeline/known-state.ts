@@ -69,7 +69,7 @@ function isWrapper(path: Path, value: object): boolean {
   return path.length === 1 || (path.length === 2 && Object.values(value).some(isComposite));
 }
 
-/** Returns the field, list or file of a path, without the numbers that tell its like apart. */
+/** Returns the field, list or file of a path, without digits, so `log-1` equals `log-2`. */
 export function placeOf(path: Path): string {
   return pathText(path).replace(/\[.*|\d+/g, '');
 }

@@ -35,6 +35,7 @@ const DEPTH_MAX = 12;
 /** A list in which more elements than this were replaced is shown as a whole. */
 const REPLACED_MAX = 3;
 
+/** A list of at most this many numbers is compared as one value. */
 const TUPLE_MAX = 4;
 
 export function isComposite(value: unknown): value is Readonly<Record<string, unknown>> {
