@@ -87,6 +87,8 @@ let collect: (() => void) | undefined;
 export function collectedHeapBytes(): number {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
+    // Otherwise V8 discards the code of idle functions, which hides a leak of the same size.
+    setFlagsFromString('--no-flush-bytecode');
     collect = runInNewContext('gc') as () => void;
   }
   collect();

@@ -10,7 +10,7 @@ import { GROWTH_CHECK } from './growth.ts';
 const PUTS = 2000;
 /**
  * The length of each value. The size of the heap is not deterministic, so a leak must be far above
- * the limit. With long values, every leak that retains a request is.
+ * the limit. With long values, a leak that retains each request is about twice the limit.
  */
 const VALUE_BYTES = 1000;
 /**
