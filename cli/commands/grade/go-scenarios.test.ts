@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Edition } from '../../../go/build/edition.ts';
 import { gradedTests } from '../../../harness/grade/grading.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { currentPartName, editionPartName, scenariosForGo } from './go-scenarios.ts';
+import { currentPartName, editionPartName, scenariosForGo, SCORED } from './go-scenarios.ts';
 
 function leftOut(lab: string, layers: readonly string[], edition: Edition): string[] {
   const all = gradedTests(packs, [lab], layers);
@@ -28,6 +28,22 @@ test('the tests of the lock and the replicated state machine start in 2025', () 
     ['2', '4'].flatMap((lab) => leftOut(lab, layers, edition));
   expect(leftOutIn(2024)).toEqual(added);
   expect(leftOutIn(2025)).not.toContain('TestOneClientReliable');
+});
+
+test('a new scenario costs no points', () => {
+  const extra = gradedTests(packs, ['3'], ['makeRaft']).find(({ name }) => name === 'raft/steady')!;
+  const tests = scenariosForGo([extra, { ...extra, name: 'raft/new', scenario: 'raft/new' }], 2026);
+  expect(tests.map(({ unscored }) => unscored)).toEqual(['observers', 'all']);
+});
+
+test('every scored name belongs to a test, so that a renamed one keeps its points', () => {
+  const layers = ['makeWorker', 'makeCoordinator', 'makeKvServer', 'makeLock', 'makeRaft'];
+  const upper = ['makeRsm', 'makeReplicatedKvServer', 'makeShardGroup', 'makeShardCtrler'];
+  const all = gradedTests(packs, ['1', '2', '3', '4', '5'], [...layers, ...upper]);
+  const names = [...scenariosForGo(all, 2024), ...scenariosForGo(all, 2026)].map(
+    ({ name }) => name,
+  );
+  expect(SCORED.filter((name) => !names.includes(name))).toEqual([]);
 });
 
 test('a Raft of 2020 is not tested for snapshots', () => {

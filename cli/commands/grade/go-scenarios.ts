@@ -23,11 +23,35 @@ const NOT_FOR_GO = [
   'kvraft/any-snapshot',
 ];
 
-/** The tests, by name, whose limits or situations come from Faultlab's handouts. */
-const UNSCORED = [
-  ...['raft/election-chaos servers=4', 'raft/idle', 'raft/useless-requests'],
-  ...['raft/catch-up', 'raft/network-chaos', 'raft/catch-up-by-snapshot'],
-  ...['raft/growth', 'kvraft/growth', 'shardkv/growth'],
+/**
+ * The extra tests, by name, that demand only what the course does. Any other extra test may use a
+ * limit or a situation from Faultlab's handouts, so it reports bugs in Go but costs no points.
+ */
+export const SCORED: readonly string[] = [
+  ...['mapreduce/any-pairs', 'mapreduce/chaos-shared', 'mapreduce/each-rpc', 'mapreduce/long-job'],
+  ...['kv/any-version', 'kv/each-rpc', 'kv/in-memory'],
+  ...['lock/in-memory', 'lock/lost-puts'],
+  ...['raft/backup-unreliable', 'raft/busy-service', 'raft/chaos-3'],
+  ...['raft/chaos-3 snapshotEvery=0', 'raft/chaos-5', 'raft/chaos-5 late-wakes'],
+  ...['raft/chaos-5 snapshotEvery=0', 'raft/crash-at-save', 'raft/deaf-leader', 'raft/each-rpc'],
+  ...['raft/election-chaos', 'raft/endless-elections', 'raft/failovers', 'raft/figure-8-by-hand'],
+  ...['raft/first-votes', 'raft/forgetful-voter', 'raft/forgotten-election'],
+  ...['raft/forgotten-entry', 'raft/forgotten-term', 'raft/halves', 'raft/hunt-5'],
+  ...['raft/hunt-5 snapshotEvery=0', 'raft/late-replies', 'raft/late-votes', 'raft/log-shapes'],
+  ...['raft/long-logs', 'raft/many-terms', 'raft/old-matches', 'raft/old-requests'],
+  ...['raft/slow-service', 'raft/slow-snapshots', 'raft/snapshot-ahead', 'raft/snapshot-overtaken'],
+  ...['raft/snapshot-shapes', 'raft/stale-candidates', 'raft/stale-leader', 'raft/steady'],
+  'raft/wrong-clocks',
+  ...['rsm/deposed-under-way', 'rsm/index-again', 'rsm/overtaken-by-snapshot'],
+  ...['kvraft/any-version', 'kvraft/appends', 'kvraft/chaos-3', 'kvraft/chaos-3 late-wakes'],
+  ...['kvraft/chaos-5', 'kvraft/deposed-put', 'kvraft/each-rpc', 'kvraft/leader-changes'],
+  ...['kvraft/lock-chaos', 'kvraft/long-outage', 'kvraft/old-leader'],
+  ...['shardkv/any-version', 'shardkv/chaos-3', 'shardkv/chaos-3 late-wakes', 'shardkv/chaos-5'],
+  ...['shardkv/deposed-put', 'shardkv/each-rpc', 'shardkv/gid-again', 'shardkv/interrupted-moves'],
+  ...['shardkv/join-leave-move', 'shardkv/late-ctrler', 'shardkv/late-requests'],
+  ...['shardkv/late-while-frozen', 'shardkv/long-outage', 'shardkv/lost-reply'],
+  ...['shardkv/missed-changes', 'shardkv/old-owner', 'shardkv/repeated-requests'],
+  'shardkv/slow-ctrler',
 ];
 
 /**
@@ -92,10 +116,6 @@ export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): 
     .toSorted((a, b) => rank(a) - rank(b))
     .filter(({ scenario }) => !NOT_FOR_GO.includes(scenario))
     .filter((test) => isInEdition(test, edition))
-    .map((test): GradedTest => {
-      if (test.isOfficial) return test;
-      return { ...test, unscored: UNSCORED.includes(test.name) ? 'all' : 'observers' };
-    })
     .flatMap((test) => {
       const schedule = test.schedule && 'switches';
       const weight = Math.max(1, test.weight);
@@ -106,6 +126,10 @@ export function scenariosForGo(tests: readonly GradedTest[], edition: Edition): 
       if (!isShardChaos(test)) return { ...test, schedule };
       // Every client is a Go program of its own, so fewer clients keep a run affordable.
       return { ...test, schedule, set: [...test.set, 'clients=4'] };
+    })
+    .map((test): GradedTest => {
+      if (test.isOfficial) return test;
+      return { ...test, unscored: SCORED.includes(test.name) ? 'observers' : 'all' };
     });
 }
 
