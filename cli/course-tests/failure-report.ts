@@ -286,5 +286,6 @@ function invariantNotes(traced: TracedRun): readonly string[] {
   const other = mostSerious(violations);
   if (other === undefined)
     return isChecked ? ["No violation of Raft's invariants was found."] : briefRemarks;
-  return [`Raft also broke one of its rules: ${describeViolation(other, module)}`, ...briefRemarks];
+  const fact = `Broken rule on ${other.node}, "${other.rule}": ${describeViolation(other, module)}`;
+  return [fact, ...briefRemarks];
 }

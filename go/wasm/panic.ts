@@ -2,12 +2,20 @@ import { shortFunctionName } from '../build/source-text.ts';
 import { NO_FILES, READ_ATTEMPT } from './no-file-system.ts';
 import type { SlowHandler } from './slow-handlers.ts';
 
+/** A call in a stack dump. `place` is a file and a line. */
+interface StackFrame {
+  readonly name: string;
+  readonly place: string;
+}
+
 /** A goroutine from one of Go's stack dumps. */
 interface Goroutine {
   /** The header, for example `goroutine 7 [sync.Mutex.Lock]`. */
   readonly title: string;
   /** The frames in the student's code, innermost first. */
-  readonly frames: readonly string[];
+  readonly frames: readonly StackFrame[];
+  /** True if the goroutine is in a loop that does not wait. */
+  readonly isBusy: boolean;
   /** True if the goroutine is inside a constructor such as `Make`. */
   readonly isMaking: boolean;
 }
@@ -26,10 +34,8 @@ const FUNCTION_NAMES: Readonly<Record<string, string>> = {
 /** The state shown for a goroutine in a busy loop. See shims/host/loop.go. */
 const BUSY = '[a loop that does not wait]';
 
-/**
- * Matches the state of a goroutine that is in a busy loop, or is blocked on a lock or a channel.
- */
-const BLOCKED = /\[(a loop|sync\.(RW)?Mutex\.R?Lock|semacquire|chan send|chan receive)/;
+/** Matches Go's state of a goroutine that is blocked on a lock or a channel. */
+const BLOCKED = /\[(sync\.(RW)?Mutex\.R?Lock|semacquire|chan send|chan receive)/;
 
 /** Go's errors for features that the simulator lacks, each with a clearer replacement. */
 const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
@@ -85,11 +91,12 @@ export class GoExitError extends Error {
     this.name = 'Error';
     // Go prints the failing goroutine first.
     const [failed] = parseGoroutines(printed.slice(Math.max(0, from)), module);
-    const where = failed === undefined ? [] : [...failed.frames, `    in ${failed.title}`];
+    const where =
+      failed === undefined ? [] : [...failed.frames.map(frameLine), `    in ${failed.title}`];
     this.stack = [this.message, ...where].join('\n');
     this.exitCode = exitCode;
     this.isPanic = !isExit;
-    this.summary = [this.message, ...(failed?.frames.slice(0, 1) ?? [])]
+    this.summary = [this.message, ...(failed?.frames.slice(0, 1).map(frameLine) ?? [])]
       .map((line) => line.trim())
       .join(' ');
   }
@@ -111,7 +118,7 @@ export class BlockedCallError extends Error {
   constructor(call: string, ms: number, printed: readonly string[], module: string) {
     const name = FUNCTION_NAMES[call] ?? call;
     const all = parseGoroutines(printed, module).filter(({ frames }) => frames.length > 0);
-    const isBusy = all.some(({ title }) => title.includes(BUSY));
+    const isBusy = all.some((one) => one.isBusy);
     const waits =
       call === 'make'
         ? 'it must return quickly. Start a goroutine for work that blocks'
@@ -120,8 +127,8 @@ export class BlockedCallError extends Error {
     super(`${name} has not returned for ${ms / 1000} s: ${why}`);
     this.name = 'Error';
     this.isAllowed = call === 'done' && !all.some((one) => isInDone(one) && waitsForLock(one));
-    const blocked = all.filter(({ title, isMaking }) =>
-      call === 'make' ? isMaking : BLOCKED.test(title),
+    const blocked = all.filter((one) =>
+      call === 'make' ? one.isMaking : one.isBusy || BLOCKED.test(one.title),
     );
     // Goroutines blocked on a channel come first, because one of them may hold the lock that the
     // others want.
@@ -132,7 +139,7 @@ export class BlockedCallError extends Error {
     // Many goroutines are blocked at the same line. Show each line once.
     const places = new Map<string, string>();
     for (const { title, frames } of sorted) {
-      const place = frames.slice(0, 2).join('\n');
+      const place = frames.slice(0, 2).map(frameLine).join('\n');
       if (!places.has(place)) places.set(place, `    in ${title}`);
     }
     this.stack = [this.message, ...[...places].slice(0, 4).flat()].join('\n');
@@ -155,15 +162,15 @@ export function describeBlockedHandler(
   printed: readonly string[],
   module: string,
 ): string | undefined {
-  const handler = `.${method.split('.').at(-1)} (`;
+  const handler = `.${method.split('.').at(-1)}`;
   const blocked = parseGoroutines(printed, module).find(({ frames }) =>
-    frames.at(-1)?.includes(handler),
+    frames.at(-1)?.name.endsWith(handler),
   );
-  const [, name, file] = /at (\S+) \((.*)\)$/.exec(blocked?.frames[0] ?? '') ?? [];
-  if (name === undefined) return undefined;
-  const state = /\[([^,\]]*)/.exec(blocked!.title)?.[1];
+  if (blocked === undefined) return undefined;
+  const { name, place } = blocked.frames[0]!;
+  const state = /\[([^,\]]*)/.exec(blocked.title)?.[1];
   return (
-    `at ${file!.slice(module.length + 1)}: the handler of ${method} has been waiting for ` +
+    `at ${place.slice(module.length + 1)}: the handler of ${method} has been waiting for ` +
     `${Math.floor(waitedMs / 1000)} s in ${shortFunctionName(name)} (${state})`
   );
 }
@@ -173,7 +180,11 @@ function waitsForLock({ title }: Goroutine): boolean {
 }
 
 function isInDone({ frames }: Goroutine): boolean {
-  return frames.at(-1)!.includes('.Done (');
+  return frames.at(-1)!.name.endsWith('.Done');
+}
+
+function frameLine({ name, place }: StackFrame): string {
+  return `    at ${name} (${place})`;
 }
 
 /**
@@ -182,11 +193,11 @@ function isInDone({ frames }: Goroutine): boolean {
 function parseGoroutines(lines: readonly string[], module: string): Goroutine[] {
   const starts = [...lines.keys()].filter((i) => /^goroutine \d+/.test(lines[i]!));
   return starts.map((start) => {
-    const frames: string[] = [];
-    let title = lines[start]!.replace(/:$/, '');
-    let isMaking = false;
+    const frames: StackFrame[] = [];
+    const title = lines[start]!.replace(/:$/, '');
+    let [isBusy, isMaking] = [false, false];
     for (let i = start + 1; i + 1 < lines.length && lines[i] !== ''; i += 2) {
-      if (lines[i]!.includes('/faultlab/host.pauseLoop')) title = title.replace(/\[.*\]/, BUSY);
+      isBusy ||= lines[i]!.includes('/faultlab/host.pauseLoop');
       isMaking ||= lines[i]!.includes('/faultlab/program.Fill(');
       const place = /^\t(.*?:\d+)/.exec(lines[i + 1]!)?.[1] ?? '';
       // Frames in the standard library and in Faultlab's shims do not help the student.
@@ -194,8 +205,8 @@ function parseGoroutines(lines: readonly string[], module: string): Goroutine[] 
       // Only the file names of third-party modules contain a version.
       const isDependency = /@v\d/.test(place);
       if (!(isOwn || isDependency) || lines[i]!.startsWith('created by ')) continue;
-      frames.push(`    at ${lines[i]!.replace(/\([^()]*\)$/, '')} (${place})`);
+      frames.push({ name: lines[i]!.replace(/\([^()]*\)$/, ''), place });
     }
-    return { title, frames, isMaking };
+    return { title: isBusy ? title.replace(/\[.*\]/, BUSY) : title, frames, isBusy, isMaking };
   });
 }

@@ -27,8 +27,8 @@ const TOO_COSTLY = /too (slow|large|much|many|high)|not trimmed|snapshots? shoul
 /** Matches the tester's complaint that a group has not deleted a shard. */
 const UNDELETED = /too much space/;
 
-/** Matches the failures of a test that has run out of time, perhaps while making progress. */
-const TOO_SLOW = /took longer than|did not finish in time|too slow/i;
+/** Matches the tester's complaints about a run that may have been making progress. */
+const TOO_SLOW = /took longer than|too slow/i;
 
 export function failureFacts(traced: ConvertedTrace, context: FailureContext): FailureFacts {
   const crash = crashFacts(traced, context);
@@ -67,7 +67,8 @@ function rejectionFacts(
     };
   };
   const stuck = stuckCall(calls, outcome, endNs);
-  const mayBeSlow = stuck === undefined && !isTruncated && TOO_SLOW.test(reason);
+  const isLate = stop === 'timeout' || TOO_SLOW.test(reason);
+  const mayBeSlow = stuck === undefined && !isTruncated && isLate;
   const slowness = mayBeSlow ? describeSlowCalls(traced, endNs) : undefined;
   if (slowness !== undefined) return { ...slowness, related: [], class: 'performance' };
   if (isTruncated || stop !== undefined || NO_PROGRESS.test(reason)) {
