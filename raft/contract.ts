@@ -141,8 +141,16 @@ export interface RaftView {
      * bytes. The checker removes them.
      */
     readonly promises?: { method: string; args: unknown; reply: unknown }[];
-    /** The values of the fields, for reports. The view adjusts them for the invariants. */
-    readonly actual?: { readonly commitIndex: number; readonly lastApplied: number };
+    /**
+     * Returns the fields of a message, under the paper's names if they are recognized.
+     * @param type the RPC's method, followed by `.reply` for a reply
+     */
+    readonly decode?: (type: string, message: unknown) => unknown;
+    /**
+     * The values of the fields, for reports. The view adjusts them for the invariants.
+     * `lastApplied` is missing if no such field is known.
+     */
+    readonly actual?: { readonly commitIndex: number; readonly lastApplied?: number };
     /**
      * Registers a callback for a state that reports must show, but that the invariants cannot
      * check, for example because the server holds its lock or the run has just failed.

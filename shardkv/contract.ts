@@ -253,7 +253,19 @@ export interface ShardCtrler {
    * @returns true if there was such a change
    */
   initController(): Promise<boolean>;
+  /**
+   * Sets the listener for the node's requests other than gets and puts. Only the adapter for Go
+   * defines it, because a controller in Go has its own connections to the groups.
+   */
+  readonly onRequest?: ((listener: CtrlerRequestListener) => void) | undefined;
 }
+
+/** Takes a request of a controller in Go, and returns the function that takes its reply. */
+export type CtrlerRequestListener = (
+  server: string,
+  method: string,
+  args: Readonly<Record<string, unknown>>,
+) => (reply: Readonly<Record<string, unknown>>) => void;
 
 /**
  * Creates a controller.

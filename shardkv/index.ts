@@ -20,6 +20,7 @@ export {
 export { joined, left, moved, movesBetween, rebalance, type Move } from './rebalance.ts';
 export type {
   ChangeResult,
+  CtrlerRequestListener,
   DeleteArgs,
   DeleteReply,
   FreezeArgs,

@@ -67,9 +67,10 @@ export async function run(
   impl: string,
   scenario: string,
   overrides?: PlanOverrides,
+  seed: string = '1',
 ): Promise<RunResult> {
   const target = await open(impl, scenario, overrides);
-  return (await target.run({ from: { seed: '1' }, isTraced: false })).result;
+  return (await target.run({ from: { seed }, isTraced: false })).result;
 }
 
 /** An edit that introduces a bug into the correct solution. */

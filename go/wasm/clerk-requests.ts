@@ -16,11 +16,11 @@ export class ClerkRequests {
   private sent: SentRequest[] | undefined;
 
   /** Records a request of the program, and returns the function that records its reply. */
-  readonly record = (server: string, args: unknown): ((reply: unknown) => void) => {
+  record(server: string, args: unknown): (reply: unknown) => void {
     const request: SentRequest = { server, args };
     this.sent?.push(request);
     return (reply) => void (request.reply = reply);
-  };
+  }
 
   /**
    * Starts an operation, and returns the function that ends it. That function returns the requests
@@ -43,7 +43,7 @@ export class ClerkRequests {
 }
 
 /** Returns the fields of a message, with the names of the TypeScript contracts. */
-function fieldsOf(message: unknown): Record<string, unknown> | undefined {
+export function fieldsOf(message: unknown): Record<string, unknown> | undefined {
   if (message === undefined) return undefined;
   const value = typeof message === 'string' ? decodeMessage(message) : message;
   const fields = typeof value === 'object' ? Object.entries(value ?? {}) : [];

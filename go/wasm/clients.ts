@@ -3,6 +3,7 @@ import { perRun } from '../../harness/define/per-run.ts';
 import {
   configText,
   type ChangeResult,
+  type CtrlerRequestListener,
   type MakeGroupClerk,
   type ShardConfig,
   type ShardCtrler,
@@ -10,7 +11,7 @@ import {
 } from '../../shardkv/index.ts';
 import { invariant, type Env, type Peer } from '../../sim/index.ts';
 import type { Edition } from '../build/edition.ts';
-import { ClerkRequests } from './clerk-requests.ts';
+import { ClerkRequests, fieldsOf } from './clerk-requests.ts';
 import { GoProcess, type Start } from './go-process.ts';
 import type { Bytes } from './node-instance.ts';
 import { watchRetries } from './retry-watch.ts';
@@ -36,13 +37,23 @@ class Client {
   private readonly process: GoProcess;
   /** Undefined up to 2024, when a versioned put is emulated with several other operations. */
   private readonly requests: ClerkRequests | undefined;
+  private ctrlerListener: CtrlerRequestListener | undefined;
   private made = 0;
 
   constructor(env: Env, start: Start, edition: Edition) {
     this.env = env;
     this.process = new GoProcess(env, start);
-    this.requests = edition < 2025 ? undefined : new ClerkRequests();
-    this.process.onRequest = this.requests?.record;
+    if (edition < 2025) return;
+    const requests = (this.requests = new ClerkRequests());
+    this.process.onRequest = (server, method, args) => {
+      const record = requests.record(server, args);
+      if (method === 'get' || method === 'put') return record;
+      const onReply = this.ctrlerListener?.(server, method, fieldsOf(args)!);
+      return (reply) => {
+        record(reply);
+        onReply?.(fieldsOf(reply)!);
+      };
+    };
   }
 
   /** Fails the run if this client keeps retrying one unresponsive server and tries no other. */
@@ -121,6 +132,7 @@ class Client {
     };
     return {
       query,
+      onRequest: (listener) => void (this.ctrlerListener = listener),
       initConfig: async (config) => {
         // The course calls InitConfig once, so a solution may treat a second call as an error.
         const firstConfig = firstConfigOf(this.env);

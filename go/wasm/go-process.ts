@@ -94,7 +94,8 @@ export class GoProcess implements LockWatcher {
   /** Called with each RPC that may have promised something. See shims/host/outline.go. */
   onPromise: ((method: string, outline: string) => void) | undefined = undefined;
   /** Called with each RPC that the program sends. It returns a listener for the reply. */
-  onRequest: ((to: string, args: unknown) => (reply: unknown) => void) | undefined = undefined;
+  onRequest: ((to: string, method: string, args: unknown) => (reply: unknown) => void) | undefined =
+    undefined;
   private readonly env: Env;
   private readonly program: Instance;
   private readonly receiver: Receiver | undefined;
@@ -448,7 +449,7 @@ export class GoProcess implements LockWatcher {
     // A server in TypeScript exchanges plain objects. A server in Go exchanges encoded bytes.
     const isPlain = n === 1;
     const message = isPlain ? parseFields(args[0]!) : args[0];
-    const onReply = this.onRequest?.(to, message);
+    const onReply = this.onRequest?.(to, wireName(method), message);
     const done = (reply: unknown): void => {
       const hasReply = isPlain ? reply !== undefined : typeof reply === 'string';
       if (hasReply) onReply?.(reply);

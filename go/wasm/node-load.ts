@@ -114,8 +114,8 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
 const MAYBE_PROBES = ['a put answered ErrMaybe'];
 
 /**
- * Probes that a Go controller never hits, because Faultlab cannot observe the requests that it
- * sends to the groups.
+ * Probes that a Go controller never hits, because they count the calls of the group clerk, which
+ * such a controller does not use.
  */
 const CTRLER_PROBES = ['freezing', 'installing', 'deleting'].map(
   (step) => `a controller crashed while ${step}`,

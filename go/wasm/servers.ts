@@ -2,6 +2,7 @@ import type { MakeKvServer, MakeReplicatedKvServer } from '../../kvsrv/index.ts'
 import type {
   MakeRaft,
   MakeRsm,
+  Persister,
   Raft,
   RsmHost,
   ServerState,
@@ -111,16 +112,16 @@ interface Replicated {
 }
 
 /** For each node, a function that returns the Raft inside the node's Go server. */
-const embeddedRafts = new WeakMap<Env, (peers: readonly Peer[]) => Raft>();
+const embeddedRafts = new WeakMap<Env, (peers: readonly Peer[], persister: Persister) => Raft>();
 
 /**
  * The `makeRaft` factory for servers that run entirely in Go. Such a server has already created its
  * Raft, so this factory only exposes that Raft to the scenario's checks.
  */
 export const embeddedRaft: MakeRaft = Object.assign(
-  ((env, peers) => {
+  ((env, peers, _me, persister) => {
     const expose = embeddedRafts.get(env);
-    if (expose !== undefined) return expose(peers);
+    if (expose !== undefined) return expose(peers, persister);
     // No Go server runs on this node, so it is a server of Faultlab's replicated configuration
     // store.
     throw new Error(SINGLE_STORE_ONLY);
@@ -143,7 +144,8 @@ function replicated(
   gid: number,
   prepare?: (process: GoProcess) => void,
 ): Replicated {
-  const process = new GoProcess(env, start, { save: saverOf(persister, storable) });
+  const receiver = { save: saverOf(persister, storable) };
+  const process = new GoProcess(env, start, receiver);
   process.usePeers(peers);
   prepare?.(process);
   traceSnapshot(env, persister);
@@ -167,8 +169,9 @@ function replicated(
     isReadable ? fields : undefined,
   );
   const handlers = handlersOf(process);
-  embeddedRafts.set(env, (watched) => {
-    process.usePeers(watched);
+  embeddedRafts.set(env, (watchedPeers, watchedPersister) => {
+    process.usePeers(watchedPeers);
+    receiver.save = saverOf(watchedPersister, storable);
     const own = handlersOf(process, `${process.shape?.service}.`);
     return {
       start: rejectCall,

@@ -1,11 +1,13 @@
 import type {
   Apply,
   ApplyMessage,
+  LogView,
   Persister,
   Raft,
   RaftView,
   ServerState,
 } from '../../raft/index.ts';
+import { paperMethod } from '../../raft/rpc-names.ts';
 import { hasCourseRules } from '../../harness/define/params.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { isPositive, termOf, type ObservedMessage } from './invariants/observed-message.ts';
@@ -13,7 +15,7 @@ import { refreshed } from './invariants/polled-view.ts';
 
 /** The services of a run that the observer needs. */
 export interface ObserverHost {
-  readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+  readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
   /** True if servers write their own files. Reading an unused persister would change the run. */
   readonly hasOwnFiles: boolean;
   /** Returns true once a server has restarted, which tests before part 3C do not demand. */
@@ -23,6 +25,7 @@ export interface ObserverHost {
 /** A request that a server is handling, with the server's state when the request arrived. */
 interface Arrival {
   readonly args: unknown;
+  readonly event: number;
   readonly term: number;
   readonly writes: number;
   readonly lastIndex: number | undefined;
@@ -34,7 +37,7 @@ interface Arrival {
  * `isDurable` is false if a server may lose its state.
  */
 export function observerHost(
-  t: Pick<Tester<unknown, unknown>, 'expect' | 'world' | 'params'>,
+  t: Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world' | 'params'>,
   ids: readonly string[],
   { isDurable, hasOwnFiles }: { readonly isDurable: boolean; readonly hasOwnFiles: boolean },
 ): ObserverHost | undefined {
@@ -135,8 +138,9 @@ export class BoundaryObserver {
   }
 
   onMessage(message: ObservedMessage): void {
-    const { raft, view, writes } = this;
+    const { raft, view } = this;
     const { args, reply, isOwn } = message;
+    if (view?.inspection?.decode !== undefined) return this.onEncodedMessage(message, view);
     if (raft === undefined || termOf(message) === undefined) return;
     // This call is not part of what the server does, so an explanation must not record it.
     const { trace } = this.host.t.world.kernel;
@@ -146,13 +150,50 @@ export class BoundaryObserver {
     // The caller of `getState` reports a malformed result.
     if (term === undefined) return;
     if (isOwn) this.checkTermIsSaved(message, term);
-    if (term <= this.seen.term || writes > this.seen.writes) this.seen = { term, writes };
-    if (reply === undefined && !isOwn) {
-      const { lastIndex, truncations } = view?.log ?? {};
-      this.arrival = { args, term, writes, lastIndex, truncations };
-    } else if (reply !== undefined && isOwn && args === this.arrival?.args) {
+    this.noteTerm(term);
+    if (reply === undefined && !isOwn) this.noteArrival(args, term);
+    else if (reply !== undefined && isOwn && args === this.arrival?.args) {
       this.checkReply(message, this.arrival!);
     }
+  }
+
+  /**
+   * Checks that a server in Go saves its state before it replies. Its view is current only while
+   * all its goroutines are blocked and its lock is free, so only immediate replies are checked.
+   */
+  private onEncodedMessage({ method, args, reply, isOwn }: ObservedMessage, view: RaftView): void {
+    const { arrival, seen, writes, host } = this;
+    const { isStale, isLogUncertain, decode } = view.inspection!;
+    if (reply === undefined && !isOwn) {
+      this.arrival = undefined;
+      if (isStale) return;
+      this.noteTerm(view.currentTerm);
+      this.noteArrival(args, view.currentTerm);
+    }
+    if (reply === undefined || !isOwn || isStale) return;
+    if (arrival?.event !== host.t.world.events || args !== arrival.args) return;
+    // Decoding is slow, so it is done only if a change has not been saved.
+    const hasUnsavedTerm = view.currentTerm > seen.term && writes === seen.writes;
+    const hasUnsavedLog = !isLogUncertain && this.hasUnsavedLog(arrival, view.log);
+    if (!(hasUnsavedTerm || hasUnsavedLog) || !host.mustPersist()) return;
+    const fields = { args: decode!(method, args), reply: decode!(`${method}.reply`, reply) };
+    const message = { method, isOwn, ...fields };
+    if (!hasPaperFields(message)) {
+      host.t.skipCheck(`whether ${PERSISTED}`, `${method} does not have the paper's fields`);
+    }
+    this.checkTermIsSaved(message, view.currentTerm);
+    if (hasUnsavedLog) this.checkEntriesAreSaved(message, view.log);
+  }
+
+  private noteTerm(term: number): void {
+    const { seen, writes } = this;
+    if (term <= seen.term || writes > seen.writes) this.seen = { term, writes };
+  }
+
+  private noteArrival(args: unknown, term: number): void {
+    const { lastIndex, truncations } = this.view?.log ?? {};
+    const event = this.host.t.world.events;
+    this.arrival = { args, event, term, writes: this.writes, lastIndex, truncations };
   }
 
   private checkOrder({ kind, index }: ApplyMessage): void {
@@ -188,8 +229,9 @@ export class BoundaryObserver {
     }));
   }
 
-  private checkReply({ method, args, reply }: ObservedMessage, arrival: Arrival): void {
+  private checkReply(message: ObservedMessage, arrival: Arrival): void {
     const { id, host } = this;
+    const { method, args, reply } = message;
     const { term = arrival.term, entries } = (args ?? {}) as { term?: number; entries?: unknown };
     const isSuccess = isPositive(reply, 'success');
     if (!isSuccess && !isPositive(reply, 'voteGranted')) return;
@@ -211,9 +253,20 @@ export class BoundaryObserver {
           `${role} instead of becoming a follower`,
       }),
     );
-    const hasChanged =
-      log.lastIndex !== arrival.lastIndex || log.truncations !== arrival.truncations;
-    if (!hasChanged || entries.length === 0 || this.writes > arrival.writes) return;
+    if (this.hasUnsavedLog(arrival, log)) this.checkEntriesAreSaved(message, log);
+  }
+
+  private hasUnsavedLog({ writes, lastIndex, truncations }: Arrival, log: LogView): boolean {
+    return (
+      this.writes === writes && (log.lastIndex !== lastIndex || log.truncations !== truncations)
+    );
+  }
+
+  /** Checks the reply to a request that has changed the log without a write. */
+  private checkEntriesAreSaved({ args, reply }: ObservedMessage, log: LogView): void {
+    const { id, host } = this;
+    const { entries } = (args ?? {}) as { entries?: unknown };
+    if (!isPositive(reply, 'success') || !Array.isArray(entries) || entries.length === 0) return;
     host.t.expect(PERSISTED, !host.mustPersist(), () => ({
       kind: 'new entries are not saved',
       subject: { node: id, index: log.lastIndex, field: 'log' },
@@ -222,4 +275,12 @@ export class BoundaryObserver {
         'entries without calling its persister',
     }));
   }
+}
+
+/** Returns true if an RPC with its reply has the fields that show what a server has promised. */
+function hasPaperFields(message: ObservedMessage): boolean {
+  if (termOf(message) === undefined) return false;
+  if (paperMethod(message.method) !== 'AppendEntries') return true;
+  const { entries } = (message.args ?? {}) as { entries?: unknown };
+  return Array.isArray(entries) && 'success' in (message.reply as object);
 }

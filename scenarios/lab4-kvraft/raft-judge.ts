@@ -10,7 +10,7 @@ import { watchedRaft, type Watchers } from '../lab3-raft/watched-raft.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
-  'expect' | 'count' | 'probe' | 'reveal' | 'world' | 'params'
+  'expect' | 'count' | 'probe' | 'reveal' | 'skipCheck' | 'world' | 'params'
 >;
 
 /**

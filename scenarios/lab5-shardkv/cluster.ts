@@ -129,6 +129,8 @@ export class ShardCluster {
   readonly moves: Moves;
   readonly ctrlers: CtrlerObserver;
   readonly groups: Map<Gid, GroupReplicas> = new Map();
+  /** The group of each server, including those that were replaced. */
+  private readonly gids = new Map<string, Gid>();
   private readonly firstConfigGate = new FirstConfigGate();
   private readonly acknowledged: Acknowledged;
   private readonly options: Required<ClusterOptions>;
@@ -145,7 +147,7 @@ export class ShardCluster {
     const timeline = new ShardTimeline(t, this.shards);
     this.acknowledged = new Acknowledged(t, this.shards);
     this.moves = new Moves(t);
-    this.ctrlers = new CtrlerObserver(t);
+    this.ctrlers = new CtrlerObserver(t, (server) => this.gids.get(server));
     this.ownership = new Ownership(t, this.acknowledged, (gid, shard, now, before) => {
       timeline.changed(gid, shard, now, before);
       t.reveal('shards', '', (): ShardChange => ({ gid, shard, status: now.status, num: now.num }));
@@ -190,6 +192,7 @@ export class ShardCluster {
       },
     });
     this.groups.set(gid, group);
+    for (const id of group.ids) this.gids.set(id, gid);
   }
 
   /** Permanently shuts down a group that has left, and starts new servers under the same gid. */

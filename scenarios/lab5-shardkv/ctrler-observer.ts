@@ -2,17 +2,23 @@ import type { Tester } from '../../harness/define/tester.ts';
 import {
   configText,
   type ConfigNum,
+  type CtrlerRequestListener,
+  type DeleteArgs,
   type Gid,
   type GroupClerk,
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
 
+type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
+
+const MOVE_METHODS = ['freezeShard', 'installShard', 'deleteShard'] as const;
+
 /** A controller's request to take a shard from a group, or to give it to one. */
 interface Step {
   readonly node: string;
   readonly event: number;
-  readonly method: 'freezeShard' | 'installShard';
+  readonly method: (typeof MOVE_METHODS)[number];
   readonly shard: number;
   readonly gid: Gid;
 }
@@ -22,7 +28,7 @@ interface Step {
  * needs no knowledge of how they use the store.
  */
 export class CtrlerObserver {
-  private readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+  private readonly t: Judge;
   /** The configurations that `query` has returned, by number. */
   private readonly configs = new Map<ConfigNum, ShardConfig>();
   private latest = 0;
@@ -32,9 +38,16 @@ export class CtrlerObserver {
   private readonly installed = new Map<string, boolean>();
   /** For each node, the highest number for which it has sent a request to a group. */
   private readonly started = new Map<string, ConfigNum>();
+  /** The configurations that the controllers were asked to make current. */
+  private readonly wanted: ShardConfig[] = [];
+  /** False once a controller in Go has sent a request whose meaning is unknown. */
+  private isUnderstood = true;
+  private readonly gidOf: (server: string) => Gid | undefined;
 
-  constructor(t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>) {
+  /** @param gidOf returns the group of a server, or undefined if it belongs to none */
+  constructor(t: Judge, gidOf: (server: string) => Gid | undefined) {
     this.t = t;
+    this.gidOf = gidOf;
   }
 
   /** Returns true if a node has started to move shards for configuration `num` or a later one. */
@@ -43,11 +56,18 @@ export class CtrlerObserver {
   }
 
   ctrler(node: string, own: ShardCtrler): ShardCtrler {
+    own.onRequest?.((server, method, args) => this.onDirectRequest(node, server, method, args));
     // Copy the methods one by one. A spread would miss them if the controller is a class instance.
     return {
-      initConfig: (config) => own.initConfig(config),
+      initConfig: (config) => {
+        this.wanted.push(config);
+        return own.initConfig(config);
+      },
       initController: () => own.initController(),
-      changeConfigTo: (config) => own.changeConfigTo(config),
+      changeConfigTo: (config) => {
+        this.wanted.push(config);
+        return own.changeConfigTo(config);
+      },
       ...(own.queryNext && { queryNext: () => own.queryNext!() }),
       query: () => {
         const { latest } = this;
@@ -58,39 +78,56 @@ export class CtrlerObserver {
 
   /** Wraps the clerk through which the controller on `node` calls group `gid`. */
   group(node: string, gid: Gid, own: GroupClerk): GroupClerk {
-    const { t, installed } = this;
+    const requested = (method: Step['method'], { shard, num }: DeleteArgs): void =>
+      this.requested(num, { node, event: this.t.world.events, method, shard, gid });
     return {
       get: (key, givesUp) => own.get(key, givesUp),
       put: (args, givesUp) => own.put(args, givesUp),
       freezeShard: (args, givesUp) => {
-        const { shard, num } = args;
-        this.requested(num, { node, event: t.world.events, method: 'freezeShard', shard, gid });
-        if (!installed.has(`${shard}@${num}`)) installed.set(`${shard}@${num}`, false);
+        requested('freezeShard', args);
         return own.freezeShard(args, givesUp);
       },
       installShard: (args, givesUp) => {
         const { shard, num } = args;
-        this.requested(num, { node, event: t.world.events, method: 'installShard', shard, gid });
+        requested('installShard', args);
         return watched(own.installShard(args, givesUp), ({ reply }) => {
-          if (reply !== undefined) installed.set(`${shard}@${num}`, true);
+          if (reply !== undefined) this.installed.set(`${shard}@${num}`, true);
         });
       },
       deleteShard: (args, givesUp) => {
-        const { shard, num } = args;
-        const holds = installed.get(`${shard}@${num}`) !== false;
-        t.expect(
-          'a controller deletes a shard only after its install has succeeded',
-          holds,
-          () => ({
-            kind: 'a delete is sent too early',
-            subject: { node, shard },
-            message:
-              `${node} asked group ${gid} to delete shard ${shard} for configuration ${num}, ` +
-              'although no group had replied to a request to install that shard',
-          }),
-        );
+        requested('deleteShard', args);
         return own.deleteShard(args, givesUp);
       },
+    };
+  }
+
+  /**
+   * Takes a request that a controller in Go sends to one server. A solution may add RPCs, or give
+   * `Num` another meaning, so a request that fits no wanted configuration turns the checks off.
+   */
+  private onDirectRequest(
+    node: string,
+    ...[server, name, { shard, num }]: Parameters<CtrlerRequestListener>
+  ): ReturnType<CtrlerRequestListener> {
+    const gid = this.gidOf(server);
+    if (gid === undefined || !this.isUnderstood) return () => {};
+    const method = MOVE_METHODS.find((one) => one === name);
+    const event = this.t.world.events;
+    const step = method && typeof shard === 'number' && { node, event, method, shard, gid };
+    const config = step && this.wanted.find((one) => one.num === num && isPartOf(one, step));
+    if (!step || !config) {
+      this.isUnderstood = false;
+      this.steps.clear();
+      this.t.skipCheck(
+        "the checks on a controller's requests",
+        `${name} is not a step of a move, with the fields Shard and Num of the new configuration`,
+      );
+      return () => {};
+    }
+    this.requested(config.num, step);
+    return ({ err }) => {
+      if (method === 'installShard' && err !== 'ErrWrongLeader')
+        this.installed.set(`${step.shard}@${config.num}`, true);
     };
   }
 
@@ -123,8 +160,8 @@ export class CtrlerObserver {
 
   private expectMoved(node: string, { num, shards }: ShardConfig, steps: readonly Step[]): void {
     const before = this.configs.get(num - 1)?.shards;
-    // The controllers of a solution in Go do not use the observed group clerks.
-    if (before === undefined || this.started.size === 0) return;
+    // Up to 2024, the groups of a solution in Go move the shards themselves.
+    if (before === undefined || this.started.size === 0 || !this.isUnderstood) return;
     const isInstalled = (i: number): boolean =>
       steps.some(({ method, shard }) => method === 'installShard' && shard === i);
     const shard = shards.findIndex((gid, i) => gid !== before[i] && !isInstalled(i));
@@ -143,6 +180,10 @@ export class CtrlerObserver {
   }
 
   private requested(num: ConfigNum, step: Step): void {
+    const { installed } = this;
+    const move = `${step.shard}@${num}`;
+    if (step.method === 'deleteShard') return this.expectInstalled(num, step);
+    if (step.method === 'freezeShard' && !installed.has(move)) installed.set(move, false);
     this.started.set(step.node, Math.max(num, this.started.get(step.node) ?? 0));
     const config = this.configs.get(num);
     if (config !== undefined) return this.expectPartOf(config, step);
@@ -151,9 +192,24 @@ export class CtrlerObserver {
     this.steps.set(num, steps);
   }
 
-  private expectPartOf({ num, shards }: ShardConfig, step: Step): void {
-    const { node, event, method, shard, gid } = step;
-    const holds = (shards[shard] === gid) === (method === 'installShard');
+  private expectInstalled(num: ConfigNum, { node, shard, gid }: Step): void {
+    const holds = this.installed.get(`${shard}@${num}`) !== false;
+    this.t.expect(
+      'a controller deletes a shard only after its install has succeeded',
+      holds,
+      () => ({
+        kind: 'a delete is sent too early',
+        subject: { node, shard },
+        message:
+          `${node} asked group ${gid} to delete shard ${shard} for configuration ${num}, ` +
+          'although no group had replied to a request to install that shard',
+      }),
+    );
+  }
+
+  private expectPartOf(config: ShardConfig, step: Step): void {
+    const [{ num, shards }, { node, event, method, shard, gid }] = [config, step];
+    const holds = isPartOf(config, step);
     this.t.expect('shards move only for the configuration that becomes current', holds, () => ({
       kind: `${method} for another configuration`,
       subject: { node, shard, event },
@@ -162,6 +218,11 @@ export class CtrlerObserver {
         `configuration ${num} that became current assigns that shard to group ${shards[shard]}`,
     }));
   }
+}
+
+/** Returns true if a step takes its shard towards the owner that a configuration names. */
+function isPartOf({ shards }: ShardConfig, { method, shard, gid }: Step): boolean {
+  return (shards[shard] === gid) === (method === 'installShard');
 }
 
 /**

@@ -43,6 +43,17 @@ test('shows a lastApplied below the snapshot as it is, and adjusts it for the in
   expect([view.lastApplied, view.inspection.actual.lastApplied]).toEqual([9, 0]);
 });
 
+test('shows no lastApplied if the Raft has no such field', () => {
+  const reader = {
+    value: (name: string) => (name === 'commitIndex' ? 3 : 0),
+    length: () => 4,
+    entryTerm: () => 0,
+    entryCommand: () => undefined,
+    isHeld: () => false,
+  };
+  expect(new GoRaftView(reader, FIELDS, false).inspection.actual).toEqual({ commitIndex: 3 });
+});
+
 test('shows the state behind a held lock, but keeps it from the invariants', () => {
   let term = 1;
   const reader = {

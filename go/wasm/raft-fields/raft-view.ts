@@ -1,4 +1,5 @@
 import type { LogView, RaftView } from '../../../raft/index.ts';
+import { decodeMessage } from '../decode-messages.ts';
 import { withPaperNames } from './paper-names.ts';
 import type { IndexField, RaftFields } from './raft-fields.ts';
 
@@ -48,7 +49,8 @@ export class GoRaftView implements RaftView {
     this.mapping = mapping;
     this.inspection = {
       ...{ isStale: false, isLogUncertain: false, isServiceObserved, promises: [] },
-      actual: { commitIndex: 0, lastApplied: 0 },
+      actual: { commitIndex: 0 },
+      decode: (type, message) => withPaperNames(type, decodeMessage(message as string)),
       onUncheckedState: (show) => void (this.show = show),
     };
     this.log = new GoLogView(reader, mapping);
@@ -123,14 +125,18 @@ export class GoRaftView implements RaftView {
     // leader's commit index lags behind. If Raft then applies an entry twice, the service notices.
     const committed = this.index(mapping.commitIndex);
     this.commitIndex = Math.max(this.commitIndex, committed, log.snapshotIndex);
-    const applied = mapping.lastApplied === undefined ? Infinity : this.index(mapping.lastApplied);
+    const lastApplied = mapping.lastApplied && this.index(mapping.lastApplied);
     this.lastApplied = Math.min(
-      Math.max(this.lastApplied, applied, log.snapshotIndex),
+      Math.max(this.lastApplied, lastApplied ?? Infinity, log.snapshotIndex),
       this.commitIndex,
     );
-    const lastApplied = applied === Infinity ? this.lastApplied : applied;
     const isChanged = committed !== before.commitIndex || lastApplied !== before.lastApplied;
-    if (isChanged) this.inspection.actual = { commitIndex: committed, lastApplied };
+    if (isChanged) {
+      this.inspection.actual = {
+        commitIndex: committed,
+        ...(lastApplied !== undefined && { lastApplied }),
+      };
+    }
     return isChanged && this.commitIndex === checked[0] && this.lastApplied === checked[1];
   }
 

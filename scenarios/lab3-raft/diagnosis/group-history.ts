@@ -33,7 +33,8 @@ export interface ServerState {
   readonly term: number;
   readonly lastIndex: number;
   readonly commitIndex: number;
-  readonly lastApplied: number;
+  /** Undefined for a Raft in Go that has no such field. */
+  readonly lastApplied?: number;
   /** The time at which each field last changed, in µs. */
   readonly changedUs: Record<string, number>;
 }
@@ -61,7 +62,7 @@ export const STUCK_US = 1_000_000;
 /** The end of a run is at most this long. */
 const RECENT_US = 10_000_000;
 
-const STATE_FIELDS = ['role', 'term', 'lastIndex', 'commitIndex', 'lastApplied'];
+const STATE_FIELDS = ['role', 'term', 'lastIndex', 'commitIndex'];
 
 export function groupHistories(trace: Iterable<TraceRecord>): GroupHistory[] {
   const reader = new HistoryReader();

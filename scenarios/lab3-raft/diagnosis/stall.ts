@@ -23,6 +23,7 @@ export function diagnoseRaftStall(trace: Iterable<TraceRecord>): Diagnosis | und
 
 function diagnoseApply({ states, endUs }: GroupHistory): Diagnosis | undefined {
   for (const [node, { commitIndex, lastApplied, changedUs }] of states) {
+    if (lastApplied === undefined) continue;
     const sinceUs = Math.max(changedUs['commitIndex']!, changedUs['lastApplied']!);
     if (commitIndex <= lastApplied || endUs - sinceUs < STUCK_US) continue;
     const finding =

@@ -246,7 +246,8 @@ export class Watch {
   private showFields(id: string, view: RaftView): void {
     const { role, currentTerm: term, log } = view;
     const { commitIndex, lastApplied } = view.inspection?.actual ?? view;
-    this.t.world.show(id, { role, term, lastIndex: log.lastIndex, commitIndex, lastApplied });
+    const fields = { role, term, lastIndex: log.lastIndex, commitIndex };
+    this.t.world.show(id, lastApplied === undefined ? fields : { ...fields, lastApplied });
   }
 
   /** Publishes a server's state for replays and the viewer. */
