@@ -120,6 +120,8 @@ export class GoProcess implements LockWatcher {
    * calls see the same time. Some programs use timestamps as unique IDs.
    */
   private entries = 0;
+  /** The node's monotonic clock at the last call into the program. */
+  private enteredMs = 0;
   /**
    * The clocks and I/O that the program sees. The clocks are updated before each call into the
    * program.
@@ -294,16 +296,20 @@ export class GoProcess implements LockWatcher {
     return this.printed.splice(0);
   }
 
-  /** Returns the trace's line about a handler that has been blocked for long, if one is due. */
+  /**
+   * Returns the trace's line about a handler that has been blocked for long, if one is due. It must
+   * not call `env`, because crash points count those calls, and only a traced run gets here.
+   */
   private readonly slowHandlerLine = (): string | string[] => {
-    const slow = this.slowHandlers.takeDue(this.env.monotonic());
+    const slow = this.slowHandlers.takeDue(this.enteredMs);
     if (slow === undefined) return [];
     return describeBlockedHandler(slow, this.dumpStacks(), this.program.module) ?? [];
   };
 
   private readClocks(): void {
     const { env, host, offsetNs } = this;
-    const elapsedNs = Math.round(env.monotonic() * 1e6) + offsetNs;
+    this.enteredMs = env.monotonic();
+    const elapsedNs = Math.round(this.enteredMs * 1e6) + offsetNs;
     host.elapsedNs = Math.max(host.elapsedNs, elapsedNs);
     host.clockNs = Math.round(env.now() * 1e6) + offsetNs + this.entries++;
   }

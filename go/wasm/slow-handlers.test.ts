@@ -32,3 +32,11 @@ test.skipIf(!hasGo)('a run that does not finish names the line where a handler w
   const untraced = await target.run({ from: { seed: '1' }, isTraced: false });
   expect(untraced.result.digest).toBe(report.result.digest);
 });
+
+test.skipIf(!hasGo)('tracing does not move the crash points of a run', async () => {
+  const target = await open(unlockedServer, 'kv/reliable-put');
+  const job = { from: { seed: '1' }, recordCalls: true };
+  const { calls } = await target.run({ ...job, isTraced: false });
+  expect(calls).not.toHaveLength(0);
+  expect((await target.run({ ...job, isTraced: true })).calls).toEqual(calls);
+});
