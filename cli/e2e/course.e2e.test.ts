@@ -1,5 +1,5 @@
 /** Tests the built command on a project with several labs, in various states of completion. */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -14,7 +14,12 @@ beforeEach(async () => {
 afterEach(() => rmSync(cwd, { recursive: true }));
 
 const example = (name: string): string => readFileSync(join(EXAMPLES, `${name}-async.ts`), 'utf8');
-const save = (name: string, text: string): void => writeFileSync(join(cwd, name), text);
+
+/** Saves a file in one step, so that the watcher never sees it empty. */
+function save(name: string, text: string): void {
+  writeFileSync(join(cwd, '.saving'), text);
+  renameSync(join(cwd, '.saving'), join(cwd, name));
+}
 
 function finishLab4(): void {
   save('rsm.ts', '');

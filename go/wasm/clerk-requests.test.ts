@@ -10,7 +10,7 @@ describe.skipIf(!hasGo)('the requests of a clerk in Go', () => {
     const lenient = await run(unlockedServer, SCENARIO, { params: { checkRules: false } });
     expect((await run(unlockedServer, SCENARIO)).check).toBe(ANSWERED);
     expect(lenient.check).not.toBe(ANSWERED);
-  }, 120_000);
+  });
 
   test('show that it has returned ErrVersion after a lost reply', async () => {
     const retrying = [
@@ -24,5 +24,5 @@ describe.skipIf(!hasGo)('the requests of a clerk in Go', () => {
       );
     expect((await run(retrying, SCENARIO)).check).toBe(PROVEN);
     expect(await explained(await open(retrying, SCENARIO))).toMatch(/> +\d+ \| +return reply\.Err/);
-  }, 120_000);
+  });
 });

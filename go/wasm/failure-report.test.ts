@@ -14,5 +14,4 @@ test.skipIf(!hasGo)(
     expect(report).toMatch(/s0 +Apply \{index:2 command:1000\} +<- s0/);
     expect(report).toMatch(/> +\d+ \| +s\.applyCh <- /);
   },
-  120_000,
 );

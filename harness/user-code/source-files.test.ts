@@ -70,7 +70,7 @@ test('code that exhausts the bundler is rejected, and the next file loads', asyn
 
   await expect(loadUserCode(join(folder, 'big.ts'), {})).rejects.toThrow('more than 1024 MB');
   expect((await loadUserCode(join(folder, 'a.ts'), {})).load()['word']).toBe('café €');
-}, 60_000);
+});
 
 test('a project is recognized although its package.json has a syntax error', () => {
   const folder = folderOf({ 'package.json': '{ "faultlab": { "impl": "src", } }' });

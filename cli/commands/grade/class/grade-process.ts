@@ -7,7 +7,8 @@ import { gradeSubmission, type Submission } from './grade-submission.ts';
 import type { Notice } from './isolated.ts';
 
 const interrupted = new AbortController();
-const send = (notice: Notice): void => void process.send!(toJson(notice));
+// The parent disconnects after the last notice, so a later heartbeat may fail.
+const send = (notice: Notice): void => void process.send!(toJson(notice), () => {});
 
 async function run(submission: Submission): Promise<void> {
   await loadPacks(submission.job.pack ?? []);
