@@ -142,6 +142,6 @@ function asLeak(result: RunResult, reason: string, stack: string | undefined): R
   } = result;
   const finding = { verdict: 'crash', check: 'leak', message: 'the seed does not repeat' } as const;
   const signature = signatureOf(finding);
-  const place = { event: undefined, where: undefined, stack };
+  const place = { event: undefined, place: undefined, where: undefined, stack };
   return { ...rest, ...place, verdict: 'crash', check: 'leak', signature, reason };
 }

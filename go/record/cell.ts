@@ -1,4 +1,5 @@
 /** A model of a Go program's memory that holds, instead of each value, the step that wrote it. */
+import type { Location } from '../../harness/explain/recording.ts';
 
 /** The step of a cell whose writer is unknown. IDs of steps start at 1, and increase. */
 export const UNKNOWN = 0;
@@ -16,8 +17,8 @@ export class Cell {
   text: string | undefined = undefined;
   /** The length of a slice, if it is known. */
   length: number | undefined = undefined;
-  /** The code of a field whose address was taken. It names the writes through that pointer. */
-  name: string | undefined = undefined;
+  /** Set for a field whose address was taken. It names the writes through that pointer. */
+  location: Location | undefined = undefined;
   /** The values in a channel. Only a referent has them. */
   queue: Cell[] | undefined = undefined;
   private parts: Map<string, Cell> | undefined = undefined;

@@ -1,5 +1,5 @@
 /** One call of a Go function, and the evaluation of its expressions on the model of memory. */
-import type { Read } from '../../harness/explain/recording.ts';
+import type { Location, Read, ValueKind } from '../../harness/explain/recording.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Expression, ExpressionId, Operation, RecordedCode } from './code-tables.ts';
 
@@ -18,6 +18,7 @@ export interface ProcessMemory {
 /** A value that the program has reported. */
 interface Reported {
   readonly text: string;
+  readonly kind: ValueKind | undefined;
   /** The length of a slice, or the address in a pointer. */
   readonly size: number | undefined;
 }
@@ -85,25 +86,29 @@ export class Frame {
   }
 
   /** Stores the value of an expression. For a read, looks up the writer before it can change. */
-  report(id: ExpressionId, text: string, size?: number): void {
-    this.reported.set(id, { text, size });
+  report(id: ExpressionId, text: string, kind: ValueKind | undefined, size?: number): void {
+    this.reported.set(id, { text, kind, size });
     const { label } = this.expression(id);
     if (label === undefined) return;
-    const from = this.writerOf(id, text);
-    this.reads.push([
-      id,
-      { name: this.withKeys(label, id), value: this.shown(id)!, from: from || undefined },
-    ]);
+    const from = this.writerOf(id, text) || undefined;
+    this.reads.push([id, { ...this.locationOf(label, id), value: this.shown(id)!, kind, from }]);
   }
 
   /** Puts the values of the keys into the code of a place: `next[peer]` becomes `next[2]`. */
-  withKeys(code: string, place: ExpressionId): string {
-    if (place === 0 || !code.includes('[')) return code;
+  locationOf(code: string, place: ExpressionId): Location {
+    if (place === 0) return { name: code };
     const { kind, text, of, key } = this.expression(place);
     const at = kind === 'element' ? code.lastIndexOf(`[${text}]`) : -1;
-    if (at === -1) return this.withKeys(code, of);
+    const outer = this.locationOf(at === -1 ? code : code.slice(0, at), of);
+    if (at === -1) return kind === 'field' ? { ...outer, field: text } : outer;
+    const { name, field = name, keys = [] } = outer;
+    const shown = this.shown(key) ?? text;
     const rest = code.slice(at + text.length + 1);
-    return `${this.withKeys(code.slice(0, at), of)}[${this.shown(key) ?? text}${rest}`;
+    return { name: `${name}[${shown}${rest}`, field, keys: [...keys, shown] };
+  }
+
+  kindOf(id: ExpressionId): ValueKind | undefined {
+    return this.reported.get(id)?.kind;
   }
 
   /** Returns an expression's value, or undefined if the program has not reported it. */
@@ -209,7 +214,7 @@ export class Frame {
     if (kind === 'address' || kind === 'allocation') {
       const [object, address] = [this.cellOf(of, step), this.reported.get(id)?.size];
       if (kind === 'allocation' && address !== undefined) objects.set(address, object);
-      if (text !== '') object.name = this.withKeys(text, of);
+      if (text !== '') object.location = this.locationOf(text, of);
       return new Cell(step, object);
     }
     const cell = new Cell(step);

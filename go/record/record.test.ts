@@ -75,8 +75,13 @@ describe.skipIf(!hasGo)('an instrumented Go program', () => {
   });
 
   test('names the constants of a plain int', () => {
-    const write = { name: 's.role', old: 'Follower', value: 'Leader' };
+    const write = { name: 's.role', field: 'role', old: 'Follower', value: 'Leader' };
     expect(stepAt('s.role = role').writes).toEqual([write]);
+  });
+
+  test('records the field and the keys of an element, and the kind of a value', () => {
+    expect(stepAt('use(s.data["x"])').reads).toMatchObject([{ field: 'data', keys: ['"x"'] }]);
+    expect(stepAt('rest := s.log[1:]').writes).toMatchObject([{ kind: 'list' }]);
   });
 
   test('gives a negated condition the result of its whole text', () => {

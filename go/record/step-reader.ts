@@ -3,14 +3,14 @@
  * - `F frame site caller outer receiver`: a new frame, to which the following lines belong.
  * - `S frame`: the following lines belong to this frame.
  * - `B site`: a statement or condition begins.
- * - `V expression text size`: a value.
+ * - `V expression text kind size`: a value.
  * - `E site result`: the operation of a site is complete.
  * - `X 0 panic`: the function exits, with or without a panic.
  * - `G 0`: lines have been left out.
  * - `R 0 text`: code without hooks has taken this value from a channel, and outputs it next.
  * - `O number frame`: an output, while the goroutine is in this frame, or in none if that is 0.
  */
-import type { Read, Write } from '../../harness/explain/recording.ts';
+import type { Read, ValueKind, Write } from '../../harness/explain/recording.ts';
 import type { StepLog } from '../../harness/explain/step-log.ts';
 import { Cell, UNKNOWN } from './cell.ts';
 import type { Operation, RecordedCode } from './code-tables.ts';
@@ -117,9 +117,8 @@ export class StepReader {
       for (const one of this.frames.values()) one.begin(undefined);
     } else if (frame === undefined) return;
     else if (letter === 'V') {
-      const tab = rest!.indexOf('\t');
-      if (tab === -1) frame.report(number, rest!);
-      else frame.report(number, rest!.slice(0, tab), Number(rest!.slice(tab + 1)));
+      const [text, kind, size] = rest!.split('\t') as [string, ValueKind | '', string?];
+      frame.report(number, text, kind || undefined, size === undefined ? size : Number(size));
     } else if (letter === 'E') this.end(frame, number, rest);
     else if (letter === 'X') this.exit(frame, rest === 'panic');
     else {
@@ -213,8 +212,8 @@ export class StepReader {
         this.addFields(frame, field);
         frame.results.set(site, this.valuesOf(frame, field)[0]!);
         const text = frame.shown(field.values![0]!) ?? '?';
-        const reads = frame.takeReads(field, true);
-        this.add(frame, site, [text], reads, [{ name: field.name!, value: text }]);
+        const write = { name: field.name!, value: text, kind: frame.kindOf(field.values![0]!) };
+        this.add(frame, site, [text], frame.takeReads(field, true), [write]);
       }
     }
   }
@@ -227,12 +226,12 @@ export class StepReader {
     values.forEach((value, i) => {
       const { kind, label } = this.code.expressions[value]!;
       if (label === undefined || frame.textOf(value) !== undefined) return;
-      const assigned =
-        kind === 'call' || kind === 'decoded' ? undefined : frame.textOf(targets[i]?.after ?? 0);
+      const after = targets[i]?.after ?? 0;
+      const assigned = kind === 'call' || kind === 'decoded' ? undefined : frame.textOf(after);
       const isDiscarded = kind === 'element' && targets.length === 2 && values.length === 1;
       const found = isDiscarded ? `(_, ${frame.textOf(targets[1]!.after) ?? '_'})` : undefined;
       const text = assigned ?? found ?? frame.cellOf(value).text;
-      if (text !== undefined) frame.report(value, text);
+      if (text !== undefined) frame.report(value, text, frame.kindOf(after));
     });
   }
 
@@ -252,12 +251,13 @@ export class StepReader {
       const cell = places[i]!.assign(id, isTuple ? cells[0]!.part(String(i)) : cells[i]);
       cell.text = frame.textOf(after) ?? cell.text;
       const value = frame.shown(after, cell.text) ?? '?';
-      const alias = expressions[place]!.kind === 'referent' ? cell.name : undefined;
+      const alias = expressions[place]!.kind === 'referent' ? cell.location : undefined;
       const isLocal = expressions[place]!.kind === 'variable';
       if (name !== '')
         writes.push({
-          name: alias ?? frame.withKeys(name, place),
+          ...(alias ?? frame.locationOf(name, place)),
           value,
+          kind: frame.kindOf(after),
           old: isLocal ? undefined : frame.shown(before),
         });
     });

@@ -3,9 +3,8 @@ import { groupBy } from '../group-by.ts';
 import type { RunResult } from '../judge/result.ts';
 import { countMentions, type SubjectParts } from '../judge/subject.ts';
 import type { CitedStep } from './excerpts.ts';
-import { isChange, type DependencyGraph, type GraphStep } from './graph.ts';
-import { isComposite } from './names.ts';
-import { NO_RECORDING, type Write } from './recording.ts';
+import type { DependencyGraph, GraphStep } from './graph.ts';
+import { isChange, NO_RECORDING, type Write } from './recording.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The trail of a stalled run starts from the conditions among this many of its last steps. */
@@ -142,7 +141,7 @@ function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | unde
     // The harness also inspects nodes, with calls that neither wait nor receive a request.
     if (isNodeStart(event.record)) return false;
     const isFirst = graph.stepsOf(event)[0] === entry;
-    return entry.writes.some(({ value }) => isFirst || isComposite(value));
+    return entry.writes.some(({ kind }) => isFirst || kind !== undefined);
   };
   let step = graph
     .stepsOf(last.event)

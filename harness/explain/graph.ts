@@ -4,8 +4,8 @@
  */
 import type { TraceRecord } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
-import { fieldName, isComposite, isOpaque } from './names.ts';
-import type { Dependencies, Read, Recording, Site, Step, Write } from './recording.ts';
+import { fieldOf, type Dependencies, type Read, type Recording } from './recording.ts';
+import type { Site, Step, Write } from './recording.ts';
 import { isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
 
 /** One execution of a site. */
@@ -116,19 +116,20 @@ export class DependencyGraph {
   /** Returns true if a step receives its values from code that is not recorded. */
   isInput({ site, parent, reads, event }: GraphStep): boolean {
     // A function that returns a promise has not produced that promise's value.
-    const isUnknown = ({ from }: Read): boolean =>
-      from === undefined || this.step(from)?.raw[1] === 'Promise {…}';
+    const isUnknown = ({ from, value }: Read): boolean => {
+      const source = this.step(from);
+      return from === undefined || (source?.site.kind === 'return' && source.raw[1] !== value);
+    };
     if (site.kind === 'resume') return reads.every(isUnknown);
     return site.kind === 'function' && this.step(parent)?.event !== event;
   }
 
   /** Returns the step, in an event that led to an input, that wrote the same field and value. */
-  senderOf(input: GraphStep, { name, value }: Read): GraphStep | undefined {
+  senderOf(input: GraphStep, read: Read): GraphStep | undefined {
     const resolver = this.resolverOf(input);
     if (resolver !== undefined) return resolver;
-    const field = fieldName(name);
-    const isSame = (write: Write): boolean =>
-      write.value === value && fieldName(write.name) === field;
+    const [field, { value }] = [fieldOf(read), read];
+    const isSame = (write: Write): boolean => write.value === value && fieldOf(write) === field;
     let sender: string | undefined;
     for (const event of this.index.causesOf(input.event, CAUSES_MAX)) {
       if (sender !== undefined && event.node !== sender) break;
@@ -147,10 +148,10 @@ export class DependencyGraph {
 
   /** Returns the call, such as `resolve(result)`, that has passed the result of a wait. */
   private resolverOf({ site, reads, event, order }: GraphStep): GraphStep | undefined {
-    const value = site.kind === 'resume' ? reads[0]?.value : undefined;
-    if (value === undefined || !isComposite(value)) return undefined;
+    const [result] = reads;
+    if (site.kind !== 'resume' || result?.kind === undefined) return undefined;
     return this.stepsOf(event).findLast(
-      (one) => one.order < order && one.site.kind === 'call' && one.raw[1] === value,
+      (one) => one.order < order && one.site.kind === 'call' && one.raw[1] === result.value,
     );
   }
 
@@ -164,13 +165,14 @@ export class DependencyGraph {
    * Returns the first step that had a long value, such as a command or a snapshot. This bridges
    * layers that are not recorded, such as the reference Raft below a user's service.
    */
-  firstUseOf(value: string): GraphStep | undefined {
+  firstUseOf({ value, kind }: Read): GraphStep | undefined {
+    if (kind === 'opaque') return undefined;
     if (this.firstUses === undefined) {
       this.firstUses = new Map();
       for (const step of this.steps.toReversed()) {
         for (const text of step.raw) {
           const isLong = typeof text === 'string' && text.length >= DISTINCTIVE_LENGTH;
-          if (isLong && !isOpaque(text)) this.firstUses.set(text, step);
+          if (isLong) this.firstUses.set(text, step);
         }
       }
     }
@@ -213,11 +215,6 @@ function serversOf(events: readonly RunEvent[]): Set<string | undefined> {
 /** Returns the ID of the `function` step of the call to which a step belongs. */
 function callOf({ site, id, parent }: GraphStep): number | undefined {
   return site.kind === 'function' ? id : parent;
-}
-
-/** Returns true if a write gave a field, an element or a shared variable another value. */
-export function isChange({ old, value }: Write): boolean {
-  return old !== undefined && old !== value;
 }
 
 /** Returns what can be known about a step whose dependencies were not recorded. */

@@ -1,8 +1,7 @@
 /** Collects the named values that one execution of a line read and wrote. */
 import type { NamedValue } from './explanation.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { fieldName, isOpaque } from './names.ts';
-import type { Write } from './recording.ts';
+import { fieldOf, type Write } from './recording.ts';
 
 /** Matches the name of a constant, such as `LEADER` or `Role.Leader`. */
 const CONSTANT = /^[A-Z]\w*(\.[A-Z]\w*)?$/;
@@ -32,7 +31,7 @@ export class LineValues {
       if (value !== writes[0]!.value || !CONSTANT.test(name) || !/^-?\d+$/.test(value)) continue;
       // A local variable can be capitalized too, as `N` is in the Raft paper.
       if ((graph.step(from)?.site.within ?? '') !== '') continue;
-      this.constants.set(`${fieldName(writes[0]!.name)} ${value}`, name);
+      this.constants.set(`${fieldOf(writes[0]!)} ${value}`, name);
     }
   }
 
@@ -52,7 +51,7 @@ export class LineValues {
       .flatMap((one) =>
         one.writes.filter((write) => isNew(one, write)).map((write) => shownWrite(one, write)),
       )
-      .filter(({ name }) => !name.includes('{') || name.endsWith(']'));
+      .filter(({ name, keys }) => keys !== undefined || !name.includes('{'));
     const reads = steps
       .flatMap((one) => one.reads)
       .filter(({ from }) => !ids.has(from) && this.graph.step(from)?.site.kind !== 'condition')
@@ -72,7 +71,7 @@ export class LineValues {
       );
     const named = new Map<string, NamedValue>();
     for (const one of [...writes, ...reads]) {
-      if (named.has(one.name) || isOpaque(one.value)) continue;
+      if (named.has(one.name) || one.kind === 'opaque') continue;
       // A line such as `q.pop() - q.pop()` uses one name several times. `writes` is latest first.
       const first = writes.findLast(({ name }) => name === one.name);
       if (
@@ -113,9 +112,9 @@ export class LineValues {
     return steps.toSorted((a, b) => a.order - b.order);
   }
 
-  private withConstants({ name, value, old }: Write): NamedValue {
-    const named = (text: string): string =>
-      this.constants.get(`${fieldName(name)} ${text}`) ?? text;
-    return { name, value: named(value), old: old === undefined ? old : named(old) };
+  private withConstants(write: Write): NamedValue {
+    const { name, keys, value, kind, old, isReplaced } = write;
+    const named = (text: string): string => this.constants.get(`${fieldOf(write)} ${text}`) ?? text;
+    return { name, keys, value: named(value), kind, old: old && named(old), isReplaced };
   }
 }

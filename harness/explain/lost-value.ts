@@ -2,8 +2,8 @@
 import { groupBy } from '../group-by.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { CitedStep } from './excerpts.ts';
-import { isChange, type DependencyGraph, type GraphStep } from './graph.ts';
-import type { Read, Write } from './recording.ts';
+import type { DependencyGraph, GraphStep } from './graph.ts';
+import { isChange, type Read, type Write } from './recording.ts';
 import { timeOf } from './run-index.ts';
 import type { Lead } from './trail.ts';
 
@@ -32,12 +32,12 @@ export function lostValue(
   { subject = {} }: RunResult,
 ): Damage | undefined {
   const { node: _, ...data } = subject;
-  // An element is named with its key, as in `rows["x"]`.
-  const keys = Object.values(data)
+  const names = Object.values(data)
     .flat()
-    .filter((value) => typeof value === 'string')
-    .map((value) => JSON.stringify(value));
-  const isEntry = ({ name }: Read): boolean => keys.some((key) => name.includes(key));
+    .filter((value) => typeof value === 'string');
+  const hasKey = ({ keys }: Read, name: string): boolean =>
+    keys?.includes(JSON.stringify(name)) === true;
+  const isEntry = (one: Read): boolean => names.some((name) => hasKey(one, name));
   const changes = groupBy(
     graph.steps.flatMap((step) =>
       step.writes.filter((one) => isChange(one) && isEntry(one)).map((write) => ({ step, write })),
@@ -55,9 +55,7 @@ export function lostValue(
     isChange(write) &&
     write.old !== 'undefined' &&
     // An entry for a node, as in a table of clients, is not the data that the check is about.
-    keys.some(
-      (key) => write.name.includes(key) && !graph.index.nodes.has(JSON.parse(key) as string),
-    );
+    names.some((name) => hasKey(write, name) && !graph.index.nodes.has(name));
   const last = trail.find(
     ({ step }) => graph.servers.has(step.event.node) && step.writes.some(replaces),
   );
@@ -85,7 +83,7 @@ function missedBy(
   const start = graph.startOf(reader.event);
   const isRestarted = start !== undefined && start !== graph.startOf(last.step.event);
   const { name, value } = last.write;
-  const written = value.length > QUOTE_MAX || value.includes('…') ? name : `${name} to ${value}`;
+  const written = value.length > QUOTE_MAX ? name : `${name} to ${value}`;
   const state = read.value.length > QUOTE_MAX ? 'has an earlier value' : `is ${read.value}`;
   const when = isRestarted ? `After the restart at ${timeOf(start)}` : `At ${timeOf(reader.event)}`;
   const change = `${reader.event.node} set ${written} at ${timeOf(last.step.event)}.`;

@@ -50,11 +50,35 @@ export interface Site {
  */
 export type Step = readonly [site: number, ...values: string[]];
 
-/** A variable, field, element or call result that a step used. */
-export interface Read {
-  /** The expression as the user wrote it, such as `args.term`, `rf.log[i]` or `lastIndex()`. */
-  readonly name: string;
+/**
+ * - `list`, `object`: a value with members. A map or a struct is an object.
+ * - `encoded`: JSON or bytes, which only carry a copy of another value.
+ * - `opaque`: a value whose text says nothing, such as a promise, a channel or a peer.
+ */
+export type ValueKind = 'list' | 'object' | 'encoded' | 'opaque';
+
+export interface RecordedValue {
+  /** The text that reports show. Code compares two texts, but never takes one apart. */
   readonly value: string;
+  /** Undefined for a number, a boolean or an ordinary string. */
+  readonly kind?: ValueKind | undefined;
+}
+
+/** A variable, field, element or call result. */
+export interface Location {
+  /**
+   * The expression as the user wrote it, but with the values of its keys: `args.term`, `rf.log[3]`
+   * or `lastIndex()`. For a field of an object or struct literal, the field's name.
+   */
+  readonly name: string;
+  /** The last field in the expression, such as `log` for `rf.log[3]`. Default: `name` */
+  readonly field?: string | undefined;
+  /** The texts of the keys that `name` shows. */
+  readonly keys?: readonly string[] | undefined;
+}
+
+/** A value that a step used. */
+export interface Read extends Location, RecordedValue {
   /**
    * The {@link Dependencies.id} of the step that produced the value:
    * - for a variable, field or element, its last writer. If there is none, the writer of the
@@ -69,13 +93,12 @@ export interface Read {
   readonly from?: number | undefined;
 }
 
-/** A variable, field, element or collection that a step set. */
-export interface Write {
-  /** The target as the user wrote it. For a field of an object or struct literal, its key. */
-  readonly name: string;
-  readonly value: string;
+/** A value that a step stored. */
+export interface Write extends Location, RecordedValue {
   /** The previous value. Undefined for a local variable, a parameter or a field of a literal. */
   readonly old?: string | undefined;
+  /** True if the two values differ, although their texts are the same. */
+  readonly isReplaced?: boolean | undefined;
 }
 
 /** The data and control dependencies of one step. */
@@ -145,3 +168,13 @@ export interface Recording {
 }
 
 export const NO_RECORDING: Recording = { files: [], sites: [], events: [] };
+
+/** Returns a location's field in lower case, because Go capitalizes the fields of a message. */
+export function fieldOf({ name, field = name }: Location): string {
+  return field.toLowerCase();
+}
+
+/** Returns true if a write gave a field, an element or a shared variable another value. */
+export function isChange({ old, value, isReplaced }: Write): boolean {
+  return isReplaced === true || (old !== undefined && old !== value);
+}

@@ -1,7 +1,6 @@
 /** Follows dependencies back from the steps at which a failure shows, the nearest first. */
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { containsValue, fieldName, isComposite, isOpaque, isSerialized } from './names.ts';
-import type { Read } from './recording.ts';
+import { fieldOf, type Read } from './recording.ts';
 import { isNodeStart } from './run-index.ts';
 
 /**
@@ -36,7 +35,7 @@ export function followTrail(graph: DependencyGraph, starts: readonly GraphStep[]
   for (const leads of queue) {
     for (const lead of leads ?? []) {
       const { step, sought } = lead;
-      const key = `${step.id} ${typeof sought === 'object' ? fieldName(sought.name) : sought}`;
+      const key = `${step.id} ${typeof sought === 'object' ? fieldOf(sought) : sought}`;
       if (seen.has(key)) continue;
       seen.add(key);
       if (trail.push(lead) === LEADS_MAX) return trail;
@@ -67,17 +66,10 @@ function dataSources(graph: DependencyGraph, { step, distance, sought }: Lead): 
   return step.reads.flatMap((read): Lead[] => {
     const source = graph.step(read.from) ?? outsideSource(graph, step, read);
     // A receiver such as `this.env` only says where the code finds its data.
-    if (source === undefined || (isOpaque(read.value) && source.site.kind !== 'return')) return [];
-    const isCarrier = carriers.includes(read);
-    const cost = isCarrier ? 0 : 1 + eventCost(step, source);
-    return [
-      {
-        step: source,
-        distance: distance + cost,
-        sought:
-          isCarrier && read.value !== sought!.value && !isSerialized(read.value) ? sought : read,
-      },
-    ];
+    if (source === undefined || (read.kind === 'opaque' && source.site.kind !== 'return'))
+      return [];
+    const cost = carriers.includes(read) ? 0 : 1 + eventCost(step, source);
+    return [{ step: source, distance: distance + cost, sought: read }];
   });
 }
 
@@ -86,17 +78,12 @@ function carriersOf({ reads }: GraphStep, sought: Read | undefined): Read[] {
   if (sought === undefined) return [];
   const linked = reads.filter(({ from }) => from !== undefined);
   const equal = linked.filter(({ value }) => value === sought.value);
-  const named = equal.filter(({ name }) => fieldName(name) === fieldName(sought.name));
-  if (equal.length > 0) return named.length > 0 ? named : equal;
-  return reads.filter(({ value }) => containsValue(value, sought));
+  const named = equal.filter((read) => fieldOf(read) === fieldOf(sought));
+  return named.length > 0 ? named : equal;
 }
 
-function earlierUse(
-  graph: DependencyGraph,
-  step: GraphStep,
-  { value }: Read,
-): GraphStep | undefined {
-  const first = graph.firstUseOf(value);
+function earlierUse(graph: DependencyGraph, step: GraphStep, read: Read): GraphStep | undefined {
+  const first = graph.firstUseOf(read);
   return first !== undefined && first.event !== step.event && first.order < step.order
     ? first
     : undefined;
@@ -104,10 +91,11 @@ function earlierUse(
 
 /** Returns the source of a value that code outside the recording has returned. */
 function outsideSource(graph: DependencyGraph, step: GraphStep, read: Read): GraphStep | undefined {
-  if (read.from !== undefined || !isComposite(read.value) || isOpaque(read.value)) return undefined;
+  if (read.from !== undefined || read.kind === undefined || read.kind === 'opaque')
+    return undefined;
   const start = graph.startOf(step.event);
   return (
-    (isSerialized(read.value) ? earlierUse(graph, step, read) : undefined) ??
+    (read.kind === 'encoded' ? earlierUse(graph, step, read) : undefined) ??
     (start === step.event ? graph.lastSave(start) : undefined)
   );
 }

@@ -54,6 +54,9 @@ const otherFields = z.object({
   signature: z.string().optional(),
   reason: z.string().optional(),
   event: z.number().optional(),
+  place: z
+    .object({ node: z.string().optional(), incarnation: z.int().optional(), timeUs: z.number() })
+    .optional(),
   where: z.string().optional(),
   stack: z.string().optional(),
   note: z.string().optional(),

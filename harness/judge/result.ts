@@ -2,7 +2,8 @@ import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
 import type { HandoutRule } from '../define/handout-rule.ts';
 import type { Latencies } from '../define/latency.ts';
-import { signatureOf, type StoryLine, type Verdict, type ViolationClass } from './verdict.ts';
+import { signatureOf, type Place, type StoryLine } from './verdict.ts';
+import type { Verdict, ViolationClass } from './verdict.ts';
 
 /**
  * The activity counter that is set if many replies arrived after the network profile's default
@@ -35,6 +36,8 @@ export interface RunResult {
   readonly subject?: Subject | undefined;
   /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
+  readonly place?: Place | undefined;
+  /** The place as text, such as `s4#2 at 1.500000 s`. */
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
   readonly story?: readonly StoryLine[] | undefined;

@@ -1,5 +1,5 @@
 import { shortenMiddle } from '../shorten.ts';
-import type { Subject } from '../../sim/index.ts';
+import type { Failure, Subject } from '../../sim/index.ts';
 import { storedCheckName } from './stored-check-names.ts';
 
 /** The possible verdicts of a run, a sweep or a check. */
@@ -28,6 +28,9 @@ export type Verdict = (typeof verdicts)[number];
  */
 export type ViolationClass = 'safety' | 'liveness' | 'performance';
 
+/** Where and when a failure happened. */
+export type Place = Pick<Failure, 'node' | 'incarnation' | 'timeUs'>;
+
 /** A failure that a check or the simulator found. */
 export interface Finding {
   readonly verdict: 'violation' | 'crash' | 'unknown';
@@ -43,13 +46,15 @@ export interface Finding {
   readonly note?: string | undefined;
   /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
   readonly kind?: string | undefined;
-  /** The data that the failure is about. By default it is taken from the message. */
+  /** The data that the failure is about. */
   readonly subject?: Subject | undefined;
   /** The strategy with which a search has chosen the run's faults. */
   readonly strategy?: string | undefined;
   /** Number of the event at which the failure was detected. */
   readonly event?: number | undefined;
   /** The node, incarnation and virtual time at which the failure happened. */
+  readonly place?: Place | undefined;
+  /** The same as text, such as `s4#2 at 1.500000 s`. */
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
   /** The few operations that explain the failure, in chronological order. */

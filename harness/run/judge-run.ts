@@ -84,6 +84,7 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
     kind: failure.problemKind,
     subject: failure.subject,
     event: failure.event,
+    place: { node: failure.node, incarnation: failure.incarnation, timeUs: failure.timeUs },
     where: placeOf(failure),
     // A failed assertion is explained by its message, so only a crash needs a stack.
     stack: isViolation ? undefined : failure.stack,

@@ -398,6 +398,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
     signature: signatureOf(finding),
     reason: finding.message,
     event: finding.event,
+    ...(finding.place !== undefined && { place: finding.place }),
     where: finding.where,
     stack: finding.stack,
     story: finding.story,

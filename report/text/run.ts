@@ -2,6 +2,7 @@ import pc from 'picocolors';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
+import { formatUs } from '../../sim/index.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
@@ -92,13 +93,15 @@ export function reasonLines(result: RunResult, width: number, maxFrames: number 
   return label === undefined ? lines : [...lines, ...wrap(label, '   ', width)];
 }
 
-/** Spells out a location such as `s4#2 at 1.5 s`, in which `#2` is the node's incarnation. */
-function locationText(where: string): string {
-  const [, node, incarnation, time] = /^(.+)#(\d+) (at .*)$/s.exec(where) ?? [];
-  if (node === undefined) return `detected ${where}`;
-  const restarts = Number(incarnation) - 1;
-  const after = restarts > 0 ? `, after ${counted(restarts, 'restart')} of that node` : '';
-  return `detected on ${node} ${time}${after}`;
+/** Says where a failure was detected. Results that were saved before 0.7.0 have only `where`. */
+function locationText({ place, where, reason }: RunResult): string {
+  if (where === undefined || reason?.includes(where) === true) return '';
+  if (place === undefined) return `detected: ${where}`;
+  const { node, incarnation = 1, timeUs } = place;
+  const on = node === undefined ? '' : ` on ${node}`;
+  const after =
+    incarnation > 1 ? `, after ${counted(incarnation - 1, 'restart')} of that node` : '';
+  return `detected${on} at ${formatUs(timeUs)}${after}`;
 }
 
 /** Formats a scenario's result table, with each column as wide as its widest cell. */
@@ -144,9 +147,9 @@ export function failureFoot(
   width: number = WIDTH,
   notes: readonly string[] = [],
 ): string[] {
-  const { where, reason, event, events, digest, repro, verdict, strategy } = result;
+  const { event, events, digest, repro, verdict, strategy } = result;
   const facts = [
-    where === undefined || reason?.includes(where) === true ? '' : locationText(where),
+    locationText(result),
     event === undefined ? '' : `at event ${event} of ${events}`,
     `digest ${digest || '-'}`,
     strategy === undefined ? '' : `search strategy "${strategy}"`,

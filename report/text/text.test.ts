@@ -78,6 +78,7 @@ const FAILURE: RunResult = {
   verdict: 'crash',
   check: 'uncaught error',
   reason: 'TypeError: no k',
+  place: { node: 'server', incarnation: 1, timeUs: 405 },
   where: 'server#1 at 0.000405 s',
   event: 41,
   stack: [

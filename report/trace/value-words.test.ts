@@ -9,8 +9,9 @@ test('a shortened change keeps the part that differs', () => {
   expect(text.length).toBeLessThanOrEqual(60);
 });
 
-test('a value is said to stay only if its whole text is known', () => {
-  const same = (value: string): string => namedValuesText([{ name: 'a', old: value, value }], 80);
+test('a value is said to stay only if it has no parts that its text could hide', () => {
+  const same = (value: string, kind?: 'list'): string =>
+    namedValuesText([{ name: 'a', value, old: value, kind }], 80);
 
-  expect([same('[1]'), same('[…9 more, 1]')]).toEqual(['a stays [1]', 'a = […9 more, 1]']);
+  expect([same('1'), same('[…9 more, 1]', 'list')]).toEqual(['a stays 1', 'a = […9 more, 1]']);
 });

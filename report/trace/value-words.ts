@@ -28,20 +28,16 @@ export function namedValuesText(named: readonly NamedValue[], room: number): str
     .reduce((text, next) => (text.length + next.length + 2 <= room ? `${text}, ${next}` : text));
 }
 
-function valueText({ name, value, old, isCondition }: NamedValue, max: number): string {
+function valueText(named: NamedValue, max: number): string {
+  const { name, keys, value, kind, old, isReplaced, isCondition } = named;
   const plain = name.replace(/^await /, '');
   if (isCondition === true) return `${plain} is ${value}`;
   const label = plain.length > max ? plain.replace(/\([^()]{4,}\)/g, '(…)') : plain;
-  if (
-    old === undefined ||
-    value === `another ${old}` ||
-    (old === 'undefined' && name.endsWith(']'))
-  ) {
-    return `${label} = ${shortened(value.replace(/^another /, ''), max)}`;
-  }
-  // Two shortened values can have the same text and still differ.
-  if (old === value)
-    return `${label} ${value.includes('…') ? '=' : 'stays'} ${shortened(value, max)}`;
+  // A list changes at its end.
+  const text = shortened(value, max, kind === 'list' ? Infinity : 0);
+  if (old === undefined || (old === 'undefined' && keys !== undefined)) return `${label} = ${text}`;
+  // Two objects can have the same short text and still differ.
+  if (old === value) return `${label} ${kind !== undefined || isReplaced ? '=' : 'stays'} ${text}`;
   let same = 0;
   while (old[same] === value[same]) same++;
   return `${label}: ${shortened(old, max, same)} -> ${shortened(value, max, same)}`;
@@ -49,17 +45,12 @@ function valueText({ name, value, old, isCondition }: NamedValue, max: number): 
 
 /**
  * Keeps one contiguous part of a text, so that parts of two values never read as one.
- * @param focus the position of the first character that differs from another value
+ * @param focus a position that the part should contain
  */
-function shortened(text: string, max: number, focus: number = 0): string {
+function shortened(text: string, max: number, focus: number): string {
   if (text.length <= max) return text;
   const half = Math.floor(max / 2);
-  // A list that the recorder has shortened shows its end, where it changes.
-  const from =
-    focus > half || text.startsWith('[…')
-      ? Math.min(text.length - max, (focus || Infinity) - half)
-      : 0;
-  const start = Math.max(0, from);
+  const start = Math.max(0, Math.min(text.length - max, focus - half));
   // An item, a number or a word that is cut off would read as another one.
   let part = text.slice(start, start + max);
   if (start > 0) part = part.replace(/^(.{0,16}?(?=, )|\w{1,12}\b)/, '');

@@ -1,6 +1,5 @@
 /** The state of a node before and after an event, and the event that last changed each field. */
 import { compact } from '../../harness/define/compact.ts';
-import { isComposite } from '../../harness/explain/names.ts';
 import type { CodeTarget } from './recorded-code.ts';
 import type { RunModel } from './run-model.ts';
 
@@ -70,13 +69,13 @@ export function assignedFields(
       Object.assign(fields.get(`${site.file} ${name}`) ?? {}, change);
     };
     for (const { name, value } of reads) update(name, { after: value, isOutdated: false });
-    for (const { name, old, value } of writes) {
+    for (const { name, old, value, kind } of writes) {
       if (old === undefined) continue;
       for (const { index } of old === value ? [] : name.matchAll(/[.[]/g)) {
         update(name.slice(0, index), { isOutdated: true });
       }
       const isPart = (key: string): boolean => key.startsWith(`${site.file} ${name}[`);
-      if (isComposite(value))
+      if (kind !== undefined)
         for (const key of [...fields.keys()].filter(isPart)) fields.delete(key);
       const known = fields.get(`${site.file} ${name}`);
       const isNow = at === event;

@@ -1,8 +1,8 @@
 /** Indexes the recording of the user's code by event and by line. */
 import { sourceLines } from '../../harness/explain/code-lines.ts';
-import { DependencyGraph, isChange, type GraphStep } from '../../harness/explain/graph.ts';
-import { fieldName } from '../../harness/explain/names.ts';
-import type { Recording, Site, Step, Write } from '../../harness/explain/recording.ts';
+import { DependencyGraph, type GraphStep } from '../../harness/explain/graph.ts';
+import { fieldOf, isChange, type Recording } from '../../harness/explain/recording.ts';
+import type { Site, Step, Write } from '../../harness/explain/recording.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunData } from './run-data.ts';
 import { Why } from './why.ts';
@@ -121,7 +121,7 @@ export class RecordedCode {
   /** Returns the line that changed a field called `name` in an event, if there is one. */
   placeOfChange(event: number, name: string): Place | undefined {
     const isOwn = (write: Write): boolean =>
-      isChange(write) && fieldName(write.name) === fieldName(name);
+      isChange(write) && fieldOf(write) === name.toLowerCase();
     return this.why.stepsAt(event).findLast(({ writes }) => writes.some(isOwn))?.site;
   }
 }

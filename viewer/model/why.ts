@@ -2,7 +2,6 @@
 import type { NamedValue } from '../../harness/explain/explanation.ts';
 import type { DependencyGraph, GraphStep } from '../../harness/explain/graph.ts';
 import { LineValues } from '../../harness/explain/line-values.ts';
-import { isOpaque } from '../../harness/explain/names.ts';
 import { namedValuesText } from '../../report/trace/value-words.ts';
 
 /** A step that the user has reached, and the question that led there. */
@@ -101,7 +100,7 @@ export class Why {
 
   private namedValuesOf(step: GraphStep): readonly NamedValue[] {
     if (step.site.kind !== 'function') return this.values.of(step);
-    return step.writes.filter(({ value }) => !isOpaque(value));
+    return step.writes.filter(({ kind }) => kind !== 'opaque');
   }
 }
 

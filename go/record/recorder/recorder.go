@@ -170,11 +170,13 @@ func (f *Frame) End(site int) bool { return f.record('E', site, "") }
 // Choose records that a case of a switch or select was chosen.
 func (f *Frame) Choose(site int) bool { return f.record('E', site, "\ttrue") }
 
-// Value records the value of an expression, with the length of a slice or the address in a pointer.
+// Value records the value of an expression and its kind, with the length of a slice or the address
+// in a pointer.
 func (f *Frame) Value(expression int, value any) bool {
 	if f.start('V', expression) {
 		reflected := reflect.ValueOf(value)
 		lines = appendText(append(lines, '\t'), reflected, 0)
+		lines = append(append(lines, '\t'), kindOf(reflected)...)
 		switch reflected.Kind() {
 		case reflect.Slice:
 			appendNumber('\t', reflected.Len())

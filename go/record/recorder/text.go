@@ -71,6 +71,37 @@ func appendText(out []byte, value reflect.Value, depth int) []byte {
 	return append(out, value.Kind().String()+" {…}"...)
 }
 
+// kindOf returns a ValueKind of harness/explain/recording.ts, or "" for a value without parts.
+func kindOf(value reflect.Value) string {
+	if value.Kind() == reflect.Ptr {
+		value = value.Elem()
+	}
+	switch value.Kind() {
+	case reflect.String:
+		if text := value.String(); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
+			return "encoded"
+		}
+	case reflect.Slice, reflect.Array:
+		if value.Type().Elem().Kind() == reflect.Uint8 && value.Len() > 0 {
+			return "encoded"
+		}
+		return "list"
+	case reflect.Struct:
+		if layout := layoutOf(value.Type()); layout.isMachinery {
+			return "opaque"
+		} else if !layout.isAtomic && value.Type() != reflect.TypeOf(time.Time{}) {
+			return "object"
+		}
+	case reflect.Map:
+		return "object"
+	case reflect.Chan, reflect.Func, reflect.Ptr:
+		if !value.IsNil() {
+			return "opaque"
+		}
+	}
+	return ""
+}
+
 // appendBytes adds a checksum, by which saved state and snapshots are followed to other processes.
 func appendBytes(out, data []byte) []byte {
 	out = append(out, "["+strconv.Itoa(len(data))+" bytes"...)

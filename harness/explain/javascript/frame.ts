@@ -10,7 +10,14 @@ import { Condition, Mutex } from '../../../sim/node/mutex.ts';
 import { isPlainPromise, propertyValue, UNREADABLE, valueText } from '../value-text.ts';
 import type { Site, Write } from '../recording.ts';
 import { accessOf, entryOf, isPlainArray, keysWritten, type Access } from './collections.ts';
-import { Call, type Binding, type Operand, type Slot, type Target } from './operands.ts';
+import {
+  Call,
+  type Binding,
+  type Named,
+  type Operand,
+  type Slot,
+  type Target,
+} from './operands.ts';
 import type { StepRecorder } from './step-recorder.ts';
 import { isObject, type LastWrite } from './writers.ts';
 
@@ -85,8 +92,8 @@ export class Frame {
     if (origin === 'get') frame.getterOf = recorder.accessor;
     for (let i = 0; i < ids.length; i++) frame.last.set(ids[i]!, { step, value: values[i] });
     if (recorder.log.isOpen) {
-      const texts = recorder.texts(values);
-      const writes = texts.map((value, i) => ({ name: names[i]!, value }));
+      const writes = values.map((value, i) => recorder.write({ name: names[i]! }, value));
+      const texts = writes.map(({ value }) => value);
       recorder.add(site, step, parent, texts, [], writes);
     }
     return frame;
@@ -159,7 +166,7 @@ export class Frame {
       const old = owner === this ? undefined : owner.last.get(id);
       const write = old
         ? recorder.change({ name }, old.value, value)
-        : { name, value: valueText(value) };
+        : recorder.write({ name }, value);
       recorder.add(site, step, this.id, [write.value], operands, [write]);
     }
     owner.last.set(id, { step, value });
@@ -226,7 +233,8 @@ export class Frame {
     const operands = this.operands.splice(mark);
     if (recorder.log.isOpen) {
       const write = recorder.change({ name, entry }, old, value);
-      recorder.add(site, step, this.id, [write.old!, write.value], operands, [write]);
+      const text = write.isReplaced === true ? `another ${write.value}` : write.value;
+      recorder.add(site, step, this.id, [write.old!, text], operands, [write]);
     }
     this.noteWrite(object, key, value, step);
     this.push(name, value, step, entry);
@@ -331,11 +339,11 @@ export class Frame {
     const { mark, receiver, callee, args, awaits } = call;
     if (awaits !== undefined) {
       const lock = this.operands.findLast((one) => one.value === receiver && awaits === 'lock');
-      this.blocking = { awaits, lock: lock?.name, promise: value };
+      this.blocking = { awaits, lock: lock && recorder.locationOf(lock).name, promise: value };
     }
     if (call.access === 'lookup' && args !== undefined) {
       const collection = this.takeOperand(mark, receiver);
-      const name = collection === undefined ? '(…)' : recorder.nameOf(collection);
+      const name = collection === undefined ? '(…)' : recorder.locationOf(collection);
       const [key] = args;
       const found = entryOf(receiver, key);
       const source = recorder.writers.sourceOf(receiver, key, found, collection?.from);
@@ -376,17 +384,18 @@ export class Frame {
     const object = access === 'assign' ? args[0] : call.receiver;
     const operand = this.operands.slice(call.mark).find(({ value }) => value === object);
     // A temporary collection, as in `[...list].sort()`, is not part of the node's state.
-    if (operand === undefined || operand.name.endsWith(')') || !isObject(object)) return;
+    if (operand === undefined || !isObject(object)) return;
+    if (typeof operand.name === 'string' && operand.name.endsWith(')')) return;
     if (access === 'entry') this.takeOperand(call.mark, object);
     const writes: Write[] = [];
     const step = this.stepOfCall(call, writes);
     const { isOpen } = recorder.log;
-    const name = recorder.nameOf(operand);
+    const name = recorder.locationOf(operand);
     if (access === 'rearrange') {
       const old = isOpen ? valueText(object) : '';
       call.finish = () => {
         recorder.writers.rearrange(object, step);
-        if (isOpen) writes.push({ name, value: valueText(object), old });
+        if (isOpen) writes.push({ ...recorder.write({ name }, object), old });
       };
       return;
     }
@@ -399,7 +408,7 @@ export class Frame {
         if (!isOpen || writes.length === WRITES_MAX) continue;
         const location =
           access === 'assign'
-            ? { name: `${name}.${String(key)}` }
+            ? { name: { ...name, name: `${name.name}.${String(key)}`, field: String(key) } }
             : { name, entry: { object, key } };
         writes.push(recorder.change(location, old, value));
       }
@@ -436,9 +445,8 @@ export class Frame {
     const step = recorder.nextId(site);
     const operands = this.operands.splice(mark);
     if (recorder.log.isOpen) {
-      const text = valueText(value);
-      const writes = name === undefined ? undefined : [{ name, value: text }];
-      recorder.add(site, step, this.id, [text], operands, writes);
+      const writes = name === undefined ? undefined : [recorder.write({ name }, value)];
+      recorder.add(site, step, this.id, [writes?.[0]!.value ?? valueText(value)], operands, writes);
     }
     return step;
   }
@@ -447,7 +455,12 @@ export class Frame {
     if (site !== -1) this.pass(site, Math.max(0, this.operands.length - 2));
   }
 
-  private push(name: string, value: unknown, from: number | undefined, entry?: Slot): unknown {
+  private push(
+    name: Named['name'],
+    value: unknown,
+    from: number | undefined,
+    entry?: Slot,
+  ): unknown {
     this.operands.push({ name, value, from, entry });
     return value;
   }

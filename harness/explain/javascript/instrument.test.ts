@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { instrument, RECORDER } from './instrument.ts';
 import { Frame } from './frame.ts';
 import { StepRecorder } from './step-recorder.ts';
-import type { Site } from '../recording.ts';
+import type { Site, Write } from '../recording.ts';
 import { SiteTable } from './site-table.ts';
 import { StepLog } from '../step-log.ts';
 
@@ -12,7 +12,13 @@ import { StepLog } from '../step-log.ts';
 async function record(
   source: string,
   keepNames = false,
-): Promise<{ results: string[]; steps: string[]; kinds: string[]; flows: string[] }> {
+): Promise<{
+  results: string[];
+  steps: string[];
+  kinds: string[];
+  flows: string[];
+  writes: Write[];
+}> {
   const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023', keepNames });
   const sites: Site[] = [];
   const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
@@ -31,6 +37,7 @@ async function record(
   );
   return {
     results,
+    writes: dependencies.flatMap(({ writes }) => writes),
     flows: dependencies.flatMap(({ id, reads, writes }) => [
       ...reads.map(({ name, from }) => `${lines.get(id)} reads ${name} from ${lines.get(from)}`),
       ...writes
@@ -133,6 +140,23 @@ test('a read names the step that wrote that field, key or element', async () => 
       '8 reads await twice(1) from 7',
     ]),
   );
+});
+
+test('a write has the field and the keys of its location, and the kind of its value', async () => {
+  const { writes } = await record(`const s = { rows: new Map() };
+    s.rows.set('a.b[', []);
+    s.rows.get('a.b[').push('{"x":1}', 'x{', new Date(0));
+    s.date = new Date(0);
+    const result = (s.date = new Date(0));`);
+
+  expect(writes.filter(({ old }) => old !== undefined)).toMatchObject([
+    { field: 'rows', keys: ['"a.b["'], kind: 'list' },
+    { field: 'rows', keys: ['"a.b["', '0'], kind: 'encoded' },
+    { field: 'rows', keys: ['"a.b["', '1'], kind: undefined },
+    { field: 'rows', keys: ['"a.b["', '2'], kind: 'opaque' },
+    { field: 'date', isReplaced: undefined },
+    { field: 'date', isReplaced: true },
+  ]);
 });
 
 test('a call is a write only if it changes a collection', async () => {

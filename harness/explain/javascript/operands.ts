@@ -1,4 +1,5 @@
 /** The parts of an expression that a frame keeps while the expression is evaluated. */
+import type { Location } from '../recording.ts';
 import type { Access } from './collections.ts';
 
 /** A property of an object, or an entry of a collection. */
@@ -7,13 +8,18 @@ export interface Slot {
   readonly key: unknown;
 }
 
-/** A value that the running expression has read, with the ID of the step that produced it. */
-export interface Operand {
-  readonly name: string;
-  readonly value: unknown;
-  readonly from: number | undefined;
+/** What an expression denotes. It becomes a {@link Location} only if its step is recorded. */
+export interface Named {
+  /** The expression's code, or its location if that is known already. */
+  readonly name: string | Location;
   /** Set for an element, in which case `name` is that of the collection. */
   readonly entry?: Slot | undefined;
+}
+
+/** A value that the running expression has read, with the ID of the step that produced it. */
+export interface Operand extends Named {
+  readonly value: unknown;
+  readonly from: number | undefined;
   /** True for a property of the object literal that is being built. */
   isProperty?: boolean;
 }

@@ -1,10 +1,10 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
 import { isKnownToBePending } from '../../introspection.ts';
-import { isPlainPromise, valueText } from '../value-text.ts';
-import type { Read, Site, Write } from '../recording.ts';
+import { describeValue, isPlainPromise, valueText } from '../value-text.ts';
+import type { Location, Read, Site, Write } from '../recording.ts';
 import type { StepLog } from '../step-log.ts';
 import { entryName } from './collections.ts';
-import type { Call, Operand } from './operands.ts';
+import type { Call, Named, Operand } from './operands.ts';
 import { isObject, Writers } from './writers.ts';
 
 /** A step keeps this many of its values, reads and writes. */
@@ -18,6 +18,9 @@ const STEPS_BEFORE_WANTED = 5000;
 
 /** Only this many of the latest returned promises are checked at the end. */
 const RESULTS_MAX = 500;
+
+/** Matches the last field of an expression in the user's code. */
+const LAST_FIELD = /\.([\w$#]+)$/;
 
 const NO_WRITES: readonly Write[] = [];
 
@@ -38,6 +41,8 @@ export class StepRecorder<Frame> {
   private lastId = 0;
   private readonly runs: number[] = [];
   private readonly wanted: number[];
+  /** The locations of the expressions that have no key, by their code. */
+  private readonly locations = new Map<string, Location>();
 
   /** @param wanted the IDs of steps to record even if they are outside the log's window */
   constructor(log: StepLog, wanted: readonly number[] = []) {
@@ -72,11 +77,10 @@ export class StepRecorder<Frame> {
     const reads: Read[] = [];
     for (const operand of operands) {
       if (typeof operand.value === 'function' || reads.length === VALUES_MAX) continue;
-      reads.push({
-        name: this.nameOf(operand),
-        value: valueText(operand.value),
-        from: this.writers.lastChangeOf(operand.value) ?? operand.from,
-      });
+      const { name, field, keys } = this.locationOf(operand);
+      const { value, kind } = describeValue(operand.value);
+      const from = this.writers.lastChangeOf(operand.value) ?? operand.from;
+      reads.push({ name, field, keys, value, kind, from });
     }
     this.lastAdded = id;
     this.log.add([site, ...values], { id, parent, reads, writes });
@@ -99,16 +103,35 @@ export class StepRecorder<Frame> {
     return values.length > VALUES_MAX ? [...texts, '…'] : texts;
   }
 
+  /** Describes a write whose previous value is not known. */
+  write(target: Named, after: unknown): Write {
+    const { value, kind } = describeValue(after);
+    return { ...this.locationOf(target), value, kind };
+  }
+
   /** Describes a write. Texts are short, so two different values can have the same one. */
-  change(location: Pick<Operand, 'name' | 'entry'>, before: unknown, after: unknown): Write {
-    const [old, text] = [valueText(before), valueText(after)];
-    const isHidden = text === old && !Object.is(before, after) && !/^[[{][^…]*$/.test(text);
-    return { name: this.nameOf(location), value: isHidden ? `another ${text}` : text, old };
+  change(target: Named, before: unknown, after: unknown): Write {
+    const old = valueText(before);
+    const { value, kind, isWhole } = describeValue(after);
+    const isReplaced = (!isWhole && value === old && !Object.is(before, after)) || undefined;
+    return { ...this.locationOf(target), value, kind, old, isReplaced };
   }
 
   /** An element is named with the value of its key, so that one location always has one name. */
-  nameOf({ name, entry }: Pick<Operand, 'name' | 'entry'>): string {
-    if (entry === undefined) return name;
-    return entryName(name, entry.object, isObject(entry.key) ? '…' : valueText(entry.key));
+  locationOf({ name, entry }: Named): Location {
+    const own = typeof name === 'string' ? this.locationOfCode(name) : name;
+    if (entry === undefined) return own;
+    const key = isObject(entry.key) ? '…' : valueText(entry.key);
+    const { field = own.name, keys = [] } = own;
+    return { name: entryName(own.name, entry.object, key), field, keys: [...keys, key] };
+  }
+
+  private locationOfCode(name: string): Location {
+    let location = this.locations.get(name);
+    if (location === undefined) {
+      location = { name, field: LAST_FIELD.exec(name)?.[1] };
+      this.locations.set(name, location);
+    }
+    return location;
   }
 }
