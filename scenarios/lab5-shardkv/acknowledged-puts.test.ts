@@ -114,6 +114,12 @@ describe('acknowledged puts are never lost', () => {
     expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g2\.s0: shard 0 is serving/)]);
   });
 
+  test('a repeated install that removes a key is reported at once', () => {
+    const { said } = withAcknowledgedPut().applies('g1.s0', 2, shardState('serving', 1, 0));
+
+    expect(said).toEqual([expect.stringMatching(/version 2 of a.*\(g1\.s0: shard 0 is serving/)]);
+  });
+
   test('a deletion is reported unless another group has the put', () => {
     const { said } = withAcknowledgedPut()
       .applies('g1.s0', 2, shardState('frozen', 2, 2))

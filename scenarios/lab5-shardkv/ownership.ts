@@ -19,6 +19,8 @@ interface Group {
   view: GroupView | undefined;
   /** The status and configuration number of each shard, as of its last change. */
   readonly shards: ShardView[];
+  /** The number of keys in each shard. */
+  readonly sizes: number[];
 }
 
 /**
@@ -111,7 +113,7 @@ export class Ownership {
   private group(gid: Gid): Group {
     let group = this.groups.get(gid);
     if (group === undefined) {
-      group = { lastIndex: 0, view: undefined, shards: [] };
+      group = { lastIndex: 0, view: undefined, shards: [], sizes: [] };
       this.groups.set(gid, group);
     }
     return group;
@@ -121,8 +123,17 @@ export class Ownership {
     for (const [shard, own] of view.shards.entries()) {
       const { status, num } = own;
       const before = group.shards[shard];
-      if (before?.status === status && before.num === num) continue;
+      const size = group.sizes[shard] ?? 0;
+      group.sizes[shard] = own.entries?.size ?? 0;
+      const isSame = before?.status === status && before.num === num;
+      // A repeated request can replace the keys of a shard without changing its status.
+      if (isSame && (status !== 'serving' || group.sizes[shard] >= size)) continue;
       const at = `${node}: shard ${shard}`;
+      const what = (): string => `${at} is ${status} at configuration ${num}`;
+      if (isSame) {
+        this.checkWritesKept(shard, own, what);
+        continue;
+      }
       this.t.expect(
         "a shard's configuration number never decreases",
         num >= (before?.num ?? 0),
@@ -140,7 +151,7 @@ export class Ownership {
       if (wasNeverHere) continue;
       if (status === 'serving') this.serving(gid, node, shard, num);
       else if (status === 'absent') this.deleted(gid, node, shard, num);
-      this.checkWritesKept(shard, own, () => `${at} is ${status} at configuration ${num}`);
+      this.checkWritesKept(shard, own, what);
     }
   }
 
