@@ -6,7 +6,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
-import { isAboutOther, mentionsInChange } from './mentions.ts';
+import { isAboutOther, isForKey, mentionsInChange } from './mentions.ts';
 import { isRecord, NodeState, placeOf, type File } from './known-state.ts';
 import {
   decoded,
@@ -120,6 +120,7 @@ export class Changes {
       const own = this.factOf(record, distinct);
       const fact: Fact = {
         ...own,
+        ...(isForKey(this.past.subject.data, trigger?.payload) && { isAboutSubject: true }),
         ...(trigger?.kind === 'message' &&
           attempts.has(exchanges.of(trigger)) && { isAboutSubject: true, kind: `attempt ${node}` }),
         isAboutOther: isAboutOther(this.past.subject.data, trigger?.payload),

@@ -12,6 +12,8 @@ export interface Fact {
   readonly nodes: string[];
   /** The node that has sent a request. */
   readonly sender?: string | undefined;
+  /** The time at which the reply that a request's text shows was sent, in µs. */
+  readonly repliedUs?: number | undefined;
   /** Facts of one kind differ only in their details, so the latest ones can stand for the rest. */
   readonly kind: string;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */

@@ -75,6 +75,13 @@ export function isAboutOther(data: readonly SubjectEntry[], request: unknown): b
   return data.some(hasField) && mentionsIn(data, request).length === 0;
 }
 
+/** Returns true if a request is for a key of the subject. */
+export function isForKey(data: readonly SubjectEntry[], request: unknown): boolean {
+  return (
+    isComposite(request) && data.some(([name, key]) => name === 'key' && request[name] === key)
+  );
+}
+
 /** Returns the given fields of the last message that has one of them, and contains the subject. */
 export function relatedData(
   records: readonly TraceRecord[],

@@ -65,6 +65,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
         : `${messageName(label)} ${isLoss ? 'lost' : topic}`,
       isAboutSubject: mentions.length > 0 || attempts.has(exchange),
       isCited: cited.has(exchange),
+      repliedUs: same.length === 1 ? reply?.timeUs : undefined,
       text: (room) => fitting(room, text),
       cause: () => `${from}${exchanges.remarksOn(request)}${times}`,
     };

@@ -230,6 +230,27 @@ test('the changes that requests about another key have caused are left out', asy
   expect(lines.join()).not.toContain('two = 1');
 });
 
+test("a change that a request for the subject's key has caused is shown under any name", async () => {
+  const put = ({ disk }: Env, { value }: { value: number }): void => disk.save('data', `${value}`);
+  const requests = [1, 2, 3, 4].map((value) => ({ key: 'k', value }));
+
+  const lines = await timelineOf(put, requests, { subject: { key: 'k' } });
+
+  expect(lines.filter((line) => line.startsWith('s disk data'))).toHaveLength(4);
+});
+
+test('a request shows the time of its reply if another line precedes that reply', async () => {
+  const put = async (env: Env): Promise<string> => {
+    await env.sleep(20);
+    env.setTimer(0, () => env.show({ isBusy: true }));
+    await env.sleep(20);
+    return 'done';
+  };
+  const lines = await timelineOf(put, [{ key: 'k' }], { subject: { key: 'k', field: 'isBusy' } });
+
+  expect(lines.join('\n')).toMatch(/put \{key:k\} -> done <- c, answered at 0\.05\d\ns isBusy/);
+});
+
 /** Lets a client try the servers a, b and c, of which only c accepts, and returns the timeline. */
 async function retryTimeline(subject: Subject): Promise<string[]> {
   const trace = new Trace();

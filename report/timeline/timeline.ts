@@ -7,7 +7,7 @@ import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
-import { byTime, type Fact, type Past } from './fact.ts';
+import { byTime, timeText, type Fact, type Past } from './fact.ts';
 import { faultFacts } from './faults.ts';
 import { distinctiveData, mentionsIn, relatedData } from './mentions.ts';
 import { operationsOf } from './operations.ts';
@@ -116,7 +116,8 @@ export function failureTimeline(
       const above = shown[i - 1];
       const isCauseAbove =
         above?.type === 'request' && above.event === fact.event && above.nodes[0] === fact.nodes[0];
-      return { ...lines.get(fact)!, ...(isCauseAbove && fact.type === 'change' && { cause: '' }) };
+      const line = withReplyTime(lines.get(fact)!, fact, shown[i + 1], textRoom);
+      return { ...line, ...(isCauseAbove && fact.type === 'change' && { cause: '' }) };
     }),
     omittedFaults: faults.length - (lines.size - chosen.length),
     endUs: past.records.at(-1)?.timeUs ?? 0,
@@ -162,6 +163,20 @@ function lineOf(fact: Fact, room: number): TimelineLine {
   const text = whole.includes('…') ? fact.text(left) : whole;
   const cause = fact.cause?.(room - text.length - ARROW.length) ?? '';
   return { event, timeUs, nodes, text, cause };
+}
+
+/** Adds the time of a request's reply to its line, if the next line precedes that reply. */
+function withReplyTime(
+  line: TimelineLine,
+  fact: Fact,
+  next: Fact | undefined,
+  room: number,
+): TimelineLine {
+  const { repliedUs = 0, timeUs } = fact;
+  if (next === undefined || next.timeUs >= repliedUs || repliedUs - timeUs < 1000) return line;
+  const cause = `${line.cause}, answered at ${timeText(repliedUs)}`;
+  const hasTwoLines = (line.text + ARROW + line.cause).length > room;
+  return hasTwoLines ? { ...line, cause } : lineOf({ ...fact, cause: () => cause }, room);
 }
 
 /** Names the nodes of a line, or only the first if they are many. */

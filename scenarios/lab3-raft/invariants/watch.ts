@@ -187,7 +187,10 @@ export class Watch {
     for (const message of spoken) {
       for (const invariant of this.ofMessages) {
         const problem = invariant.onMessage(server, message);
-        if (problem !== undefined) this.broken(invariant.name, problem);
+        if (problem === undefined) continue;
+        // The report shows the state at the end of this event.
+        this.showFields(server.id, view);
+        this.broken(invariant.name, problem);
       }
     }
     if (look !== undefined) this.judge(look);

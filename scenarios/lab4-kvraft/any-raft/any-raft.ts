@@ -153,7 +153,7 @@ class Driver {
       const { env, rsm } = this.hosts.get(node)!;
       const call: Call = { node, request, event: t.world.events, wasLeader: isLeader };
       observer.pending.add(call);
-      const result = rsm.submit({ ...request });
+      const result = t.record(env, { op: 'submit', ...request }, () => rsm.submit({ ...request }));
       env.spawn('caller', async () => observer.returned(call, await result));
     });
   }
