@@ -66,6 +66,20 @@ test('a report fits on one screen, and leads from a stale leader to its voter', 
   expect(out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
 });
 
+test('a rule that is checked after doOp shows its last change, and not a counter', async () => {
+  const solution = readFileSync(path.join(EXAMPLES, 'kvraft-async.ts'), 'utf8');
+  const changed = solution.replace(
+    /return (op === 'get' \? this\.read.*)/,
+    'const reply = $1\n(request as unknown[])[1] += "!";\ncounts.calls++;\nreturn reply;',
+  );
+  writeFileSync(path.join(cwd, 'mutates.ts'), `const counts = { calls: 0 };\n${changed}`);
+  const { out } = await run('run kvraft/basic --impl mutates.ts --seed 1', { cwd });
+
+  expect(out).toContain('modified the request');
+  expect(out).toMatch(/in \w+, on s\d at [\d.]+ s: the last change before the check fails/);
+  expect(/^ +> .*/m.exec(out)?.[0]).toContain('+= "!"');
+});
+
 test('a duplicated order is followed through the crash of a Node.js program', async () => {
   const file = path.join(EXAMPLES, 'orders', 'orders.scenario.ts');
   const { out } = await run(['sweep', file, '--bail'], { cwd });

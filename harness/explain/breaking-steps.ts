@@ -4,7 +4,7 @@ import type { RunResult } from '../judge/result.ts';
 import { countMentions, type SubjectParts } from '../judge/subject.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { isChange, NO_RECORDING, type Write } from './recording.ts';
+import { fieldOf, isChange, NO_RECORDING, type Write } from './recording.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The trail of a stalled run starts from the conditions among this many of its last steps. */
@@ -26,7 +26,41 @@ export function breakingSteps(
     return step === undefined ? [] : [{ step, remark: 'the last statement before the error' }];
   }
   const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];
-  return events.flatMap((event) => breakingStep(graph, result, subject, event) ?? []);
+  return events.flatMap(
+    (event) =>
+      breakingStep(graph, result, subject, event) ??
+      lastChange(graph, result, subject, event) ??
+      [],
+  );
+}
+
+/**
+ * Returns the last change of state in the event in which a server has broken a rule. If a check has
+ * wrapped one function, such as `doOp`, only the changes during its call count.
+ */
+function lastChange(
+  graph: DependencyGraph,
+  result: RunResult,
+  { nodes, data }: SubjectParts,
+  number: number,
+): CitedStep | undefined {
+  const event = graph.index.at(number);
+  const isNamed = nodes.length > 0 ? nodes.includes(event?.node ?? '') : data.length > 0;
+  if (!isNamed || result.rule === undefined) return undefined;
+  const { failedStep } = number === result.event ? graph.recording : NO_RECORDING;
+  const steps = graph.stepsOf(event);
+  const last = graph.step(failedStep);
+  const call = last && graph.callersOf(last)[0];
+  // A counter or a log that no other statement reads has no effect.
+  const isRead = (write: Write, { site }: GraphStep): boolean =>
+    graph.steps.some(
+      (one) =>
+        one.site.line !== site.line && one.reads.some((read) => fieldOf(read) === fieldOf(write)),
+    );
+  const step = steps
+    .filter(({ order }) => order > (call?.order ?? -1) && order <= (last?.order ?? Infinity))
+    .findLast((one) => one.writes.some((write) => isChange(write) && isRead(write, one)));
+  return step && { step, remark: 'the last change before the check fails' };
 }
 
 function breakingStep(

@@ -4,6 +4,7 @@ import { sourceLines } from './code-lines.ts';
 import type { Excerpt, ExcerptLine, StackFrame } from './explanation.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { LineValues } from './line-values.ts';
+import { isChange } from './recording.ts';
 import { followTrail, type Lead } from './trail.ts';
 
 /** A step that a report shows, with a fact about it for the heading. */
@@ -51,8 +52,11 @@ export class Excerpts {
     const { graph } = this;
     const { step } = cited;
     const calls = new Set([step, ...graph.callersOf(step)].map(({ parent }) => parent));
-    const isOfEarlierIteration = ({ parent, site }: GraphStep): boolean =>
-      parent === step.parent && site.kind !== 'variable' && site.line > step.site.line;
+    // A function that calls itself repeats its lines, as a loop does.
+    const isOfEarlierIteration = ({ parent, site, writes }: GraphStep): boolean =>
+      parent === step.parent
+        ? site.kind !== 'variable' && site.line > step.site.line
+        : site.within === step.site.within && site.kind === 'variable' && !writes.some(isChange);
     const leads = followTrail(graph, [step]).filter(
       ({ step: one }) =>
         one.site.file === step.site.file &&

@@ -36,7 +36,7 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
     return step === undefined ? [] : [{ step, remark }];
   });
   const breaking = isStall ? [] : breakingSteps(graph, result, subject);
-  const pending = result.class === 'liveness' ? pendingCalls(graph) : [];
+  const pending = result.class === 'liveness' ? pendingCalls(graph, subject) : [];
   // The result of a client only reveals what has happened to the data.
   const isRevealed = [...given, ...breaking].every(
     ({ step }) => !graph.servers.has(step.event.node),

@@ -1,5 +1,6 @@
 /** Finds the operations and requests that had not returned when a run ended, with their stacks. */
 import { groupBy } from '../group-by.ts';
+import type { SubjectParts } from '../judge/subject.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { hasNote, isNodeStart, timeOf } from './run-index.ts';
 
@@ -15,8 +16,11 @@ const NODES_MAX = 5;
 /** A call that is younger than this share of the run may still have returned in time. */
 const AGE_MIN = 0.1;
 
-/** Returns the oldest pending calls that wait in different places. */
-export function pendingCalls(graph: DependencyGraph): PendingCall[] {
+/**
+ * Returns the oldest pending calls that wait in different places. A call that the check has named
+ * comes first.
+ */
+export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): PendingCall[] {
   const { index, recording } = graph;
   const crashes = new Map(
     index.events.flatMap(({ notes }) =>
@@ -48,11 +52,13 @@ export function pendingCalls(graph: DependencyGraph): PendingCall[] {
     .filter(([step]) => !outer.has(step!.parent))
     .flatMap((steps) => {
       const entry = steps.map(({ parent }) => graph.step(parent)).findLast(isEntry);
-      const isOld = entry !== undefined && entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
-      const isLast = entry !== undefined && steps[0]!.event === graph.steps.at(-1)!.event;
-      return isOld || isLast ? [{ entry, steps }] : [];
+      if (entry === undefined) return [];
+      const isOld = entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
+      const isLast = steps[0]!.event === graph.steps.at(-1)!.event;
+      const isCited = subject.events.includes(entry.event.record.event);
+      return isOld || isLast || isCited ? [{ entry, steps, isCited }] : [];
     })
-    .toSorted((a, b) => a.entry.order - b.entry.order);
+    .toSorted((a, b) => Number(b.isCited) - Number(a.isCited) || a.entry.order - b.entry.order);
   return [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
     .slice(0, CALLS_MAX)
     .map(([first, ...others]) => {
