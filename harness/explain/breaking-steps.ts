@@ -51,16 +51,23 @@ function lastChange(
   const steps = graph.stepsOf(event);
   const last = graph.step(failedStep);
   const call = last && graph.callersOf(last)[0];
-  // A counter or a log that no other statement reads has no effect.
-  const isRead = (write: Write, { site }: GraphStep): boolean =>
-    graph.steps.some(
-      (one) =>
-        one.site.line !== site.line && one.reads.some((read) => fieldOf(read) === fieldOf(write)),
-    );
   const step = steps
     .filter(({ order }) => order > (call?.order ?? -1) && order <= (last?.order ?? Infinity))
-    .findLast((one) => one.writes.some((write) => isChange(write) && isRead(write, one)));
+    .findLast((one) => one.writes.some((write) => isChange(write) && isUsed(graph, one, write)));
   return step && { step, remark: 'the last change before the check fails' };
+}
+
+/** Returns false for a write that no other line reads, such as one to a counter or a debug log. */
+function isUsed(graph: DependencyGraph, writer: GraphStep, write: Write): boolean {
+  const field = fieldOf(write);
+  return graph.steps.some(
+    ({ site, reads }) =>
+      site.line !== writer.site.line &&
+      // An object literal reads its own fields, which does not count.
+      reads.some(
+        (read) => fieldOf(read) === field && graph.step(read.from)?.site.line !== site.line,
+      ),
+  );
 }
 
 function breakingStep(
