@@ -110,6 +110,17 @@ test('a part that has a stub is work to do, even if no run reaches the stub', ()
   expect(progress.current()?.obstacle).toMatchObject({ kind: 'unwritten', part: '1' });
 });
 
+test('a part has not failed if its test has no verdict', () => {
+  const stateAfter = (elect: Obstacle): string => {
+    const progress = new CourseProgress();
+    round(progress, 'v1', { elect });
+    return progress.progressIn('3A').state;
+  };
+
+  expect(stateAfter(failure)).toBe('failing');
+  expect(stateAfter({ kind: 'error', message: 'elect is inconclusive' })).toBe('undecided');
+});
+
 test('a count says whether it covers only one seed', () => {
   const progress = new CourseProgress();
   round(progress, 'v1', { backup: failure });

@@ -51,10 +51,18 @@ export function inCourseOrder(tests: readonly GradedTest[]): GradedTest[] {
 export interface PartProgress {
   /**
    * `done` means that all tests pass with all seeds, and `borrowed` that they also earn no points.
-   * `blocked` means that the part needs the unwritten code of the part `needs`.
+   * `blocked` means that the part needs the unwritten code of the part `needs`. `undecided` means
+   * that a test is inconclusive, or cannot run.
    */
   readonly state:
-    'untested' | 'passing' | 'done' | 'borrowed' | 'failing' | 'unwritten' | 'blocked';
+    | 'untested'
+    | 'passing'
+    | 'done'
+    | 'borrowed'
+    | 'failing'
+    | 'undecided'
+    | 'unwritten'
+    | 'blocked';
   readonly needs?: string;
   readonly passed: number;
   readonly tests: number;
@@ -129,7 +137,10 @@ export class CourseProgress {
         ...(needs === part ? { state: 'unwritten' } : { state: 'blocked', needs }),
       };
     }
-    if (obstacle !== undefined) return { ...counts, state: 'failing' };
+    if (obstacle !== undefined) {
+      const hasFailed = obstacle.kind === 'failed' && obstacle.result.verdict !== 'unknown';
+      return { ...counts, state: hasFailed ? 'failing' : 'undecided' };
+    }
     if (passed === 0) return { ...counts, state: 'untested' };
     if (passed < steps.length || counts.isSampled) return { ...counts, state: 'passing' };
     return { ...counts, state: steps.some(({ test }) => test.unearned) ? 'borrowed' : 'done' };

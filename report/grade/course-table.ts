@@ -51,6 +51,8 @@ function partStatus({ state, needs = '', passed, tests, isSampled }: PartProgres
       return passed === 0 ? pc.dim('to do') : pc.yellow(`${share} to do`);
     case 'failing':
       return pc.red(`${share} FAIL`);
+    case 'undecided':
+      return pc.yellow(`${share} no verdict`);
     case 'untested':
       return pc.dim('-');
     case 'passing':

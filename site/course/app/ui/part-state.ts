@@ -22,6 +22,8 @@ export function lookOf(report: PartReport | undefined): PartLook {
       return { tone: 'odd', mark: '', text: 'not all yours' };
     case 'failing':
       return { tone: 'bad', mark: '✕', text: `${share}, then a failure` };
+    case 'undecided':
+      return { tone: 'odd', mark: '', text: `${share}, then no verdict` };
     case 'passing':
       return { tone: 'odd', mark: '', text: isSampled ? `${share}, some with one seed` : share };
     case 'unwritten':
