@@ -74,6 +74,10 @@ describe.skipIf(!hasGo)('an instrumented Go program', () => {
     );
   });
 
+  test('records each value of a return', () => {
+    expect(stepAt('return len(s.log) - 1, true').results).toEqual([expect.any(String), 'true']);
+  });
+
   test('names the constants of a plain int', () => {
     const write = { name: 's.role', field: 'role', old: 'Follower', value: 'Leader' };
     expect(stepAt('s.role = role').writes).toEqual([write]);

@@ -171,10 +171,11 @@ export class StepReader {
     const cells = kind === 'condition' ? [] : this.valuesOf(frame, operation);
     const reads = frame.takeReads(operation);
     const writes = this.assign(frame, operation, cells);
+    const results = kind === 'return' ? values.map((value) => frame.shown(value) ?? '?') : [];
     let texts = [writes[0]?.old, tupleOf(writes.map(({ value }) => value))];
     if (kind === 'condition') texts = [result, ...values.map((value) => frame.shown(value) ?? '?')];
     else if (kind === 'assignment') texts = [writes[0]?.old ?? '?', writes[0]?.value ?? '?'];
-    else if (kind === 'return') texts = [this.passResult(frame, operation, cells)];
+    else if (kind === 'return') texts = [this.passResult(frame, results, cells)];
     else if (kind === 'resume') frame.results.set(site, new Cell(id));
     if (channel !== undefined) {
       frame.cellOf(channel).send(cells[0]!);
@@ -187,7 +188,7 @@ export class StepReader {
       const from = frame.cellOf(lock).part('holder').step || undefined;
       reads.push({ name: operation.name!, value: 'locked', from });
     }
-    this.add(frame, site, texts, reads, writes);
+    this.add(frame, site, texts, reads, writes, results);
   }
 
   /** Returns copies of an operation's values, as written by the next step. */
@@ -319,9 +320,9 @@ export class StepReader {
   }
 
   /** Gives the caller the result of a return statement, and returns the result's text. */
-  private passResult(frame: Frame, { values = [] }: Operation, cells: Cell[]): string | undefined {
+  private passResult(frame: Frame, results: readonly string[], cells: Cell[]): string | undefined {
     const result = cells.length === 1 ? cells[0]! : new Cell(this.output.nextId);
-    const text = tupleOf(values.map((value) => frame.shown(value) ?? '?'));
+    const text = tupleOf(results);
     if (cells.length > 1) {
       cells.forEach((cell, i) => result.setPart(String(i), cell));
       result.text = text;
@@ -357,6 +358,7 @@ export class StepReader {
     texts: readonly (string | undefined)[],
     reads: readonly Read[],
     writes: readonly Write[],
+    results: readonly string[] = [],
   ): number {
     const { output } = this;
     const id = (frame.lastStep = output.nextId++);
@@ -371,6 +373,7 @@ export class StepReader {
       parent: frame.entry,
       reads,
       writes,
+      ...(results.length > 1 && { results }),
     });
     return id;
   }

@@ -113,6 +113,8 @@ export interface Dependencies {
   readonly parent?: number | undefined;
   readonly reads: readonly Read[];
   readonly writes: readonly Write[];
+  /** For a return in Go that lists several values, the text of each. */
+  readonly results?: readonly string[] | undefined;
 }
 
 /** The steps that one node took in one event. */

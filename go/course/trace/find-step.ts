@@ -60,12 +60,14 @@ export function findStatement(
 }
 
 /** A return of a function, with the texts of its first argument and of its result. */
-export interface RecordedResult {
+interface RecordedResult {
   readonly id: number;
   readonly event: number;
   readonly node: string | undefined;
   readonly argument: string | undefined;
   readonly value: string;
+  /** The texts of the single values. Empty unless the statement lists several. */
+  readonly parts: readonly string[];
 }
 
 /** Returns the recorded results of the calls of a function from code that is not recorded. */
@@ -76,10 +78,10 @@ export function resultsOf({ events, sites }: Recording, name: string): RecordedR
     for (const [i, [site, value]] of steps.entries()) {
       const { within, kind } = sites[site]!;
       if (within !== name) continue;
-      const { id, parent } = dependencies![i]!;
+      const { id, parent, results: parts = [] } = dependencies![i]!;
       if (kind === 'function' && parent === undefined) calls.set(id, value);
       if (kind === 'return' && value !== undefined && calls.has(parent))
-        results.push({ id, event, node, argument: calls.get(parent), value });
+        results.push({ id, event, node, argument: calls.get(parent), value, parts });
     }
   }
   return results;

@@ -6,7 +6,7 @@ import { startAt, type Pointer } from '../../../harness/explain/diagnosis.ts';
 import type { Recording, Start } from '../../../harness/explain/recording.ts';
 import { largestGroups } from '../../../harness/group-by.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
-import { findStatement, resultsOf, type RecordedResult } from './find-step.ts';
+import { findStatement, resultsOf } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';
 import type { Rpc } from './rpcs.ts';
 
@@ -49,10 +49,6 @@ function noRequests({ rpcs }: ConvertedTrace): ComplaintFacts | undefined {
   return rpcs.length === 0 ? { findings: ['No server has sent an RPC.'], starts: [] } : undefined;
 }
 
-function isOfLeader({ value }: RecordedResult): boolean {
-  return value.endsWith('true)');
-}
-
 function startResults({ recording }: ConvertedTrace): ComplaintFacts | undefined {
   const all = resultsOf(recording, 'Raft.Start');
   const last = all.at(-1);
@@ -73,9 +69,9 @@ function appliedElsewhere(
 ): ComplaintFacts | undefined {
   const results = resultsOf(traced.recording, 'Raft.Start')
     .filter(({ argument }) => argument === command)
-    .filter(isOfLeader);
+    .filter(({ parts: [, , isLeader] }) => isLeader === 'true');
   const result = results.at(-1);
-  const indexes = results.map(({ value }) => parseInt(value.slice(1), 10));
+  const indexes = results.map(({ parts: [index] }) => Number(index));
   if (result === undefined || indexes.some(Number.isNaN)) return undefined;
   const later = traced.applies.filter(
     ({ event, isSnapshot }) => event > results[0]!.event && !isSnapshot,
