@@ -12,6 +12,7 @@ import { readText } from '../../harness/files/node-read-text.ts';
 import { parseTrace } from '../../harness/files/trace-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
+import { withKinds } from './earlier-recording.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import { writeExport } from '../../report/store/node-export-file.ts';
 import { trySaving } from '../../report/store/node-file-errors.ts';
@@ -173,7 +174,7 @@ export function savedTestRun(folder: string, options: SubjectOptions): SavedTest
 
 /** Returns JSON with one line per event, because `readText` limits the length of a line. */
 function* recordingText({ events, ...rest }: Recording): Iterable<string> {
-  yield `${JSON.stringify(rest).slice(0, -1)},"events":[\n`;
+  yield `${JSON.stringify({ hasKinds: true, ...rest }).slice(0, -1)},"events":[\n`;
   for (const [i, event] of events.entries())
     yield `${i === 0 ? '' : ',\n'}${JSON.stringify(event)}`;
   yield ']}';
@@ -183,7 +184,8 @@ function readRecording(file: string): Recording | undefined {
   if (!existsSync(file)) return undefined;
   const recording = parseJson(readText(file), file);
   validate(recordingFile, recording, file);
-  return recording as Recording;
+  const { hasKinds, ...stored } = recording as Recording & { readonly hasKinds?: boolean };
+  return hasKinds === true ? stored : withKinds(stored);
 }
 
 function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {

@@ -2,6 +2,7 @@
 import { groupBy } from '../group-by.ts';
 import type { RunResult } from '../judge/result.ts';
 import { countMentions, type SubjectParts } from '../judge/subject.ts';
+import { placeOf } from './code-lines.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, isChange, NO_RECORDING, type Write } from './recording.ts';
@@ -46,28 +47,33 @@ function lastChange(
 ): CitedStep | undefined {
   const event = graph.index.at(number);
   const isNamed = nodes.length > 0 ? nodes.includes(event?.node ?? '') : data.length > 0;
-  if (!isNamed || result.rule === undefined) return undefined;
+  // A test may call its servers directly, so that none of them receives a request.
+  const isServer = graph.servers.size === 0 || graph.servers.has(event?.node);
+  if (!isNamed || !isServer || result.rule === undefined) return undefined;
   const { failedStep } = number === result.event ? graph.recording : NO_RECORDING;
   const steps = graph.stepsOf(event);
   const last = graph.step(failedStep);
   const call = last && graph.callersOf(last)[0];
+  const isUsed = usageTest(graph);
   const step = steps
     .filter(({ order }) => order > (call?.order ?? -1) && order <= (last?.order ?? Infinity))
-    .findLast((one) => one.writes.some((write) => isChange(write) && isUsed(graph, one, write)));
-  return step && { step, remark: 'the last change before the check fails' };
+    .findLast((one) => one.writes.some((write) => isChange(write) && isUsed(one, write)));
+  return step && { step, remark: 'the last change that other code reads' };
 }
 
-/** Returns false for a write that no other line reads, such as one to a counter or a debug log. */
-function isUsed(graph: DependencyGraph, writer: GraphStep, write: Write): boolean {
-  const field = fieldOf(write);
-  return graph.steps.some(
-    ({ site, reads }) =>
-      site.line !== writer.site.line &&
+/** Returns a test that fails for a write that no other line reads, such as one to a counter. */
+function usageTest(graph: DependencyGraph): (writer: GraphStep, write: Write) => boolean {
+  const readers = new Map<string, Set<string>>();
+  for (const { site, reads } of graph.steps) {
+    for (const read of reads) {
       // An object literal reads its own fields, which does not count.
-      reads.some(
-        (read) => fieldOf(read) === field && graph.step(read.from)?.site.line !== site.line,
-      ),
-  );
+      if (graph.step(read.from)?.site.line === site.line) continue;
+      const field = fieldOf(read);
+      readers.set(field, (readers.get(field) ?? new Set()).add(placeOf(site)));
+    }
+  }
+  return ({ site }, write) =>
+    [...(readers.get(fieldOf(write)) ?? [])].some((place) => place !== placeOf(site));
 }
 
 function breakingStep(

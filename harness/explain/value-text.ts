@@ -21,7 +21,7 @@ export function valueText(value: unknown): string {
 export function describeValue(value: unknown): RecordedValue & { readonly isWhole: boolean } {
   const formatter = new Formatter();
   const text = formatter.text(value);
-  const kind = formatter.hasFunction ? 'opaque' : kindOf(value);
+  const kind = formatter.hasMethod ? 'opaque' : kindOf(value);
   return { value: text, kind, isWhole: formatter.isWhole };
 }
 
@@ -45,15 +45,14 @@ function isPlain(object: object): boolean {
 /** Formats one value. */
 class Formatter {
   isWhole = true;
-  /** An object with functions is a part of the program, such as a peer, and not its data. */
-  hasFunction = false;
+  /** An object with methods is a part of the program, such as a peer, and not its data. */
+  hasMethod = false;
 
   text(value: unknown, room: number = WIDTH, depth: number = 0): string {
     switch (typeof value) {
       case 'string':
         return this.string(value);
       case 'function':
-        this.hasFunction = true;
         return this.partial('function');
       case 'object':
         return value === null ? 'null' : this.object(value, room, depth);
@@ -89,6 +88,7 @@ class Formatter {
     const inner = (value: unknown, left: number): string => this.text(value, left, depth + 1);
     const own = (key: string | number, left: number): string => {
       const property = Object.getOwnPropertyDescriptor(object, key);
+      this.hasMethod ||= typeof key === 'string' && typeof property?.value === 'function';
       return inner(property?.get ? UNREADABLE : property?.value, left);
     };
     if (Array.isArray(object)) {

@@ -54,7 +54,7 @@ export interface Finding {
   readonly event?: number | undefined;
   /** The node, incarnation and virtual time at which the failure happened. */
   readonly place?: Place | undefined;
-  /** The same as text, such as `s4#2 at 1.500000 s`. */
+  /** The place as text, such as `s4#2 at 1.500000 s`. */
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
   /** The few operations that explain the failure, in chronological order. */

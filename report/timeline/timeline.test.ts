@@ -248,7 +248,7 @@ test('a request shows the time of its reply if another line precedes that reply'
   };
   const lines = await timelineOf(put, [{ key: 'k' }], { subject: { key: 'k', field: 'isBusy' } });
 
-  expect(lines.join('\n')).toMatch(/put \{key:k\} -> done <- c, answered at 0\.05\d\ns isBusy/);
+  expect(lines.join('\n')).toMatch(/put \{key:k\} -> done <- c, replied at 0\.05\d\ns isBusy/);
 });
 
 /** Lets a client try the servers a, b and c, of which only c accepts, and returns the timeline. */

@@ -174,7 +174,7 @@ function withReplyTime(
 ): TimelineLine {
   const { repliedUs = 0, timeUs } = fact;
   if (next === undefined || next.timeUs >= repliedUs || repliedUs - timeUs < 1000) return line;
-  const cause = `${line.cause}, answered at ${timeText(repliedUs)}`;
+  const cause = `${line.cause}, replied at ${timeText(repliedUs)}`;
   const hasTwoLines = (line.text + ARROW + line.cause).length > room;
   return hasTwoLines ? { ...line, cause } : lineOf({ ...fact, cause: () => cause }, room);
 }

@@ -30,7 +30,6 @@ class GroupsFixture {
   private readonly ownership: Ownership;
   private readonly machines = new Map<string, StateMachine>();
   private readonly views = new Map<string, GroupView>();
-  private changes = 0;
 
   constructor() {
     const t = {
@@ -48,7 +47,9 @@ class GroupsFixture {
    * Makes server `id` apply the request at `index`, after which its shard has the state `shard`.
    */
   applies(id: string, index: number, shard: ShardView): this {
-    this.views.set(id, { changes: ++this.changes, shards: [shard] });
+    const { changes = 0, shards: [before] = [] } = this.views.get(id) ?? {};
+    const isSame = before?.status === shard.status && before.num === shard.num;
+    this.views.set(id, { changes: changes + Number(!isSame), shards: [shard] });
     this.machine(id).doOp('', index);
     return this;
   }

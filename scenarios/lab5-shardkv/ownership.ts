@@ -98,6 +98,7 @@ export class Ownership {
         group.view = now;
         if (now.changes === undefined || now.changes !== seen) this.look(gid, node, group, now);
         if (seen === undefined) this.checkRestoredShards(node, now);
+        this.checkShrunkShards(node, group, now);
         seen = now.changes ?? 0;
         return answer;
       },
@@ -123,17 +124,8 @@ export class Ownership {
     for (const [shard, own] of view.shards.entries()) {
       const { status, num } = own;
       const before = group.shards[shard];
-      const size = group.sizes[shard] ?? 0;
-      group.sizes[shard] = own.entries?.size ?? 0;
-      const isSame = before?.status === status && before.num === num;
-      // A repeated request can replace the keys of a shard without changing its status.
-      if (isSame && (status !== 'serving' || group.sizes[shard] >= size)) continue;
+      if (before?.status === status && before.num === num) continue;
       const at = `${node}: shard ${shard}`;
-      const what = (): string => `${at} is ${status} at configuration ${num}`;
-      if (isSame) {
-        this.checkWritesKept(shard, own, what);
-        continue;
-      }
       this.t.expect(
         "a shard's configuration number never decreases",
         num >= (before?.num ?? 0),
@@ -151,7 +143,20 @@ export class Ownership {
       if (wasNeverHere) continue;
       if (status === 'serving') this.serving(gid, node, shard, num);
       else if (status === 'absent') this.deleted(gid, node, shard, num);
-      this.checkWritesKept(shard, own, what);
+      this.checkWritesKept(shard, own, () => `${at} is ${status} at configuration ${num}`);
+    }
+  }
+
+  /** A repeated request can replace the keys of a shard without changing its status or number. */
+  private checkShrunkShards(node: string, { sizes }: Group, { shards }: GroupView): void {
+    for (let shard = 0; shard < shards.length; shard++) {
+      const own = shards[shard]!;
+      const size = own.entries?.size ?? 0;
+      if (own.status === 'serving' && size < (sizes[shard] ?? 0)) {
+        const what = `${node}: shard ${shard} is serving at configuration ${own.num}`;
+        this.checkWritesKept(shard, own, () => what);
+      }
+      sizes[shard] = size;
     }
   }
 
