@@ -179,7 +179,8 @@ export class BoundaryObserver {
     const fields = { args: decode!(method, args), reply: decode!(`${method}.reply`, reply) };
     const message = { method, isOwn, ...fields };
     if (!hasPaperFields(message)) {
-      host.t.skipCheck(`whether ${PERSISTED}`, `${method} does not have the paper's fields`);
+      const check = `whether a server saves its state before it replies to ${method}`;
+      return host.t.skipCheck(check, "that RPC does not have the paper's fields");
     }
     this.checkTermIsSaved(message, view.currentTerm);
     if (hasUnsavedLog) this.checkEntriesAreSaved(message, view.log);

@@ -202,7 +202,7 @@ export class CtrlerObserver {
         subject: { node, shard },
         message:
           `${node} asked group ${gid} to delete shard ${shard} for configuration ${num}, ` +
-          'although no group had replied to a request to install that shard',
+          'although no request to install that shard had succeeded',
       }),
     );
   }
