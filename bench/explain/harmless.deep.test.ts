@@ -10,15 +10,22 @@ const cases = PROGRAMS.filter(({ folder }) => /^(examples|go\/)/.test(folder)).f
   program.bugs.map((bug) => [`${program.file} ${bug[0]}`, program, bug] as const),
 );
 
-test.each(cases)('a log, a counter and a rename change no finding: %s', async (_, program, bug) => {
-  const reportWith = (change?: (source: string) => string): Promise<string> =>
-    withTempFolder((cwd) => {
-      const { report } = runPlanted(packageFile('cli/faultlab.js'), program, bug, cwd, change);
-      expect(report).toBeDefined();
-      return withOriginalName(program.file, firstFinding(report!));
-    });
+/** One bug floods the network, and each of its two reports takes several minutes. */
+const SLOW = { timeout: 1_800_000 };
 
-  expect(await reportWith((source) => withHarmlessChanges(program.file, source))).toBe(
-    await reportWith(),
-  );
-});
+test.each(cases)(
+  'a log, a counter and a rename change no finding: %s',
+  SLOW,
+  async (_, program, bug) => {
+    const reportWith = (change?: (source: string) => string): Promise<string> =>
+      withTempFolder((cwd) => {
+        const { report } = runPlanted(packageFile('cli/faultlab.js'), program, bug, cwd, change);
+        expect(report).toBeDefined();
+        return withOriginalName(program.file, firstFinding(report!));
+      });
+
+    expect(await reportWith((source) => withHarmlessChanges(program.file, source))).toBe(
+      await reportWith(),
+    );
+  },
+);

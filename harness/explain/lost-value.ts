@@ -82,8 +82,8 @@ function missedBy(
   if (graph.recording.hasLowerLayer === true && history.some(isRebuilt)) return;
   const start = graph.startOf(reader.event);
   const isRestarted = start !== undefined && start !== graph.startOf(last.step.event);
-  const { name, value } = last.write;
-  const written = value.length > QUOTE_MAX ? name : `${name} to ${value}`;
+  const { name, value, kind } = last.write;
+  const written = value.length > QUOTE_MAX || kind === 'opaque' ? name : `${name} to ${value}`;
   const state = read.value.length > QUOTE_MAX ? 'has an earlier value' : `is ${read.value}`;
   const when = isRestarted ? `After the restart at ${timeOf(start)}` : `At ${timeOf(reader.event)}`;
   const change = `${reader.event.node} set ${written} at ${timeOf(last.step.event)}.`;

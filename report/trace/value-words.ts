@@ -7,6 +7,9 @@ const VALUE_LENGTHS = [Infinity, 60, 48, 36];
 /** The first value is shortened further if it does not fit alone, but not below this length. */
 const LENGTH_MIN = 12;
 
+/** A list with a longer text is shown by its end, because a log or a queue changes there. */
+const LONG_LIST = 80;
+
 /** Formats as many values as fit into `room` characters. Long ones are shortened first. */
 export function namedValuesText(named: readonly NamedValue[], room: number): string {
   // `this.` is left out unless a variable has the same name.
@@ -33,8 +36,7 @@ function valueText(named: NamedValue, max: number): string {
   const plain = name.replace(/^await /, '');
   if (isCondition === true) return `${plain} is ${value}`;
   const label = plain.length > max ? plain.replace(/\([^()]{4,}\)/g, '(…)') : plain;
-  // A list changes at its end.
-  const text = shortened(value, max, kind === 'list' ? Infinity : 0);
+  const text = shortened(value, max, kind === 'list' && value.length > LONG_LIST ? Infinity : 0);
   if (old === undefined || (old === 'undefined' && keys !== undefined)) return `${label} = ${text}`;
   // Two objects can have the same short text and still differ.
   if (old === value) return `${label} ${kind !== undefined || isReplaced ? '=' : 'stays'} ${text}`;
