@@ -230,7 +230,7 @@ test('the changes that requests about another key have caused are left out', asy
   expect(lines.join()).not.toContain('two = 1');
 });
 
-test("a change that a request for the subject's key has caused is shown under any name", async () => {
+test("a change that a request for the subject's key has caused is shown", async () => {
   const put = ({ disk }: Env, { value }: { value: number }): void => disk.save('data', `${value}`);
   const requests = [1, 2, 3, 4].map((value) => ({ key: 'k', value }));
 
