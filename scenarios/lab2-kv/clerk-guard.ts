@@ -27,6 +27,20 @@ interface Attempt extends ClerkRequest {
 }
 
 /**
+ * Returns true if the latest request exceeds the limit. Requests for other keys do not count,
+ * because an earlier operation may still be trying other servers in the background.
+ */
+function isStorm(attempts: readonly Attempt[]): boolean {
+  const { args, sentMs } = attempts.at(-1)!;
+  const isRecent = (one: Attempt | undefined): boolean =>
+    one !== undefined && sentMs - one.sentMs <= STORM_WINDOW_MS;
+  if (!isRecent(attempts.at(-STORM_REQUESTS - 1))) return false;
+  return (
+    attempts.filter((one) => isRecent(one) && one.args?.key === args?.key).length > STORM_REQUESTS
+  );
+}
+
+/**
  * Observes the requests and replies of one clerk, and checks that each result is one that those
  * replies justify. A clerk cannot know more than its replies say, so an unjustified result is a bug
  * even in a run in which it happens to be true.
@@ -95,11 +109,11 @@ export class ClerkGuard {
     const sentMs = t.world.now();
     const attempt: Attempt = { server, args: args as Attempt['args'], sentMs, reply: undefined };
     attempts.push(attempt);
-    const firstMs = attempts.at(-STORM_REQUESTS - 1)?.sentMs ?? -Infinity;
-    t.expectWithin('a clerk pauses between retries', sentMs - firstMs > STORM_WINDOW_MS, () => {
+    t.expectWithin('a clerk pauses between retries', !isStorm(attempts), () => {
       const rateLimit = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
       return {
         kind: `${env.id} sends more requests for one operation than ${rateLimit}`,
+        subject: { node: env.id },
         message:
           `${env.id} sent more than ${STORM_REQUESTS} requests within ${STORM_WINDOW_MS} ms ` +
           'for a single operation; a clerk must pause between retries',

@@ -667,6 +667,22 @@ test.each(['progress-join', 'late-requests'])('%s allows a slow controller', asy
   expect(result.verdict).toBe('pass');
 });
 
+test('delete-basic waits for the next snapshot of a log that grows slowly', async () => {
+  // After the snapshots of the puts, four times as many entries are needed for the next one.
+  let snapshots = 0;
+  const needsSnapshot: typeof rsmRules.needsSnapshot = (size, max, last) => {
+    const isDue = rsmRules.needsSnapshot(size, snapshots < 18 ? max : 4 * max, last);
+    snapshots += Number(isDue);
+    return isDue;
+  };
+  const layers = { makeRsm: rsmOf({ rules: { ...rsmRules, needsSnapshot }, ports: rsmPorts }) };
+
+  const { result } = await runScenario(registry.scenario('shardkv/delete-basic'), 1, { layers });
+
+  expect(result.verdict).toBe('pass');
+  expect(result.activity['keys checked']).toBeGreaterThan(600);
+});
+
 test('every check of these scenarios has a case here or catches a known bug', () => {
   const names = FILES.flatMap((file) => {
     const source = readFileSync(join(import.meta.dirname, file), 'utf8');

@@ -28,6 +28,8 @@ const DELETE_STATE = 10_000;
 const DELETE_LENGTH = 1000;
 /** The number of gets after the move in the shard deletion test. They make both groups snapshot. */
 const DELETE_GETS = 300;
+/** Short log entries need more gets to reach the threshold, so there are up to this many rounds. */
+const DELETE_ROUNDS = 10;
 
 const PROGRESS_MS = 2000;
 /**
@@ -225,11 +227,16 @@ async function deleteBasic(run: ScriptRun): Promise<void> {
   const gid = addGroup(run);
   const before = cluster.group(FIRST_GID).snapshotSize();
   await ctrler.join(gid);
-  for (let i = 0; i < DELETE_GETS; i++) await client.check(keys[i % keys.length]!, DELETE_LENGTH);
   const groups = [cluster.group(FIRST_GID), cluster.group(gid)];
+  const sizes = (): number[] => groups.map((group) => group.snapshotSize());
+  const most = before + DELETE_STATE;
+  for (let round = 0; round < DELETE_ROUNDS; round++) {
+    for (let i = 0; i < DELETE_GETS; i++) await client.check(keys[i % keys.length]!, DELETE_LENGTH);
+    const [first, second] = sizes();
+    if (first! > 0 && second! > 0 && first! + second! <= most) break;
+  }
   const checkSizes = (): void => {
-    const [first, second] = groups.map((group) => group.snapshotSize());
-    const most = before + DELETE_STATE;
+    const [first, second] = sizes();
     t.expectWithin('moved shards are deleted', first! + second! <= most, () => ({
       kind: `snapshots of ${first} and ${second} bytes, where there was one of ${before}`,
       message:
