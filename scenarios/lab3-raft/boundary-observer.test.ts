@@ -48,3 +48,21 @@ test.each<[string, Handling, string[]]>([
 ])('checks a server with encoded messages that %s', (_case, handling, findings) => {
   expect(findingsOf(handling)).toEqual(findings);
 });
+
+test("a user's service may have an empty snapshot", () => {
+  const failed: string[] = [];
+  const expectThat = (check: string, holds: boolean): void => void (holds || failed.push(check));
+  const t = { expect: expectThat } as unknown as ObserverHost['t'];
+  const host = { t, hasOwnFiles: false, allowsEmptySnapshot: true, mustPersist: () => true };
+  const portsWith = (snapshot: string): ReturnType<BoundaryObserver['ports']> => {
+    const disk = { readSnapshot: () => snapshot, save: () => {} } as unknown as Persister;
+    return new BoundaryObserver(host, 's0').ports(disk, () => {});
+  };
+
+  void portsWith('').apply({ kind: 'command', index: 4, command: 'x' }, () => {});
+  portsWith('a table').persister.save('state', '');
+  expect(failed).toEqual([]);
+
+  portsWith('a table').persister.save('state', undefined);
+  expect(failed).toEqual(['a saved snapshot is replaced only by another snapshot']);
+});

@@ -18,6 +18,8 @@ export interface ObserverHost {
   readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
   /** True if servers write their own files. Reading an unused persister would change the run. */
   readonly hasOwnFiles: boolean;
+  /** True if the service is the user's, whose snapshot may be the empty string. */
+  readonly allowsEmptySnapshot?: boolean;
   /** Returns true once a server has restarted, which tests before part 3C do not demand. */
   mustPersist(): boolean;
 }
@@ -76,7 +78,7 @@ export class BoundaryObserver {
 
   /** Wraps the two ports through which Raft reaches its disk and its service. */
   ports(persister: Persister, apply: Apply): { persister: Persister; apply: Apply } {
-    const isFresh = !this.host.hasOwnFiles && (persister.readSnapshot() ?? '') === '';
+    const isFresh = !this.host.hasOwnFiles && persister.readSnapshot() === undefined;
     this.delivered = isFresh ? 0 : undefined;
     return { persister: this.persister(persister), apply: this.apply(apply) };
   }
@@ -89,7 +91,8 @@ export class BoundaryObserver {
       readSnapshot: () => persister.readSnapshot(),
       stateSize: () => persister.stateSize(),
       save: (state, snapshot) => {
-        const isErased = (snapshot ?? '') === '' && (persister.readSnapshot() ?? '') !== '';
+        const isNone = snapshot === undefined || (snapshot === '' && !host.allowsEmptySnapshot);
+        const isErased = isNone && (persister.readSnapshot() ?? '') !== '';
         host.t.expect('a saved snapshot is replaced only by another snapshot', !isErased, () => ({
           kind: 'the snapshot is erased',
           subject: { node: id },

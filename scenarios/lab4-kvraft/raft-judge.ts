@@ -37,7 +37,8 @@ export class RaftJudge {
   ) {
     this.t = t;
     this.outside = new BlackBoxJudge(beyondCourse(t), this.appliedCommands);
-    const boundary = observerHost(t, ids, { isDurable: true, hasOwnFiles: !usesPersister });
+    const host = observerHost(t, ids, { isDurable: true, hasOwnFiles: !usesPersister });
+    const boundary = host && { ...host, allowsEmptySnapshot: true };
     this.watchers = { watch: new Watch(t, ids), outside: this.outside, boundary, looksInside };
   }
 
