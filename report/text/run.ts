@@ -2,7 +2,6 @@ import pc from 'picocolors';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
-import { formatUs } from '../../sim/index.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
@@ -101,7 +100,7 @@ function locationText({ place, where, reason }: RunResult): string {
   const on = node === undefined ? '' : ` on ${node}`;
   const after =
     incarnation > 1 ? `, after ${counted(incarnation - 1, 'restart')} of that node` : '';
-  return `detected${on} at ${formatUs(timeUs)}${after}`;
+  return `detected${on} at ${(timeUs / 1e6).toFixed(6)} s${after}`;
 }
 
 /** Formats a scenario's result table, with each column as wide as its widest cell. */
