@@ -3,7 +3,7 @@ import type { Persister, Raft, RaftView } from '../../raft/index.ts';
 import type { World } from '../../sim/index.ts';
 import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';
 
-/** What a server in term 1 with an empty log does with an AppendEntries of one entry. */
+/** Describes how a server in term 1 with an empty log handles an AppendEntries of one entry. */
 interface Handling {
   readonly term?: number;
   readonly lastIndex?: number;

@@ -8,7 +8,7 @@ export interface Slot {
   readonly key: unknown;
 }
 
-/** What an expression denotes. It becomes a {@link Location} only if its step is recorded. */
+/** The name of an expression. It becomes a {@link Location} only if its step is recorded. */
 export interface Named {
   /** The expression's code, or its location if that is known already. */
   readonly name: string | Location;
