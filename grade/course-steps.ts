@@ -7,15 +7,17 @@ import type { Stub } from '../harness/user-code/stubs.ts';
 import { componentsIn } from './authorship.ts';
 import {
   inCourseOrder,
+  isObstacle,
   type CourseProgress,
   type CourseStep,
   type StepResult,
   type Task,
 } from './course-progress.ts';
-import { weighted } from './grading.ts';
-import { tallyOf, unwrittenPart } from './outcome.ts';
+import { weighted, type GradedTest } from './grading.ts';
+import { unwrittenPart } from './outcome.ts';
 import type { TestPlan, TestSelection } from './plan.ts';
-import { onlySeed, runTest, type TestHost, type TestOptions } from './run-test.ts';
+import { GradeRunner, type Attempt, type Schedule } from './run-graded.ts';
+import { onlySeed, type TestHost, type TestOptions } from './run-test.ts';
 
 /** The settings on which the result of a step depends. */
 export interface CourseSettings extends Pick<TestSelection, 'reference'> {
@@ -52,48 +54,19 @@ export function courseSteps(
   });
 }
 
-/**
- * Runs a task until its first failure.
- * @throws the errors of `host.open`
- */
-export async function runTask(
-  host: TestHost,
-  { step: { test }, isComplete, seed }: Task,
-  { range, options, workers }: { range: SeedRange; options: TestOptions; workers: number },
-): Promise<StepResult> {
-  if (test.loadError !== undefined) return { kind: 'error', message: test.loadError };
-  const outcome = await runTest(host, {
-    scenario: test.scenario,
-    options,
-    ...(isComplete
-      ? { range: weighted(range, test) }
-      : onlySeed(seed ?? range.prefix + range.first)),
-    workers,
-    // Show a bug even if only Faultlab's stricter checks find it.
-    isOfficial: false,
-    isDecided: (results) => !results.every(isAsExpected),
-    onResult: () => undefined,
-  });
-  const result = outcome.results.find((one) => !isAsExpected(one));
-  if (result !== undefined) {
-    const part = unwrittenPart(result);
-    return part === undefined ? { kind: 'failed', result } : { kind: 'unwritten', part, result };
-  }
-  const { verdict, remark = verdict, unchecked } = tallyOf(test, 0, outcome);
-  if (verdict === 'pass' || !isComplete)
-    return { kind: isComplete ? 'passed' : 'sampled', unchecked };
-  return { kind: 'error', message: `${test.name} is inconclusive: ${remark}` };
-}
-
-/** Runs the tasks of {@link runSteps}, and shows their progress. */
+/** The workers and the screen of {@link runSteps}. */
 export interface StepRunner {
-  /** The maximum number of tasks that run at the same time. */
-  readonly maxRunning: number;
+  /** Each host runs one task at a time. A single host is idle while `onResult` runs. */
+  readonly hosts: readonly TestHost[];
+  /** The seeds of an official test. */
+  readonly range: SeedRange;
+  /** The number of workers that share the seeds of one task. */
+  readonly workers: number;
   /** Aborts when the code has changed. No result is recorded after that. */
   readonly outdated: { readonly aborted: boolean };
-  run(task: Task): Promise<StepResult>;
-  /** Returns true for an error of `run` that is the student's to fix. It becomes the result. */
-  isAboutCode(error: unknown): error is Error;
+  optionsOf(test: GradedTest): TestOptions;
+  /** Returns true for an error that is the student's to fix. It becomes the task's result. */
+  readonly isAboutCode: (error: unknown) => error is Error;
   /** Called with a phrase for the oldest running task, such as `Running TestBasic4A`. */
   onStatus(status: string): void;
   /** Called after a task's result has been recorded. */
@@ -101,31 +74,66 @@ export interface StepRunner {
 }
 
 /** Runs the tasks that `progress` chooses, until none is left or the code has changed. */
-export async function runSteps(progress: CourseProgress, runner: StepRunner): Promise<void> {
-  const running = new Map<Task, Promise<readonly [Task, StepResult]>>();
-  const attempt = async (task: Task): Promise<readonly [Task, StepResult]> => {
-    try {
-      return [task, await runner.run(task)];
-    } catch (error) {
-      if (runner.isAboutCode(error)) return [task, { kind: 'error', message: error.message }];
-      throw error;
-    }
+export async function runSteps(
+  packs: readonly Pack[],
+  progress: CourseProgress,
+  runner: StepRunner,
+): Promise<void> {
+  const { hosts, range, workers, outdated, isAboutCode } = runner;
+  /** The tasks that have started, and whose results are not recorded yet. */
+  const started: Task[] = [];
+  const next = (): Task | undefined =>
+    outdated.aborted ? undefined : progress.next(started.map(({ step }) => step));
+  const showStatus = (): void => {
+    const [{ step, isComplete }] = started as [Task];
+    runner.onStatus(`Running ${step.test.name}${isComplete ? ' with all seeds' : ''}`);
   };
-  for (;;) {
-    while (running.size < runner.maxRunning) {
-      const task = progress.next([...running.keys()].map(({ step }) => step));
-      if (task === undefined) break;
-      running.set(task, attempt(task));
+  function* tasks(): Generator<TestTask> {
+    for (let task = next(); task !== undefined; task = next()) {
+      if (started.push(task) === 1) showStatus();
+      yield { ...task, test: task.step.test };
     }
-    const [oldest] = running.keys();
-    if (oldest === undefined) return;
-    runner.onStatus(
-      `Running ${oldest.step.test.name}${oldest.isComplete ? ' with all seeds' : ''}`,
-    );
-    const [task, result] = await Promise.race(running.values());
-    if (runner.outdated.aborted) return;
-    running.delete(task);
-    progress.record(task.step, result);
-    await runner.onResult(task);
   }
+  const schedule: Omit<Schedule<TestTask>, 'tasks'> = {
+    start: ({ test, isComplete, seed = range.prefix + range.first }) => ({
+      ...(isComplete ? { range: weighted(range, test) } : onlySeed(seed)),
+      options: runner.optionsOf(test),
+      workers,
+      endsAtFailure: true,
+    }),
+    // An obstacle changes which task comes next, and its explanation needs a host.
+    end: (task, attempt) => hosts.length === 1 || isObstacle(resultOf(task, attempt)),
+    isAboutCode,
+    unrunAfter: ({ message }) => ({ kind: 'notCompiled', errors: message }),
+  };
+  const grader = new GradeRunner(packs);
+  // The last results of a pass can lead to further tasks.
+  while (next() !== undefined) {
+    for await (const { task, attempt } of grader.run(hosts, { ...schedule, tasks: tasks() })) {
+      if (outdated.aborted) return;
+      started.shift();
+      progress.record(task.step, resultOf(task, attempt));
+      if (started.length > 0) showStatus();
+      await runner.onResult(task);
+    }
+  }
+}
+
+type TestTask = Task & { readonly test: GradedTest };
+
+function resultOf({ test, isComplete }: TestTask, attempt: Attempt): StepResult {
+  if (!('outcome' in attempt))
+    return {
+      kind: 'error',
+      message: 'errors' in attempt ? attempt.errors : `${test.name} cannot run`,
+    };
+  const result = attempt.results.results.find((one) => !isAsExpected(one));
+  if (result !== undefined) {
+    const part = unwrittenPart(result);
+    return part === undefined ? { kind: 'failed', result } : { kind: 'unwritten', part, result };
+  }
+  const { verdict, remark = verdict, unchecked } = attempt.outcome.tally;
+  if (verdict === 'pass' || !isComplete)
+    return { kind: isComplete ? 'passed' : 'sampled', unchecked };
+  return { kind: 'error', message: `${test.name} is inconclusive: ${remark}` };
 }

@@ -1,8 +1,12 @@
-/** The second stage of a grade: runs the tests of a plan, and returns their outcomes. */
+/**
+ * The second stage of a grade: the loop that runs tests. The command, a class, the watch screen and
+ * the browser all use it, and differ only in their {@link Schedule}.
+ */
 import type { Pack } from '../harness/define/pack.ts';
-import { seedCount } from '../harness/define/seed-range.ts';
+import { seedCount, type SeedRange } from '../harness/define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import { sum } from '../harness/sum.ts';
+import { inOrder } from '../harness/workers/in-order.ts';
 import { decideEssentialChecks } from './essential-checks.ts';
 import { scenarioLayers, scenarioNamed, type GradedTest } from './grading.ts';
 import { failuresOfLaterRounds } from './later-rounds.ts';
@@ -43,6 +47,43 @@ export interface GradedRuns {
   readonly runs: readonly TestRun[];
 }
 
+/** The runs of a test, or the reason why it has none. */
+export type Attempt = GradedRuns | Unrun;
+
+/** The code and the seeds with which a test runs. */
+export interface RunSettings
+  extends
+    Pick<TestSpec, 'options' | 'range' | 'workers' | 'hasTime'>,
+    Partial<Pick<TestSpec, 'onResult'>> {
+  /**
+   * True to end at the first failure, even if only a stricter check finds it. The test then makes
+   * none of the further runs that a score needs.
+   */
+  readonly endsAtFailure?: boolean;
+}
+
+/** Chooses the tests of a grade and their seeds. A task is a test and the schedule's own data. */
+export interface Schedule<Task extends { readonly test: GradedTest }, Host = TestHost> {
+  /** The next task is read only when a host is idle, so it can depend on the results so far. */
+  readonly tasks: Iterable<Task>;
+  /** Starts a task whose test has no obstacle. Returns how it runs, or why it is left out. */
+  start(task: Task): RunSettings | Unrun;
+  /**
+   * Called as soon as a task has ended. Returns true if no other task may start before the caller
+   * has handled the result.
+   */
+  end?(task: Task, attempt: Attempt): boolean;
+  /** Returns true for an error that is about the graded code. Any other error ends the grade. */
+  isAboutCode(error: unknown): error is Error;
+  /**
+   * Returns the result of a test after an error about its code. By default, the test and all later
+   * tests with the same layers count as not compiled.
+   */
+  unrunAfter?(error: Error, task: Task, host: Host): Unrun | undefined;
+  /** Returns true if the machine may have caused a test's failure. The test then runs once more. */
+  isDoubtful?(results: TestResults): boolean;
+}
+
 /** Runs the tests of one solution, and limits the time that each of its components can waste. */
 export class GradeRunner {
   private readonly packs: readonly Pack[];
@@ -54,8 +95,20 @@ export class GradeRunner {
     this.packs = packs;
   }
 
+  /** Runs one task per host at a time, and yields the results in the order of the tasks. */
+  run<Task extends { readonly test: GradedTest }, Host extends TestHost>(
+    hosts: readonly Host[],
+    schedule: Schedule<Task, Host>,
+  ): AsyncGenerator<{ readonly task: Task; readonly attempt: Attempt }, void, void> {
+    const work = async (host: Host, task: Task) => {
+      const attempt = this.obstacleTo(task.test) ?? (await this.attempt(host, task, schedule));
+      return { task, attempt, pauses: schedule.end?.(task, attempt) === true };
+    };
+    return inOrder(hosts, schedule.tasks, work, ({ pauses }) => pauses);
+  }
+
   /** Returns why a test cannot run, or undefined if it can. */
-  obstacleTo(test: GradedTest): Unrun | undefined {
+  private obstacleTo(test: GradedTest): Unrun | undefined {
     if (test.missingExports !== undefined) return { kind: 'notImplemented' };
     const errors = test.loadError ?? this.rejections.get(this.layersOf(test));
     if (errors !== undefined) return { kind: 'notCompiled', errors };
@@ -64,38 +117,33 @@ export class GradeRunner {
     return { kind: 'forfeited', reason: 'an earlier run did not end', cause };
   }
 
-  /** Records that a test's code was rejected, so that other tests do not load it again. */
-  reject(test: GradedTest, errors: string): Unrun {
-    this.rejections.set(this.layersOf(test), errors);
-    return { kind: 'notCompiled', errors };
-  }
-
-  /**
-   * Returns the outcome of a test, which runs unless it has an obstacle.
-   * @param isAboutCode returns true for an error with which the host rejects the test's code
-   */
-  async outcomeOf(
-    host: TestHost,
-    test: GradedTest,
-    spec: Parameters<GradeRunner['run']>[2],
-    isAboutCode: (error: unknown) => boolean,
-  ): Promise<Outcome> {
-    const unrun = (why: Unrun): Outcome => ({ ...why, test, seeds: seedCount(spec.range) });
-    const obstacle = this.obstacleTo(test);
-    if (obstacle !== undefined) return unrun(obstacle);
+  private async attempt<Task extends { readonly test: GradedTest }, Host extends TestHost>(
+    host: Host,
+    task: Task,
+    schedule: Schedule<Task, Host>,
+  ): Promise<Attempt> {
+    const { test } = task;
+    const settings = schedule.start(task);
+    if ('kind' in settings) return settings;
     try {
-      return (await this.run(host, test, spec)).outcome;
+      if (settings.endsAtFailure === true) return await runUntilFailure(host, test, settings);
+      const runs = await this.runForScore(host, test, settings);
+      const isDoubtful = schedule.isDoubtful?.(runs.results) === true;
+      return isDoubtful ? await this.runForScore(host, test, settings) : runs;
     } catch (error) {
-      if (!isAboutCode(error)) throw error;
-      return unrun(this.reject(test, (error as Error).message));
+      if (!schedule.isAboutCode(error)) throw error;
+      const unrun = schedule.unrunAfter?.(error, task, host);
+      if (unrun !== undefined) return unrun;
+      this.rejections.set(this.layersOf(test), error.message);
+      return { kind: 'notCompiled', errors: error.message };
     }
   }
 
   /** Runs a test until its outcome is decided. A second call for the test replaces the first. */
-  async run(
+  private async runForScore(
     host: TestHost,
     test: GradedTest,
-    spec: Pick<TestSpec, 'options' | 'range' | 'workers' | 'hasTime' | 'onResult'>,
+    spec: RunSettings,
   ): Promise<GradedRuns> {
     const { scenario, isOfficial, eventChecks } = test;
     this.costlyRuns.delete(test);
@@ -109,22 +157,19 @@ export class GradeRunner {
       isDecided: (done) => this.isDecided(test, done),
       onResult: (result, options, done) => {
         if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);
-        spec.onResult(result, options, done);
+        spec.onResult?.(result, options, done);
       },
     });
     const { repeated, ...essential } = await decideEssentialChecks(host, this.packs, test, results);
     const later = await failuresOfLaterRounds(host, results);
-    // A test with a time limit is complete, however few seeds it ran.
-    const tally = (own: SeedResults): SeedTally =>
-      tallyOf(test, (spec.hasTime && own.results.length) || seedCount(own.range), own);
     const { stricter } = results;
     const strictResults = stricter?.results ?? [];
     return {
       outcome: {
         kind: 'ran',
         test,
-        tally: tally(results),
-        stricter: stricter && tally(stricter),
+        tally: tallyFor(test, spec, results),
+        stricter: stricter && tallyFor(test, spec, stricter),
         ...essential,
       },
       results,
@@ -165,6 +210,36 @@ export class GradeRunner {
       .filter(([other]) => lab === undefined || other.part <= part);
     return sum(own, ([, count]) => count) >= MAX_COSTLY_RUNS;
   }
+}
+
+async function runUntilFailure(
+  host: TestHost,
+  test: GradedTest,
+  settings: RunSettings,
+): Promise<GradedRuns> {
+  const results = await runTest(host, {
+    onResult: () => undefined,
+    ...settings,
+    scenario: test.scenario,
+    isOfficial: false,
+    isDecided: (done) => !done.every(isAsExpected),
+  });
+  const runs = results.results.map((result) => ({ test, result }));
+  return {
+    outcome: { kind: 'ran', test, tally: tallyFor(test, settings, results) },
+    results,
+    runs,
+  };
+}
+
+function tallyFor(test: GradedTest, { hasTime }: RunSettings, own: SeedResults): SeedTally {
+  // A test with a time limit is complete, however few seeds it ran.
+  return tallyOf(test, (hasTime && own.results.length) || seedCount(own.range), own);
+}
+
+/** @param range the seeds that were planned */
+export function outcomeOf(test: GradedTest, attempt: Attempt, range: SeedRange): Outcome {
+  return 'outcome' in attempt ? attempt.outcome : { ...attempt, test, seeds: seedCount(range) };
 }
 
 /** Pairs a run with its test, which gets the settings that the run used. */

@@ -8,7 +8,7 @@ import type { LayerSource, TargetInfo } from '../harness/run/job.ts';
 import { packWithScenario, scenarioLayers } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 import { planTests } from './plan.ts';
-import { GradeRunner } from './run-graded.ts';
+import { GradeRunner, outcomeOf } from './run-graded.ts';
 import type { OpenTest, TestHost } from './run-test.ts';
 import { scoreUnits, type UnitScore } from './score.ts';
 
@@ -77,11 +77,15 @@ async function unitsOf(solution: Solution): Promise<UnitScore[]> {
   );
   const code = { hash: '', exported: sources.map(({ layer }) => layer), variables: [], sources };
   const { tests, missing } = planTests(packs, code, { labs: LABS, requiresLabs: true });
-  const [runner, host] = [new GradeRunner(packs), hostFor(solution)];
   const range = { prefix: '', first: 1, last: 1 };
-  const spec = { options: {}, range, workers: 1, onResult: () => undefined };
+  const results = new GradeRunner(packs).run([hostFor(solution)], {
+    tasks: tests.map((one) => ({ test: one })),
+    start: () => ({ options: {}, range, workers: 1 }),
+    isAboutCode: (_error): _error is Error => false,
+  });
   const outcomes = missing.map((one): Outcome => ({ kind: 'noCode', test: one, seeds: 0 }));
-  for (const one of tests) outcomes.push(await runner.outcomeOf(host, one, spec, () => false));
+  for await (const { task, attempt } of results)
+    outcomes.push(outcomeOf(task.test, attempt, range));
   return scoreUnits(outcomes);
 }
 

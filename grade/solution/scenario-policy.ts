@@ -31,11 +31,6 @@ export type FailedTest = Pick<GradeRow, 'lab' | 'part' | 'isOfficial'>;
 export interface ScenarioPolicy {
   readonly testsAtATime: number;
   readonly workersPerTest: number;
-  /**
-   * True to save the trace of a failure, and print its hint, as soon as it is found. Otherwise the
-   * grade prints hints and saves runs after its last test.
-   */
-  readonly explainsAtOnce: boolean;
   /** Announces all tests of the grade, before the first one starts. */
   plan(tests: readonly GradedTest[]): void;
   /** Announces that a test will not run. */
@@ -58,7 +53,6 @@ function scoredPolicy({ range, jobs, extraMs = 0, repeated = [] }: GradeJob): Sc
   return {
     testsAtATime: 1,
     workersPerTest: Math.min(jobs ?? workersFor(seeds * RUNS_PER_SEED), seeds),
-    explainsAtOnce: false,
     plan(tests) {
       const chaos = tests.filter((test) => test.isChaos === true && !test.missingExports);
       extraMsPerTest = extraMs / Math.max(1, chaos.length);
@@ -94,7 +88,6 @@ function quickPolicy({ range, jobs, repeated = [] }: GradeJob): ScenarioPolicy {
   return {
     testsAtATime,
     workersPerTest: 1,
-    explainsAtOnce: true,
     plan(tests) {
       const additional = tests.filter(({ isOfficial }) => !isOfficial);
       budget = new QuickBudget(additional, testsAtATime);

@@ -7,7 +7,7 @@ import {
   type PassedVersions,
   type StepResult,
 } from '../../../grade/course-progress.ts';
-import { courseSteps, runSteps, runTask } from '../../../grade/course-steps.ts';
+import { courseSteps, runSteps } from '../../../grade/course-steps.ts';
 import { OPTIONAL_LAB, scenarioNamed, type GradedTest } from '../../../grade/grading.ts';
 import { DEFAULT_SEEDS } from '../../../grade/limits.ts';
 import type { Outcome } from '../../../grade/outcome.ts';
@@ -72,13 +72,12 @@ export class LabGrader implements UnitGrader {
   async run(solution: Solution, onChange: (status: string) => void): Promise<void> {
     if (this.plan === undefined) return;
     let status = '';
-    await runSteps(this.progress, {
-      maxRunning: solution.parallelism,
+    await runSteps(packs, this.progress, {
+      hosts: Array.from({ length: solution.parallelism }, () => solution),
+      range,
+      workers: 1,
       outdated: solution.signal,
-      run: (task) => {
-        const options = optionsOf(task.step.test, this.reference);
-        return runTask(solution, task, { range, options, workers: 1 });
-      },
+      optionsOf: (test) => optionsOf(test, this.reference),
       isAboutCode,
       onStatus: (text) => onChange((status = text)),
       // The explanation of a failure must get its worker before the next test does.

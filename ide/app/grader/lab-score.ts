@@ -4,7 +4,7 @@ import type { Grade } from '../../../grade/grade-rows.ts';
 import { weighted, type GradedTest } from '../../../grade/grading.ts';
 import { noRuns, type Outcome } from '../../../grade/outcome.ts';
 import type { TestPlan } from '../../../grade/plan.ts';
-import { GradeRunner } from '../../../grade/run-graded.ts';
+import { GradeRunner, outcomeOf, type Attempt } from '../../../grade/run-graded.ts';
 import { gradeOf } from '../../../grade/score.ts';
 import { packs } from '../../packs.ts';
 import type { LabScore } from '../reports.ts';
@@ -22,23 +22,26 @@ export interface ScoredLab {
 
 export async function scoreLab(
   solution: Solution,
-  { plan: { tests, missing }, reference, passed, isSupported, ...lab }: ScoredLab,
+  { plan: { tests, missing }, range, reference, passed, isSupported }: ScoredLab,
   onStatus: (status: string) => void,
 ): Promise<{ score: LabScore; outcomes: Outcome[] }> {
-  const runner = new GradeRunner(packs);
-  const outcomeOf = async (test: GradedTest): Promise<Outcome> => {
-    const range = weighted(lab.range, test);
-    const seeds = seedCount(range);
-    if (!isSupported(test))
-      return { kind: 'unsupported', reason: 'it measures memory', test, seeds };
-    if (passed.includes(test)) return passOf(test, seeds);
-    onStatus(`Scoring test ${tests.indexOf(test) + 1} of ${tests.length}: ${test.name}`);
-    const spec = { options: optionsOf(test, reference), range, workers: 1, onResult() {} };
-    return await runner.outcomeOf(solution, test, spec, isAboutCode);
-  };
-  const outcomes: Outcome[] = [];
-  for (const test of tests) outcomes.push(await outcomeOf(test));
+  const results = new GradeRunner(packs).run([solution], {
+    tasks: tests.filter((test) => !passed.includes(test)).map((test) => ({ test })),
+    start({ test }) {
+      if (!isSupported(test)) return { kind: 'unsupported', reason: 'it measures memory' };
+      onStatus(`Scoring test ${tests.indexOf(test) + 1} of ${tests.length}: ${test.name}`);
+      return { options: optionsOf(test, reference), range: weighted(range, test), workers: 1 };
+    },
+    isAboutCode,
+  });
+  const attempts = new Map<GradedTest, Attempt>();
+  for await (const { task, attempt } of results) attempts.set(task.test, attempt);
   solution.signal.throwIfAborted();
+  const outcomes = tests.map((test) => {
+    const seeds = weighted(range, test);
+    if (passed.includes(test)) return passOf(test, seedCount(seeds));
+    return outcomeOf(test, attempts.get(test)!, seeds);
+  });
   for (const test of missing) outcomes.push({ kind: 'noCode', test, seeds: 0 });
   const grade = gradeFor(outcomes);
   const best = outcomes.map((one) => (one.kind === 'unsupported' ? passOf(one.test, 1) : one));

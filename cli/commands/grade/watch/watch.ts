@@ -5,12 +5,10 @@ import {
   CourseProgress,
   type BlockedStep,
   type Obstacle,
-  type StepResult,
-  type Task,
 } from '../../../../grade/course-progress.ts';
 import { countUnearned } from '../../../../grade/coverage.ts';
 import type { GradedTest } from '../../../../grade/grading.ts';
-import { courseSteps, runSteps, runTask } from '../../../../grade/course-steps.ts';
+import { courseSteps, runSteps } from '../../../../grade/course-steps.ts';
 import { ExitCode } from '../../../../harness/judge/exit-code.ts';
 import { findStubs } from '../../../../harness/user-code/node-stubs.ts';
 import { limitPrinting } from '../../../../harness/workers/node-thread.ts';
@@ -81,10 +79,12 @@ class Round {
     });
     try {
       await this.showProgress();
-      await runSteps(progress, {
-        maxRunning: 1,
+      await runSteps(packs, progress, {
+        hosts: [this.runner],
+        range: job.range,
+        workers: job.jobs ?? 1,
         outdated,
-        run: (task) => this.runTask(task),
+        optionsOf: (test) => runOptionsOf(job, job.file, test),
         isAboutCode: isAboutSolution,
         onStatus: (status) => screen.show({ status }),
         onResult: async ({ isComplete }) => {
@@ -99,12 +99,6 @@ class Round {
     if (progress.current() !== undefined) return ExitCode.violation;
     screen.show(finishedText(job, progress.steps.length, this.missing.length));
     return ExitCode.asExpected;
-  }
-
-  private async runTask(task: Task): Promise<StepResult> {
-    const { job } = this;
-    const options = runOptionsOf(job, job.file, task.step.test);
-    return await runTask(this.runner, task, { range: job.range, options, workers: job.jobs ?? 1 });
   }
 
   private async showProgress(): Promise<void> {
