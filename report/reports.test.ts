@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { SweepHeader } from '../harness/files/sweep-file.ts';
 import { Distribution } from '../harness/sweep/distribution.ts';
-import { annotations, markdown, ShownAnnotations } from './export/github.ts';
+import { annotations, limitAnnotations, markdown } from './export/github.ts';
 import { junitCase, junitFile, junitSuite } from './export/junit.ts';
 import { sweepsPage } from './page/sweeps-page.ts';
 import { summarise } from '../harness/sweep/tally.ts';
@@ -70,12 +70,9 @@ describe('GitHub', () => {
     [10, ['::error title=9::']],
     [12, ['::error title=3 more::See the job summary or the log for the rest.']],
   ])('of %i annotations, those that are omitted are reported', (count, rest) => {
-    const shown = new ShownAnnotations();
     const lines = Array.from({ length: count }, (_, i) => `::error title=${i}::`);
-    const taken = lines.flatMap((line) => shown.take([line]));
 
-    expect(taken).toEqual(lines.slice(0, 9));
-    expect(shown.rest()).toEqual(rest);
+    expect(limitAnnotations(lines)).toEqual([...lines.slice(0, 9), ...rest]);
   });
 
   test('an annotation is a single line, whatever its text contains', () => {

@@ -144,7 +144,7 @@ async function runPack(
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
   const reporter: Reporter = {
-    result({ scenario }, { done }) {
+    onRun({ scenario }, { done }) {
       status.show(`${scenario}  ${done} of ${counts.get(scenario)}`);
     },
   };

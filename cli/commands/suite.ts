@@ -16,8 +16,9 @@ import type { TestResults } from '../../grade/run-test.ts';
 import type { CodeOptions } from '../options/target-options.ts';
 import { unlessClosed } from '../../harness/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
-import type { ReporterOptions } from '../options/reporters.ts';
-import { withTestReport, type TestReport } from '../reporters/test-report.ts';
+import { printsText, type ReporterOptions } from '../options/reporters.ts';
+import type { Reporter } from '../reporters/reporter.ts';
+import { withReporter } from '../reporters/with-reporter.ts';
 import { suiteCases } from '../../grade/report/test-cases.ts';
 import { ExitCode } from '../../harness/judge/exit-code.ts';
 
@@ -34,10 +35,18 @@ export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOp
  * per test, next to the course's own measurements.
  */
 export async function suiteCommand(options: SuiteCommandOptions): Promise<number> {
-  return await withTestReport(options, (report) => runSuite(options, report));
+  const interrupted = onInterrupt();
+  return await withReporter(options, interrupted, (reporter) =>
+    runSuite(options, interrupted, reporter),
+  );
 }
 
-async function runSuite(options: SuiteCommandOptions, report: TestReport): Promise<number> {
+async function runSuite(
+  options: SuiteCommandOptions,
+  interrupted: AbortSignal,
+  reporter: Reporter,
+): Promise<number> {
+  const isText = printsText(options);
   const bail = parseBail(options.bail);
   const { seeds, count = seeds === undefined ? '1' : undefined, json = false } = options;
   const { impl, reference, bug: id, set } = options;
@@ -48,14 +57,13 @@ async function runSuite(options: SuiteCommandOptions, report: TestReport): Promi
   const jobs = jobsFor(options, seedCount(range));
   const workers = jobsFor(options, seedCount(range) * tests.length);
   if (bug !== undefined) warnOfUnusedBug(bug, tests);
-  const interrupted = onInterrupt();
   const runnerCount = Math.floor(workers / jobs);
   const runners = Array.from({ length: runnerCount }, () => new TestRunner(interrupted));
   const startedMs = performance.now();
   const names = tests.map(({ test }) => test);
   const table = new SuiteTable({ tests: names, range, set, width: pageWidth() });
   const rows: SuiteRow[] = [];
-  const status = new ProgressLine(report.isText || json);
+  const status = new ProgressLine(isText || json);
   const runTest = (runner: TestRunner, test: SuiteTest): Promise<SuiteRow | undefined> =>
     runner
       .run({
@@ -79,9 +87,9 @@ async function runSuite(options: SuiteCommandOptions, report: TestReport): Promi
       if (row === undefined) continue;
       rows.push(row);
       status.clear();
-      report.add(suiteCases(row));
+      reporter.onTests?.(suiteCases(row));
       if (json) printJson(row);
-      if (report.isText) print(table.add(row));
+      if (isText) print(table.add(row));
       if (rows.filter(countsForBail).length === bail) break;
     }
   } finally {
@@ -90,7 +98,7 @@ async function runSuite(options: SuiteCommandOptions, report: TestReport): Promi
   }
   const summary = summariseSuite(rows, performance.now() - startedMs, interrupted.aborted);
   if (json) printJson({ summary });
-  if (report.isText) print(table.end(summary));
+  if (isText) print(table.end(summary));
   if (!interrupted.aborted && rows.length < tests.length)
     process.stderr.write(`${tests.length - rows.length} not run because of --bail\n`);
   return summary.exitCode;

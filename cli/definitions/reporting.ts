@@ -35,7 +35,7 @@ export function addReport(root: Command): void {
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { showReport } = await import('../commands/report/report.ts');
-      process.exitCode = showReport(paths, options);
+      process.exitCode = await showReport(paths, options);
     });
   report
     .command('merge')
@@ -46,6 +46,6 @@ export function addReport(root: Command): void {
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { mergeReports } = await import('../commands/report/report.ts');
-      process.exitCode = mergeReports(paths, options);
+      process.exitCode = await mergeReports(paths, options);
     });
 }

@@ -23,6 +23,12 @@ export interface ReporterChoice {
   readonly files: readonly { readonly format: FileFormat; readonly file: string }[];
 }
 
+/** Returns true if a command should print its usual text. */
+export function printsText(options: ReporterOptions): boolean {
+  const { printer } = parseReporters(options);
+  return printer === 'default' || printer === 'github';
+}
+
 /** Returns the file of `--reporter gradescope=FILE`, which only `grade` can write. */
 export function gradescopeFile(options: ReporterOptions): string | undefined {
   return parseReporters(options).files.find(({ format }) => format === 'gradescope')?.file;

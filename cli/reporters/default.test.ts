@@ -20,11 +20,11 @@ test('the rate and the remaining time ignore resumed results', () => {
   const shown = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const reporter = defaultReporter();
   const pass = { seed: '1', verdict: 'pass', expected: 'pass' } as RunResult;
-  reporter.begin?.({ scenario: 'a' } as SweepHeader, 100);
+  reporter.onSweepStart?.({ scenario: 'a' } as SweepHeader, 100);
   vi.advanceTimersByTime(500);
-  reporter.goOn?.(80);
+  reporter.onSweepResume?.(80);
   vi.advanceTimersByTime(2000);
-  reporter.result?.(pass, { done: 90, failures: 3 });
+  reporter.onRun?.(pass, { done: 90, failures: 3 });
 
   expect(shown.mock.lastCall?.[0]).toContain('a  90 of 100 seeds, 5/s, 2 s left, 3 failures');
 });

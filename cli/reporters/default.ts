@@ -24,15 +24,15 @@ export function defaultReporter(): Reporter {
   /** The failures that are printed together with their explanations. */
   let deferred: SweepSummary['groups'] = [];
   return {
-    begin({ scenario }, count) {
+    onSweepStart({ scenario }, count) {
       [name, of, before, bad] = [scenario, count, 0, ''];
       startedMs = performance.now();
     },
-    goOn(done) {
+    onSweepResume(done) {
       before = done;
       startedMs = performance.now();
     },
-    result(result, { done, failures }) {
+    onRun(result, { done, failures }) {
       if (!isAsExpected(result)) bad = `; seed ${result.seed}: ${result.verdict}`;
       const perMs = (done - before) / (performance.now() - startedMs);
       const isEnding = of < ENDLESS;
@@ -42,13 +42,13 @@ export function defaultReporter(): Reporter {
         `${name}  ${share}, ${Math.round(perMs * 1000)}/s${left}, ${failures} failures${bad}`,
       );
     },
-    end({ summary, folders }, explained = []) {
+    onSweepEnd({ summary, folders }, explained = []) {
       status.stop();
       deferred = summary.groups.filter(({ smallest }) => explained.includes(smallest));
       const groups = summary.groups.filter((group) => !deferred.includes(group));
       print(sweepBlock({ ...summary, groups }, folders, textWidth()));
     },
-    async explain({ summary, folders }, explain) {
+    async onExplain({ summary, folders }, explain) {
       // One bug often fails a check in several ways, so each check is reported once.
       for (const groups of groupBy(deferred, ({ smallest }) => smallest.check).values()) {
         const [{ smallest }, ...others] = groups as [(typeof groups)[number], ...typeof groups];

@@ -1,10 +1,12 @@
 import pc from 'picocolors';
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
+import { caseCounts } from '../../report/export/test-case.ts';
+import { clean, visible } from '../../report/text/fold.ts';
 import { inItsColour, sweepBlock } from '../../report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../report/text/node-width.ts';
-import type { Reporter } from './reporter.ts';
+import type { Ending, Reporter } from './reporter.ts';
 
 const LETTERS: Readonly<Record<Verdict, string>> = {
   // A pass is normally printed as a dot. `P` marks a pass where the scenario expected a failure.
@@ -17,7 +19,7 @@ const LETTERS: Readonly<Record<Verdict, string>> = {
 };
 
 /** Prints one character per result, in lines of the terminal's width. */
-export class Dots {
+class Dots {
   private column = 0;
 
   /** @param outcome the unexpected verdict, or undefined if the result is as expected */
@@ -35,15 +37,33 @@ export class Dots {
   }
 }
 
-/** Prints a dot per seed, or a letter if it did not end as expected, and then a summary. */
+/** Prints a dot per seed or test, or a letter if it did not end as expected, and then a summary. */
 export function dotReporter(): Reporter {
   const dots = new Dots();
   return {
-    begin: ({ scenario, seeds }) => print(`${scenario}  ${seeds}`),
-    result: (result) => dots.add(isAsExpected(result) ? undefined : result.verdict),
-    end({ summary, folders }) {
+    onSweepStart: ({ scenario, seeds }) => print(`${scenario}  ${seeds}`),
+    onRun: (result) => dots.add(isAsExpected(result) ? undefined : result.verdict),
+    onSweepEnd({ summary, folders }) {
       dots.end();
       print(sweepBlock(summary, folders, textWidth()));
     },
+    onTests(tests) {
+      for (const { failure, skipped } of tests)
+        dots.add(skipped === undefined ? failure?.verdict : 'skipped');
+    },
+    onClose(ending) {
+      dots.end();
+      if (!ending.hasError && ending.tests.length > 0) printFailures(ending);
+    },
   };
+}
+
+function printFailures({ sweeps, tests, notes }: Ending): void {
+  for (const { suite, name, failure } of tests) {
+    if (failure === undefined) continue;
+    print(`\n${clean(`FAIL  ${suite}  ${name}`)}`);
+    print(visible(failure.text).replaceAll(/^/gm, '      '));
+  }
+  if (sweeps.length > 0) return;
+  print(['', ...notes.map((note) => clean(note)), caseCounts(tests)].join('\n'));
 }

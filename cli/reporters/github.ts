@@ -1,9 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
-import { annotations, markdown, ShownAnnotations } from '../../report/export/github.ts';
+import {
+  annotations,
+  caseAnnotations,
+  casesMarkdown,
+  limitAnnotations,
+  markdown,
+} from '../../report/export/github.ts';
 import { orFileError } from '../../report/store/node-file-errors.ts';
 import { shortenMiddle } from '../../harness/shorten.ts';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { sweepBlock } from '../../report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../report/text/node-width.ts';
@@ -16,19 +21,19 @@ const MAX_SUMMARY_LENGTH = 340_000;
  * Prints GitHub Actions annotations, and writes the job summary if the workflow provides a file.
  */
 export function githubReporter(): Reporter {
-  const summaries: SweepSummary[] = [];
-  const shown = new ShownAnnotations();
+  const resume = suspendWorkflowCommands();
   return {
-    end({ summary, folders }) {
-      summaries.push(summary);
-      const resume = suspendWorkflowCommands();
-      print(sweepBlock(summary, folders, textWidth()));
+    onSweepEnd: ({ summary, folders }) => print(sweepBlock(summary, folders, textWidth())),
+    onClose({ sweeps, tests, notes }) {
       resume();
-      for (const line of shown.take(annotations(summary))) print(line);
-    },
-    close() {
-      for (const line of shown.rest()) print(line);
-      appendJobSummary(markdown(summaries));
+      const summaries = sweeps.map(({ summary }) => summary);
+      const all = [
+        ...summaries.flatMap((summary) => annotations(summary)),
+        ...caseAnnotations(tests),
+      ];
+      for (const line of limitAnnotations(all)) print(line);
+      if (sweeps.length > 0) appendJobSummary(markdown(summaries));
+      else if (tests.length > 0) appendJobSummary(casesMarkdown(tests, notes));
     },
   };
 }
@@ -37,14 +42,14 @@ export function githubReporter(): Reporter {
  * Makes GitHub ignore workflow commands, so that a run's output cannot inject one, until the
  * returned function is called.
  */
-export function suspendWorkflowCommands(): () => void {
+function suspendWorkflowCommands(): () => void {
   const token = randomBytes(8).toString('hex');
   print(`::stop-commands::${token}`);
   return () => print(`::${token}::`);
 }
 
 /** Adds Markdown to the job summary, if the workflow provides a file for it. */
-export function appendJobSummary(text: string): void {
+function appendJobSummary(text: string): void {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   if (file === undefined || file === '') return;
   orFileError(file, () => appendFileSync(file, shortenMiddle(text, MAX_SUMMARY_LENGTH)));

@@ -1,6 +1,10 @@
-import type { RunResult } from '../../harness/judge/result.ts';
+import type { SavedGrade } from '../../grade/class/kept.ts';
+import type { Grade } from '../../grade/grade-rows.ts';
+import type { GradeJob, GradeListener } from '../../grade/solution/job.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
 import type { EndedSweep } from '../../harness/sweep/summary.ts';
+import type { TestCase } from '../../report/export/test-case.ts';
 
 /** The progress of a sweep. */
 export interface Progress {
@@ -8,24 +12,35 @@ export interface Progress {
   readonly failures: number;
 }
 
-/** Receives the results of one or more sweeps, in order. */
-export interface Reporter {
-  /** Called when a sweep starts. `count` is the number of seeds that it will run. */
-  begin?(header: SweepHeader, count: number): void;
+/** Everything that a command has reported by its end. */
+export interface Ending {
+  /** Empty after an error, so that a page or a summary shows the error instead. */
+  readonly sweeps: readonly EndedSweep[];
+  /** The command's tests, and a failed one if the command has failed outside of them. */
+  readonly tests: readonly TestCase[];
+  readonly notes: readonly string[];
+  /** True if the command has thrown an error. */
+  readonly hasError: boolean;
+}
+
+/** Receives the results of a command. A reporter implements only the hooks that it needs. */
+export interface Reporter extends GradeListener {
+  /** @param count the number of seeds that the sweep will run */
+  onSweepStart?(header: SweepHeader, count: number): void;
   /**
-   * Called before the first new run. `done` is the number of results taken over from a resumed
-   * sweep.
+   * Called before the first new run of a sweep.
+   * @param done the number of results taken over from a resumed sweep
    */
-  goOn?(done: number): void;
-  /** Called with each result, in seed order. */
-  result?(result: RunResult, progress: Progress): void;
-  /** @param explained the failures that `explain` can explain afterwards. Default: none */
-  end?(sweep: EndedSweep, explained?: readonly RunResult[]): void;
+  onSweepResume?(done: number): void;
+  /** Called with each result of a sweep, in seed order. */
+  onRun?(result: RunResult, progress: Progress): void;
+  /** @param explained the failures that `onExplain` can explain afterwards. Default: none */
+  onSweepEnd?(sweep: EndedSweep, explained?: readonly RunResult[]): void;
   /**
-   * Called after `end`.
+   * Called after `onSweepEnd`.
    * @param explain replays a failure, and prints its whole report
    */
-  explain?(
+  onExplain?(
     sweep: EndedSweep,
     explain: (
       result: RunResult,
@@ -33,20 +48,49 @@ export interface Reporter {
       notes: readonly string[],
     ) => Promise<void>,
   ): Promise<void>;
-  /** Called after the last sweep. */
-  close?(isInterrupted?: boolean): void;
+
+  /** Called once the solution of a submission has been found. */
+  onGradeStart?(job: GradeJob): void;
+  /** Called instead of `onGradeStart` if `--resume` reuses a saved grade. */
+  onGradeResume?(saved: SavedGrade): void;
+  onGradeEnd?(grade: Grade): void;
+
+  /** Called with the results of `test`, `suite` and `grade`, in the form that all formats share. */
+  onTests?(tests: readonly TestCase[]): void;
+  /** Called with a sentence about all tests, such as a score. */
+  onNote?(text: string): void;
+
+  /** Called once, when the command ends. */
+  onClose?(ending: Ending): void;
 }
 
-/** Combines several reporters into one. */
-export function together(reporters: readonly Reporter[]): Reporter {
+type Hooks = Required<Reporter>;
+
+/** Returns a reporter that forwards each call to the given reporters, in their order. */
+export function together(...reporters: readonly Reporter[]): Hooks {
+  const forward =
+    <Name extends keyof Hooks>(name: Name) =>
+    (...args: Parameters<Hooks[Name]>): void => {
+      for (const one of reporters) if (one[name]) Reflect.apply(one[name], one, args);
+    };
   return {
-    begin: (header, count) => reporters.forEach((one) => one.begin?.(header, count)),
-    goOn: (done) => reporters.forEach((one) => one.goOn?.(done)),
-    result: (result, progress) => reporters.forEach((one) => one.result?.(result, progress)),
-    end: (sweep, explained) => reporters.forEach((one) => one.end?.(sweep, explained)),
-    async explain(sweep, explain) {
-      for (const one of reporters) await one.explain?.(sweep, explain);
+    onSweepStart: forward('onSweepStart'),
+    onSweepResume: forward('onSweepResume'),
+    onRun: forward('onRun'),
+    onSweepEnd: forward('onSweepEnd'),
+    async onExplain(sweep, explain) {
+      for (const one of reporters) await one.onExplain?.(sweep, explain);
     },
-    close: (isInterrupted) => reporters.forEach((one) => one.close?.(isInterrupted)),
+    onGradeStart: forward('onGradeStart'),
+    onGradeResume: forward('onGradeResume'),
+    onPlan: forward('onPlan'),
+    onStep: forward('onStep'),
+    onFailure: forward('onFailure'),
+    onVerdict: forward('onVerdict'),
+    onRow: forward('onRow'),
+    onGradeEnd: forward('onGradeEnd'),
+    onTests: forward('onTests'),
+    onNote: forward('onNote'),
+    onClose: forward('onClose'),
   };
 }

@@ -22,7 +22,7 @@ export class SweepProgress {
     this.header = header;
     this.reporter = reporter;
     this.tally = new SweepTally(header);
-    reporter.begin?.(header, count);
+    reporter.onSweepStart?.(header, count);
   }
 
   /** Adds a result. Results must be added in seed order. */
@@ -30,12 +30,12 @@ export class SweepProgress {
     this.tally.add(result);
     this.done++;
     if (!isAsExpected(result)) this.failures++;
-    this.reporter.result?.(result, { done: this.done, failures: this.failures });
+    this.reporter.onRun?.(result, { done: this.done, failures: this.failures });
   }
 
   /** Notifies the reporter that the results so far came from a resumed sweep. */
   goOn(): void {
-    this.reporter.goOn?.(this.done);
+    this.reporter.onSweepResume?.(this.done);
   }
 
   /** Returns the summary of the results so far. */
@@ -53,7 +53,7 @@ export class SweepProgress {
   ): EndedSweep {
     const { header, tally } = this;
     const ended = { header, summary, folders, distributions: tally.distributions };
-    this.reporter.end?.(ended, explained);
+    this.reporter.onSweepEnd?.(ended, explained);
     return ended;
   }
 }

@@ -113,7 +113,7 @@ export async function sweep(
     .map(({ smallest }) => smallest)
     .filter((result) => !interrupted.aborted && result.verdict !== 'pass');
   const ended = progress.end(summary, folders, explained);
-  await reporter.explain?.(ended, async (result, folder, notes) => {
+  await reporter.onExplain?.(ended, async (result, folder, notes) => {
     const traced = await tracedRun(runs, { result });
     if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
     else await printExplainedOutcome(runs, traced, { folder, notes });

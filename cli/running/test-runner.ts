@@ -70,7 +70,7 @@ export class TestRunner implements TestHost {
     const { options } = runs;
     const results: RunResult[] = [];
     const { summary, header } = await sweep(runs, wholeRange(test.range), this.interrupted, {
-      result: (result) => test.onResult(result, options, results.push(result)),
+      onRun: (result) => test.onResult(result, options, results.push(result)),
     });
     return { options, range: plannedRange(runs, test), results, summary, demands: header };
   }

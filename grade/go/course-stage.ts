@@ -54,12 +54,12 @@ export async function* runCourseStage(
     isWanted: (test, runs) =>
       !isBlocked(test) &&
       (job.isQuick === true ? !hasPartFailed(test) : !isHopeless(runs.map(isUnsuccessful))),
-    onProgress: (step) => listener.progress?.(step),
+    onProgress: (step) => listener.onStep?.(step),
     async onRun(test, outcome, folder) {
       if (isUnsuccessful(outcome)) failedTests.add(test);
       if (outcome.status === 'failed') {
-        listener.failed?.(gradedTestOf(test, stage), outcome.seed, shortReason(outcome));
-        listener.progress?.(`explaining the failure of ${test.name}`);
+        listener.onFailure?.(gradedTestOf(test, stage), outcome.seed, shortReason(outcome));
+        listener.onStep?.(`explaining the failure of ${test.name}`);
       }
       await failures.record(test, outcome, folder, interrupted);
     },

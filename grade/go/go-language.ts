@@ -90,7 +90,7 @@ export class GoLanguage implements Language {
     if (this.explained.has(signature) || isCostly(failure)) return undefined;
     this.explained.add(signature);
     if (this.interrupted.aborted) return undefined;
-    this.listener.progress?.(`explaining the failure of ${test.name}`);
+    this.listener.onStep?.(`explaining the failure of ${test.name}`);
     const runs = await this.tracer.open(test.scenario, options);
     const report = await runs.run({ from: { seed }, isTraced: true });
     if (report?.plan === undefined) return undefined;

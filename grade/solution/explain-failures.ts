@@ -60,7 +60,7 @@ export async function explainFailures(
   for (const kind of ordered.slice(0, job.maxExplained).toReversed()) {
     // A run without a digest was killed, and would only hang again.
     if (kind.smallest.digest === '' || isStub(kind) === 1) continue;
-    listener.progress?.(`explaining the failure of ${kind.test.name}`);
+    listener.onStep?.(`explaining the failure of ${kind.test.name}`);
     ordered[ordered.indexOf(kind)] = await withRunsOf(
       host,
       kind,

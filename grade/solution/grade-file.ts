@@ -28,14 +28,14 @@ export async function grade(
   const add = (outcome: Outcome): void => {
     outcomes.push(outcome);
     rows.push(rowOf(job.name, outcome));
-    listener.row?.(rows.at(-1)!);
+    listener.onRow?.(rows.at(-1)!);
   };
   let plan: GradePlan | undefined;
   try {
     plan = withStoredFailures(await planGrade(host, job, interrupted), job);
     const tests = plan.stages.flatMap(testsOf);
     scenarios.plan(tests);
-    listener.begin?.([...tests, ...(plan.missing ?? [])], plan.code, plan.notes);
+    listener.onPlan?.([...tests, ...(plan.missing ?? [])], plan.code, plan.notes);
     for (const stage of plan.stages) {
       const pending =
         'suite' in stage
@@ -62,7 +62,7 @@ export async function grade(
   if (nothingRan !== undefined) return nothingRan;
   for (const test of plan?.missing ?? []) add({ kind: 'noCode', test, seeds: 0 });
   const isChecked = isComplete && !ended.aborted;
-  if (isChecked) listener.progress?.('checking that a seed repeats');
+  if (isChecked) listener.onStep?.('checking that a seed repeats');
   const checking = isChecked && findSharedState(host, job, plan!.code, scenarios.last, interrupted);
   const findings = checking === false ? [] : await checking.catch(unlessClosed([]));
   // An interrupt during the explanations does not invalidate the score.

@@ -75,20 +75,20 @@ export interface GradeHost {
   ): Promise<CodeInfo>;
 }
 
-/** Receives the progress of a grade. */
+/** The hooks of a reporter that a grade calls while it runs. */
 export interface GradeListener {
   /**
    * Called once before the first test.
    * @param notes sentences that say which code and tests run, and what is left out
    */
-  begin?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
+  onPlan?(tests: readonly GradedTest[], code: CodeInfo, notes: readonly string[]): void;
   /** Called as soon as one of the course's tests has failed, before the failure is explained. */
-  failed?(test: GradedTest, seed: string, reason: string): void;
+  onFailure?(test: GradedTest, seed: string, reason: string): void;
   /** Called with the row of a simulated test before its failures are explained. */
-  verdict?(row: GradeRow): void;
-  row?(row: GradeRow): void;
+  onVerdict?(row: GradeRow): void;
+  onRow?(row: GradeRow): void;
   /** Called with a description of each step that starts. */
-  progress?(step: string): void;
+  onStep?(step: string): void;
 }
 
 /** The last short run of a scenario, which is repeated to check that it is deterministic. */

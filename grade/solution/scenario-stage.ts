@@ -146,7 +146,7 @@ export class ScenarioRunner {
     if (this.interrupted.aborted) return { kind: 'skipped', reason: 'interrupted' };
     const allowance = this.policy.allowanceFor(test);
     if ('notRun' in allowance) return { kind: 'skipped', reason: allowance.notRun };
-    this.listener.progress?.(test.name);
+    this.listener.onStep?.(test.name);
     return {
       ...allowance,
       options: runOptionsOf(this.job, file, test),
@@ -165,7 +165,7 @@ export class ScenarioRunner {
     // The result of a measurement, such as the size of the heap, differs from worker to worker.
     const isRepeatable = scenarioNamed(packs, test.scenario)?.once !== true;
     return (result, options, done) => {
-      this.listener.progress?.(`${test.name}  ${counted(done, 'seed')}`);
+      this.listener.onStep?.(`${test.name}  ${counted(done, 'seed')}`);
       const maxEvents = Math.max(CHEAP_EVENTS, this.last?.result.events ?? Infinity);
       if (isRepeatable && !isCostly(result) && result.digest !== '' && result.events <= maxEvents)
         this.last = { file, ...runOf(test, options, result) };
@@ -179,7 +179,7 @@ export class ScenarioRunner {
     { outcome, results, runs }: GradedRuns,
   ): Promise<Outcome> {
     for (const run of runs) this.kinds.add(run.test, run.result, file);
-    this.listener.verdict?.(rowOf(this.job.name, outcome));
+    this.listener.onVerdict?.(rowOf(this.job.name, outcome));
     const withDetails = async (tally: SeedTally, own: SeedResults): Promise<SeedTally> =>
       (await language.withDetails?.(tally, outcome.test, own)) ?? tally;
     const stricter = outcome.stricter && (await withDetails(outcome.stricter, results.stricter!));

@@ -1,3 +1,4 @@
+import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { failureTitle } from '../failed-check.ts';
 import { seconds, spelled } from '../text/run.ts';
@@ -42,32 +43,13 @@ const MAX_ANNOTATIONS = 10;
  * Keeps the number of annotations within GitHub's limit. If there are too many, the last annotation
  * says how many were omitted.
  */
-export class ShownAnnotations {
-  private readonly levels = new Map<string, { shown: number; held: string[] }>();
-
-  /** Returns the annotations that can be printed now, and holds back the rest. */
-  take(lines: readonly string[]): string[] {
-    return lines.filter((line) => {
-      const level = /^::(\w+)/.exec(line)?.[1] ?? '';
-      const seen = this.levels.get(level) ?? { shown: 0, held: [] };
-      this.levels.set(level, seen);
-      if (++seen.shown < MAX_ANNOTATIONS) return true;
-      seen.held.push(line);
-      return false;
-    });
-  }
-
-  /**
-   * Returns the last annotation of each level, such as `error`: the one that was held back, or a
-   * count if several were. Call it after the last {@link take}.
-   */
-  rest(): string[] {
-    return [...this.levels].flatMap(([level, { held }]) =>
-      held.length <= 1
-        ? held
-        : [command(level, `${held.length} more`, 'See the job summary or the log for the rest.')],
-    );
-  }
+export function limitAnnotations(lines: readonly string[]): string[] {
+  return [...groupBy(lines, (line) => /^::(\w+)/.exec(line)![1]!)].flatMap(([level, own]) => {
+    if (own.length <= MAX_ANNOTATIONS) return own;
+    const shown = own.slice(0, MAX_ANNOTATIONS - 1);
+    const more = `${own.length - shown.length} more`;
+    return [...shown, command(level, more, 'See the job summary or the log for the rest.')];
+  });
 }
 
 function title(result: RunResult): string {

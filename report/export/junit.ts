@@ -40,10 +40,10 @@ export function junitSuite(
   return suiteElement(scenario, [...seeds, { suite: scenario, name: 'all seeds', failure }]);
 }
 
-/** Formats test cases as a JUnit XML document. */
-export function junitOfCases(cases: readonly TestCase[]): string {
+/** Formats test cases as one JUnit test suite per group, for {@link junitFile}. */
+export function junitSuites(cases: readonly TestCase[]): string[] {
   const suites = groupBy(cases, ({ suite }) => suite);
-  return junitFile(Array.from(suites, ([name, own]) => suiteElement(name, own)));
+  return Array.from(suites, ([name, own]) => suiteElement(name, own));
 }
 
 /** Wraps formatted test suites in a JUnit XML document. */
@@ -51,8 +51,7 @@ export function junitFile(suites: readonly string[]): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.join('')}</testsuites>\n`;
 }
 
-/** Formats test cases as one test suite, for {@link junitFile}. */
-export function suiteElement(name: string, cases: readonly TestCase[]): string {
+function suiteElement(name: string, cases: readonly TestCase[]): string {
   const count = (tag: string): number => cases.filter((one) => tagOf(one) === tag).length;
   const suite = {
     name,

@@ -20,21 +20,11 @@ import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
 import { findSolution } from '../../../grade/class/submissions.ts';
-import { withGradescope } from './class/gradescope.ts';
 import { keptFolder } from '../../../grade/class/kept.ts';
 import { grade } from '../../../grade/solution/grade-file.ts';
 import { host } from './host.ts';
 import type { GradeJob } from '../../../grade/solution/job.ts';
 import { chooseMode, type GradeMode, type ModeOptions } from '../../options/grade-mode.ts';
-import { QuickReporter } from './quick-reporter.ts';
-import {
-  ClassReporter,
-  combined,
-  JsonReporter,
-  TerminalReporter,
-  reportingTo,
-} from './reporters.ts';
-import type { GradeReporter } from './reporters.ts';
 import { NO_STORED_FAILURE, type StoredFailure } from '../../../grade/solution/stored-failures.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
@@ -49,8 +39,13 @@ import { watchCourse } from './watch/watch.ts';
 import { storedFailures, storeFailures } from '../../../grade/solution/last-failures.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { parseLabs } from '../../options/labs.ts';
-import { gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
-import { withTestReport, type TestReport } from '../../reporters/test-report.ts';
+import { gradescopeFile, printsText, type ReporterOptions } from '../../options/reporters.ts';
+import { classReporter } from '../../reporters/grade/class.ts';
+import { QuickReporter } from '../../reporters/grade/quick.ts';
+import { terminalReporter } from '../../reporters/grade/table.ts';
+import { asTests } from '../../reporters/grade/tests.ts';
+import { together, type Reporter } from '../../reporters/reporter.ts';
+import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../harness/define/seed-range.ts';
 import { shrinkFirstFailure } from './shrink-failures.ts';
 import { shrunkText } from '../../../grade/report/failures.ts';
@@ -81,7 +76,8 @@ const MAX_EXPLAINED = { one: 5, class: 2 } as const;
 interface Round {
   readonly options: GradeOptions;
   readonly interrupted: AbortSignal;
-  readonly report: TestReport;
+  /** The reporters that the options select. */
+  readonly reporter: Reporter;
 }
 
 /** Grades one or more solutions, and returns the exit code. */
@@ -95,8 +91,8 @@ export async function gradeCommand(
   const files = project === undefined ? named : [project];
   const interrupted = onInterrupt();
   const round = (signal: AbortSignal, read: typeof storedFailures): Promise<number> =>
-    withTestReport(options, (report) =>
-      gradeOnce(files, { options, interrupted: signal, report }, read),
+    withReporter(options, signal, (reporter) =>
+      gradeOnce(files, { options, interrupted: signal, reporter }, read),
     );
   if (options.watch !== true) return await round(interrupted, storedFailures);
   const watched = [...files, ...(options.impl ?? [])];
@@ -127,7 +123,7 @@ async function gradeOnce(
   round: Round,
   readFailures: typeof storedFailures,
 ): Promise<number> {
-  const { options, interrupted, report } = round;
+  const { options, interrupted } = round;
   const { seeds, count = seeds === undefined ? DEFAULT_COUNT : undefined } = options;
   const { pack, reference, tests, csv, json = false, verbose = false } = options;
   const patterns = [...files, ...(options.impl ?? [])];
@@ -156,12 +152,10 @@ async function gradeOnce(
   if (mode === 'quick') {
     const range = seedRange({ count: '1' });
     const job = { ...common, name, file: file!, range, isQuick: true, maxExplained: 0 };
-    const reporter = storing(
-      job,
-      reportingTo(report, printerOf(round, new QuickReporter()), false),
-    );
-    const result = await grade(host, job, interrupted, reporter.listen(job));
-    reporter.end(result);
+    const reporter = together(reporterFor(round, new QuickReporter(), false), storing(job));
+    reporter.onGradeStart(job);
+    const result = await grade(host, job, interrupted, reporter);
+    reporter.onGradeEnd(result);
     return result.exitCode;
   }
   const maxExplained =
@@ -176,19 +170,17 @@ async function gradeScored(
   { names, layers, job }: Pick<ClassJob, 'names' | 'layers' | 'job'>,
   round: Round,
 ): Promise<number> {
-  const { options, interrupted, report } = round;
+  const { options, interrupted } = round;
   const { csv, json = false, resume: isResumed = false } = options;
   if (csv !== undefined) prepareCsv(csv, names);
   limitPrinting(MAX_PRINTED_BYTES);
   const isClass = names.length > 1;
-  const text = isClass ? new ClassReporter(names) : new TerminalReporter();
-  const printer = reportingTo(report, printerOf(round, text), true);
-  const results = gradescopeFile(options);
-  const reporter = results === undefined ? printer : withGradescope(results, printer);
-  const isIsolated = isClass || results !== undefined;
+  const isText = printsText(options);
+  const reporter = reporterFor(round, isClass ? classReporter(names) : terminalReporter(), true);
+  const isIsolated = isClass || gradescopeFile(options) !== undefined;
   // With these options, the user is waiting to edit the code.
   const shrinks = options.watch !== true && options.bail === undefined;
-  const isAdvised = report.isText && !isIsolated && !isGoCode(names[0]!);
+  const isAdvised = isText && !isIsolated && !isGoCode(names[0]!);
   if (isAdvised)
     typeErrorLines(await typeErrors(names[0]!, interrupted), textWidth()).forEach(print);
   const pending = gradeClass(
@@ -201,12 +193,12 @@ async function gradeScored(
       shrinksFirst: shrinks && json,
     },
     interrupted,
-    isClass ? reporter : storing(job, reporter),
+    isClass ? reporter : together(reporter, storing(job)),
   );
   const grades = await collectGrades(pending, names, csv, rangeText(job.range));
   // An interrupt after the last test loses no result, and so does not change the exit code.
   const exitCode = grades.length < names.length ? ExitCode.interrupted : exitCodeOfGrades(grades);
-  if (!report.isText) return exitCode;
+  if (!isText) return exitCode;
   if (isClass) printClassEnding(grades, exitCode === ExitCode.interrupted);
   else if (shrinks && !isIsolated && grades[0] !== undefined)
     await printShrunk(grades[0], job, interrupted);
@@ -224,10 +216,9 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
   );
 }
 
-/** Returns the reporter that prints the grade, or undefined if `--reporter dot` prints it. */
-function printerOf({ options, report }: Round, text: GradeReporter): GradeReporter | undefined {
-  if (options.json === true) return new JsonReporter();
-  return report.isText ? text : undefined;
+/** @param text prints the grade, unless the options select another way to print it */
+function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
+  return together(printsText(options) ? text : {}, reporter, asTests(reporter, isScored));
 }
 
 async function printShrunk(
@@ -276,14 +267,12 @@ function rerunOf(
   return { bail, repeated: onlyFailed ? stored : [], earlier };
 }
 
-/** Returns a reporter that also stores the failures of its one solution. */
-function storing(settings: ClassJob['job'], reporter: GradeReporter): GradeReporter {
+/** Returns a reporter that stores the failures of one solution. */
+function storing(settings: ClassJob['job']): Reporter {
   const rows: GradeRow[] = [];
   return {
-    listen: (job) => combined(reporter.listen(job), { row: (row) => void rows.push(row) }),
-    resume: (saved) => reporter.resume?.(saved),
-    end(result) {
-      reporter.end(result);
+    onRow: (row) => void rows.push(row),
+    onGradeEnd(result) {
       if (rows.length > 0) storeFailures(settings, result, rows);
     },
   };

@@ -5,7 +5,7 @@ import { runFolder } from '../../../report/store/node-output-folder.ts';
 import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
 import { drifted, type SweepSummary } from '../../../harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
-import { reporterOf } from '../../reporters/by-name.ts';
+import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { FileError } from '../../../harness/files/file-error.ts';
@@ -13,11 +13,10 @@ import { orFileError } from '../../../report/store/node-file-errors.ts';
 import type { ReporterOptions } from '../../options/reporters.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
-export function showReport(paths: readonly string[], options: ReporterOptions): number {
-  const reporter = reporterOf(options);
-  const codes = storedSweeps(paths).map((stored) => reportStoredSweep(stored, reporter).exitCode);
-  reporter.close?.();
-  return worstExitCode(codes);
+export function showReport(paths: readonly string[], options: ReporterOptions): Promise<number> {
+  return withReporter(options, undefined, (reporter) =>
+    worstExitCode(storedSweeps(paths).map((one) => reportStoredSweep(one, reporter).exitCode)),
+  );
 }
 
 export interface MergeOptions extends ReporterOptions {
@@ -25,13 +24,16 @@ export interface MergeOptions extends ReporterOptions {
 }
 
 /** `report merge <file...> --out DIR`: combines the shards of sweeps. */
-export function mergeReports(paths: readonly string[], options: MergeOptions): number {
-  const reporter = reporterOf(options);
+export function mergeReports(paths: readonly string[], options: MergeOptions): Promise<number> {
+  return withReporter(options, undefined, (reporter) => mergeSweeps(paths, options.out, reporter));
+}
+
+function mergeSweeps(paths: readonly string[], out: string, reporter: Reporter): number {
   const codes: number[] = [];
   const written: string[] = [];
   try {
     for (const parts of partsByScenario(storedSweeps(paths))) {
-      const { path, summary } = mergeSweep(parts, options.out, reporter);
+      const { path, summary } = mergeSweep(parts, out, reporter);
       written.push(path);
       codes.push(summary.exitCode);
     }
@@ -40,7 +42,6 @@ export function mergeReports(paths: readonly string[], options: MergeOptions): n
     for (const path of written) rmSync(path);
     throw error;
   }
-  reporter.close?.();
   return worstExitCode(codes);
 }
 

@@ -4,7 +4,6 @@ import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
-import { reporterOf } from '../../reporters/by-name.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
@@ -14,10 +13,10 @@ import { placeOf, sweepEach, type SweepJob } from '../../running/sweep-runs.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { scenarioLayers } from '../../../grade/grading.ts';
 import { watchedPaths, watchRounds } from '../../watch/watch-rounds.ts';
-import { type ReporterOptions, parseReporters } from '../../options/reporters.ts';
-import { reportCommandError } from '../../reporters/test-report.ts';
+import type { ReporterOptions } from '../../options/reporters.ts';
+import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
+import { unlessClosed } from '../../../harness/workers/node-workers.ts';
 
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
@@ -51,14 +50,9 @@ async function sweepOnce(
   options: SweepCommandOptions,
   interrupted: AbortSignal,
 ): Promise<number> {
-  const reporter = reporterOf(options);
-  try {
-    return await sweepScenarios(reporter, words, options, interrupted);
-  } catch (error) {
-    reportCommandError(parseReporters(options), error);
-    if (error instanceof WorkersClosed) return ExitCode.interrupted;
-    throw error;
-  }
+  return await withReporter(options, interrupted, (reporter) =>
+    sweepScenarios(reporter, words, options, interrupted).catch(unlessClosed(ExitCode.interrupted)),
+  );
 }
 
 async function sweepScenarios(
@@ -89,7 +83,6 @@ async function sweepScenarios(
     failures += summary.failures;
     if (failures >= maxFailures) break;
   }
-  reporter.close?.(interrupted.aborted);
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
   return worstExitCode(exitCodes);
 }

@@ -41,8 +41,10 @@ import {
 import { LastFailures } from './last-failures.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
-import type { ReporterOptions } from '../../options/reporters.ts';
-import { startLaps, withTestReport, type TestReport } from '../../reporters/test-report.ts';
+import { printsText, type ReporterOptions } from '../../options/reporters.ts';
+import { startLaps } from '../../reporters/laps.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
+import { withReporter } from '../../reporters/with-reporter.ts';
 import { testCaseOf } from './test-case.ts';
 
 export interface TestOptions
@@ -66,7 +68,7 @@ interface Pass {
   readonly last: LastFailures;
   /** The failures that `--only-failed` runs. */
   readonly repeated: LastFailures;
-  readonly report: TestReport;
+  readonly reporter: Reporter;
   /** Aborted by Ctrl-C or an edit. */
   readonly interrupted: AbortSignal;
   /** Aborted like `interrupted`, and once `--bail` is reached. */
@@ -113,13 +115,13 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   // As in `sweep`, `--only-failed` continues to repeat a failure after an edit has fixed it.
   const repeated = new LastFailures(invocation);
   const round = (signal: AbortSignal): Promise<number> =>
-    withTestReport(options, async (report) => {
+    withReporter(options, signal, async (reporter) => {
       const current = options.watch === true ? selectTests(path, options) : selections;
       return await testOnce(current, {
         options,
         invocation,
         repeated,
-        report,
+        reporter,
         interrupted: signal,
       });
     });
@@ -131,7 +133,7 @@ async function testOnce(
   selections: readonly Selection[],
   round: Omit<Pass, 'last' | 'ended' | 'onFailure'>,
 ): Promise<number> {
-  const { options, invocation, repeated, report, interrupted } = round;
+  const { options, invocation, repeated, interrupted } = round;
   const { json = false, onlyFailed = false } = options;
   const last = new LastFailures(invocation);
   const hasFailed = (test: CourseTest): boolean =>
@@ -165,7 +167,7 @@ async function testOnce(
     : notRun > 0
       ? `; ${notRun} not run because of --bail`
       : '';
-  if (report.isText) print(summary(results, performance.now() - startedMs, ending));
+  if (printsText(options)) print(summary(results, performance.now() - startedMs, ending));
   return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(results.map(statusOf));
 }
 
@@ -200,10 +202,11 @@ function debugSelected(
 
 /** Runs and prints the selected tests of one copy of the labs. */
 async function runSelection(selection: Selection, pass: Pass): Promise<TestResult[]> {
-  const { options, invocation, last, ended, report } = pass;
+  const { options, invocation, last, ended, reporter } = pass;
+  const isText = printsText(options);
   const { json = false, verbose = false } = options;
   const { version } = await findToolchain(selection.suite.module.root);
-  const status = new ProgressLine(report.isText || json);
+  const status = new ProgressLine(isText || json);
   const failures = new FailureRecorder(selection.suite, invocation);
   const session: TestSession = {
     ...sessionFor(selection, pass),
@@ -216,7 +219,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       if (failedRun(outcome) === undefined) return;
       const printed = failures.isFirst(test, outcome) ? 0 : failures.detailsOf(test).length;
       // Print the verdict at once, because the explanation takes seconds.
-      if (printed === 0 && report.isText) print(describeFailure(test, outcome));
+      if (printed === 0 && isText) print(describeFailure(test, outcome));
       // With --bail, end the other runs first, so that they do not delay the explanation.
       if (outcome.status === 'failed') pass.onFailure();
       status.show(`explaining the failure of ${test.name}`);
@@ -224,14 +227,14 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       const repeat =
         printed === 0 ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
       status.clear();
-      if (report.isText)
+      if (isText)
         for (const line of [...failures.detailsOf(test).slice(printed), ...repeat].flatMap(
           wrapCommand,
         ))
           print(indented(line));
     },
   };
-  if (report.isText) print(heading(selection, version, options));
+  if (isText) print(heading(selection, version, options));
   const results: TestResult[] = [];
   const lapMs = startLaps();
   status.start('building the tests');
@@ -244,9 +247,9 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
         process.stderr.write(`${test.folder} does not compile:\n${visible(compileErrors)}\n`);
       }
       if (json) printJson({ format: 1, go: version, status: statusOf(result), ...result, details });
-      if (report.isText && compileErrors === undefined)
+      if (isText && compileErrors === undefined)
         for (const line of describeResult(result)) print(line);
-      report.add([{ ...testCaseOf(result, details, invocation), wallMs: lapMs() }]);
+      reporter.onTests?.([{ ...testCaseOf(result, details, invocation), wallMs: lapMs() }]);
       results.push(result);
       last.update(result);
     }

@@ -12,13 +12,11 @@ const send = (notice: Notice): void => void process.send!(toJson(notice), () => 
 
 async function run(submission: Submission): Promise<void> {
   await loadPacks(submission.job.pack ?? []);
-  const grade = await gradeSubmission(submission, interrupted.signal, (file) => {
-    send({ kind: 'found', file });
-    return {
-      begin: (...args) => send({ kind: 'begin', args }),
-      row: (row) => send({ kind: 'row', row }),
-      progress: (step) => send({ kind: 'progress', step }),
-    };
+  const grade = await gradeSubmission(submission, interrupted.signal, {
+    onGradeStart: (job) => send({ kind: 'start', job }),
+    onPlan: (...args) => send({ kind: 'plan', args }),
+    onRow: (row) => send({ kind: 'row', row }),
+    onStep: (step) => send({ kind: 'step', step }),
   });
   send({ kind: 'end', grade });
 }

@@ -2,7 +2,8 @@ import { unjudged, unloadable, type Grade } from '../../../../grade/grade-rows.t
 import { isUsage } from '../../../../harness/judge/usage-error.ts';
 import { grade } from '../../../../grade/solution/grade-file.ts';
 import { host } from '../host.ts';
-import type { GradeJob, GradeListener } from '../../../../grade/solution/job.ts';
+import type { GradeJob } from '../../../../grade/solution/job.ts';
+import type { Reporter } from '../../../reporters/reporter.ts';
 import { shrinkFirstFailure } from '../shrink-failures.ts';
 import { findSolution } from '../../../../grade/class/submissions.ts';
 
@@ -23,19 +24,17 @@ const MACHINE_ERRORS: readonly RegExp[] = [
   /the disk is full|quota exceeded|: cannot be written/,
 ];
 
-/**
- * Finds the solution in a submission, and grades it.
- * @param listen called with the solution's path once it is found
- */
+/** Finds the solution in a submission, and grades it. The caller reports the grade's end. */
 export async function gradeSubmission(
   { name, layers, job, shrinksFirst }: Submission,
   interrupted: AbortSignal,
-  listen: (file: string) => GradeListener,
+  reporter: Reporter,
 ): Promise<Grade> {
   const result = await findSolution(name, layers).then(
     async (file) => {
       const own = { ...job, name, file };
-      const graded = await grade(host, own, interrupted, listen(file));
+      reporter.onGradeStart?.(own);
+      const graded = await grade(host, own, interrupted, reporter);
       return shrinksFirst ? await shrinkFirstFailure(graded, own, interrupted) : graded;
     },
     (error: unknown) => {

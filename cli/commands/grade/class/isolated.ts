@@ -6,15 +6,16 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { unjudged, unloadable, type Grade, type GradeRow } from '../../../../grade/grade-rows.ts';
-import type { GradeListener } from '../../../../grade/solution/job.ts';
+import type { GradeJob } from '../../../../grade/solution/job.ts';
+import type { Reporter } from '../../../reporters/reporter.ts';
 import type { Submission } from './grade-submission.ts';
 
 /** A message from the grading process. */
 export type Notice =
-  | { readonly kind: 'found'; readonly file: string }
-  | { readonly kind: 'begin'; readonly args: Parameters<NonNullable<GradeListener['begin']>> }
+  | { readonly kind: 'start'; readonly job: GradeJob }
+  | { readonly kind: 'plan'; readonly args: Parameters<NonNullable<Reporter['onPlan']>> }
   | { readonly kind: 'row'; readonly row: GradeRow }
-  | { readonly kind: 'progress'; readonly step: string }
+  | { readonly kind: 'step'; readonly step: string }
   | { readonly kind: 'alive' }
   | { readonly kind: 'end'; readonly grade: Grade };
 
@@ -28,20 +29,20 @@ const MAX_PRINTED = 20_000;
 export async function gradeIsolated(
   submission: Submission,
   interrupted: AbortSignal,
-  listen: (file: string) => GradeListener,
+  reporter: Reporter,
 ): Promise<Grade> {
   const entry = fileURLToPath(new URL('./grade-process.js', import.meta.url));
   const child = fork(entry, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
   const lastOutput = forwardOutput(child, submission.name);
-  const seen: { listener?: GradeListener; step?: string; grade?: Grade } = {};
+  const seen: { step?: string; grade?: Grade } = {};
   let silentSeconds = 0;
   child.on('message', (text: string) => {
     const notice = JSON.parse(text) as Notice;
     silentSeconds = 0;
-    if (notice.kind === 'found') seen.listener = listen(notice.file);
-    else if (notice.kind === 'begin') seen.listener?.begin?.(...notice.args);
-    else if (notice.kind === 'row') seen.listener?.row?.(notice.row);
-    else if (notice.kind === 'progress') seen.listener?.progress?.((seen.step = notice.step));
+    if (notice.kind === 'start') reporter.onGradeStart?.(notice.job);
+    else if (notice.kind === 'plan') reporter.onPlan?.(...notice.args);
+    else if (notice.kind === 'row') reporter.onRow?.(notice.row);
+    else if (notice.kind === 'step') reporter.onStep?.((seen.step = notice.step));
     else if (notice.kind === 'end') {
       seen.grade = notice.grade;
       child.disconnect();

@@ -2,8 +2,11 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { unloadable } from '../../../grade/grade-rows.ts';
 import { ProgressLine } from '../../terminal/output.ts';
 import type { GradeJob } from '../../../grade/solution/job.ts';
-import { QuickReporter } from './quick-reporter.ts';
-import { ClassReporter, JsonReporter, TerminalReporter } from './reporters.ts';
+import { jsonReporter } from '../json.ts';
+import { together } from '../reporter.ts';
+import { classReporter } from './class.ts';
+import { QuickReporter } from './quick.ts';
+import { terminalReporter } from './table.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {
@@ -11,9 +14,14 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test.each([QuickReporter, TerminalReporter, JsonReporter, ClassReporter])(
-  'without a terminal, %o prints progress during a long step, until the grade ends',
-  (Reporter) => {
+test.each([
+  ['quick', () => new QuickReporter()],
+  ['terminal', terminalReporter],
+  ['JSON', jsonReporter],
+  ['class', () => classReporter(['labs'])],
+])(
+  'without a terminal, the %s reporter prints progress during a long step, until the grade ends',
+  (_name, create) => {
     vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const linesWithin = (ms: number): unknown[] => {
@@ -21,14 +29,14 @@ test.each([QuickReporter, TerminalReporter, JsonReporter, ClassReporter])(
       vi.advanceTimersByTime(ms);
       return write.mock.calls.flat();
     };
-    const reporter = new Reporter(['labs']);
+    const reporter = together(create());
 
-    const listener = reporter.listen({ name: 'labs', labs: [] as readonly string[] } as GradeJob);
+    reporter.onGradeStart({ name: 'labs', labs: [] as readonly string[] } as GradeJob);
     expect(linesWithin(10_000)).toEqual(['running: loading labs (for 10 s)\n']);
-    listener.progress?.('TestBackup3B');
+    reporter.onStep('TestBackup3B');
     const step = expect.stringMatching(/^running: .*TestBackup3B \(for [12]0 s\)\n$/);
     expect(linesWithin(20_000)).toEqual([step, step]);
-    reporter.end(unloadable('labs', 'does not compile'));
+    reporter.onGradeEnd(unloadable('labs', 'does not compile'));
     expect(linesWithin(60_000)).toEqual([]);
   },
 );
@@ -49,12 +57,12 @@ test('a terminal shows a long step that has started right after another one', ()
 test('the estimate for a class counts down in whole seconds, until it is exceeded', () => {
   vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const reporter = new ClassReporter(['anna', 'ben']);
-  reporter.listen({ name: 'anna' } as GradeJob);
+  const reporter = together(classReporter(['anna', 'ben']));
+  reporter.onGradeStart({ name: 'anna' } as GradeJob);
   vi.advanceTimersByTime(25_608);
   write.mockClear();
-  reporter.end({ ...unloadable('anna', ''), error: undefined, runs: 1 });
-  reporter.listen({ name: 'ben' } as GradeJob);
+  reporter.onGradeEnd({ ...unloadable('anna', ''), error: undefined, runs: 1 });
+  reporter.onGradeStart({ name: 'ben' } as GradeJob);
   vi.advanceTimersByTime(30_000);
 
   expect(write.mock.calls.flat()).toEqual([

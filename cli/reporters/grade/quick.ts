@@ -5,8 +5,10 @@ import { quoted } from '../../../report/shell-word.ts';
 import { clean, visible } from '../../../report/text/fold.ts';
 import { seconds, wrap } from '../../../report/text/run.ts';
 import { pageWidth, print, ProgressLine } from '../../terminal/output.ts';
-import type { GradeJob, GradeListener } from '../../../grade/solution/job.ts';
-import type { GradeReporter } from './reporters.ts';
+import type { GradedTest } from '../../../grade/grading.ts';
+import type { GradeJob } from '../../../grade/solution/job.ts';
+import type { CodeInfo } from '../../../harness/run/job.ts';
+import type { Reporter } from '../reporter.ts';
 
 const STATUS_ORDER: readonly RowStatus[] = [
   'passed',
@@ -27,7 +29,7 @@ const FAILURE_LABELS: Partial<Readonly<Record<RowStatus, string>>> = {
 };
 
 /** Prints a quick grade: each failure as soon as it is found, and one line per lab and stage. */
-export class QuickReporter implements GradeReporter {
+export class QuickReporter implements Reporter {
   private readonly status = new ProgressLine();
   private readonly printedProblems = new Set<string>();
   /** The rows for the next summary line: one lab's official tests, or its scenarios. */
@@ -39,42 +41,50 @@ export class QuickReporter implements GradeReporter {
   private readonly parts = new Map<GradeRow['lab'], Set<string>>();
   /** The options that a suggested command must repeat. */
   private options = '';
+  private name = '';
+  private namesPart = false;
 
-  listen({ name, labs, tests }: GradeJob): GradeListener {
+  onGradeStart({ name, labs, tests }: GradeJob): void {
+    this.name = name;
+    this.namesPart = labs.some((lab) => /^\d\D$/.test(lab));
     if (labs.length > 0) this.options += ` --lab ${labs.join(',')}`;
     if (tests !== undefined) this.options += ` --tests ${quoted(tests)}`;
     this.status.start(`loading ${name}`);
-    return {
-      begin: (tests, { about }, notes) => {
-        const namesPart = labs.some((lab) => /^\d\D$/.test(lab));
-        for (const test of tests) {
-          const { lab, part } = test;
-          if (namesPart) this.parts.set(lab, (this.parts.get(lab) ?? new Set<string>()).add(part));
-          this.groupSizes.set(titleOf(test), (this.groupSizes.get(titleOf(test)) ?? 0) + 1);
-        }
-        print(pc.bold(clean(`Grading ${name}: ${about}`)));
-        for (const note of notes) print(wrap(note, '', pageWidth()).map(pc.dim).join('\n'));
-      },
-      progress: (step) => this.status.show(step),
-      failed: (test, seed, reason) => {
-        this.status.clear();
-        this.printHeading(`${FAILURE_LABELS.failed}  ${clean(test.name)}  seed ${seed}`, reason);
-      },
-      verdict: (row) => {
-        this.status.clear();
-        this.printVerdict(row);
-      },
-      row: (row) => {
-        this.status.clear();
-        if (this.group.length > 0 && titleOf(this.group[0]!) !== titleOf(row)) this.endGroup();
-        this.group.push(row);
-        this.printProblem(row);
-        if (this.group.length === this.groupSizes.get(titleOf(row))) this.endGroup();
-      },
-    };
   }
 
-  end(grade: Grade): void {
+  onPlan(tests: readonly GradedTest[], { about }: CodeInfo, notes: readonly string[]): void {
+    for (const test of tests) {
+      const { lab, part } = test;
+      if (this.namesPart) this.parts.set(lab, (this.parts.get(lab) ?? new Set<string>()).add(part));
+      this.groupSizes.set(titleOf(test), (this.groupSizes.get(titleOf(test)) ?? 0) + 1);
+    }
+    print(pc.bold(clean(`Grading ${this.name}: ${about}`)));
+    for (const note of notes) print(wrap(note, '', pageWidth()).map(pc.dim).join('\n'));
+  }
+
+  onStep(step: string): void {
+    this.status.show(step);
+  }
+
+  onFailure(test: GradedTest, seed: string, reason: string): void {
+    this.status.clear();
+    this.printHeading(`${FAILURE_LABELS.failed}  ${clean(test.name)}  seed ${seed}`, reason);
+  }
+
+  onVerdict(row: GradeRow): void {
+    this.status.clear();
+    this.printVerdict(row);
+  }
+
+  onRow(row: GradeRow): void {
+    this.status.clear();
+    if (this.group.length > 0 && titleOf(this.group[0]!) !== titleOf(row)) this.endGroup();
+    this.group.push(row);
+    this.printProblem(row);
+    if (this.group.length === this.groupSizes.get(titleOf(row))) this.endGroup();
+  }
+
+  onGradeEnd(grade: Grade): void {
     this.status.stop();
     if (grade.error !== undefined) {
       process.stderr.write(`faultlab: ${visible(grade.error)}\n`);

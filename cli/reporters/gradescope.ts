@@ -1,0 +1,14 @@
+import { REPORT_WIDTH as width } from '../../grade/class/student-report.ts';
+import { gradescopeResults, unscoredResults } from '../../grade/report/node-gradescope.ts';
+import { studentReporter } from './grade/student.ts';
+import { writeReport } from './report-file.ts';
+import type { Reporter } from './reporter.ts';
+
+/** Writes the grade of one solution as Gradescope's results. */
+export function gradescopeReporter(file: string): Reporter {
+  // If the command is killed, the results of an earlier command must not remain.
+  writeReport(file, unscoredResults('Grading did not finish.'));
+  return studentReporter((report) => writeReport(file, gradescopeResults({ ...report, width })), {
+    maxExplained: 1,
+  });
+}

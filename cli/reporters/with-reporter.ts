@@ -1,0 +1,78 @@
+/** Implements `--reporter` for all commands. */
+import { ExitCode } from '../../harness/judge/exit-code.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+import type { EndedSweep } from '../../harness/sweep/summary.ts';
+import { commandFailure, type TestCase } from '../../report/export/test-case.ts';
+import { describeThrown } from '../../sim/index.ts';
+import {
+  parseReporters,
+  type FileFormat,
+  type Printer,
+  type ReporterOptions,
+} from '../options/reporters.ts';
+import { defaultReporter } from './default.ts';
+import { dotReporter } from './dot.ts';
+import { githubReporter } from './github.ts';
+import { gradescopeReporter } from './gradescope.ts';
+import { htmlReporter } from './html.ts';
+import { jsonReporter } from './json.ts';
+import { junitReporter } from './junit.ts';
+import { prepareReport } from './report-file.ts';
+import { together, type Reporter } from './reporter.ts';
+
+const PRINTING: Readonly<Record<Printer, () => Reporter>> = {
+  default: defaultReporter,
+  dot: dotReporter,
+  json: jsonReporter,
+  github: githubReporter,
+};
+
+const WRITING: Readonly<Record<FileFormat, (file: string) => Reporter>> = {
+  junit: junitReporter,
+  html: htmlReporter,
+  gradescope: gradescopeReporter,
+};
+
+/**
+ * Runs a command with the reporters that its options select: one that prints, and any number that
+ * write files. If the command ends early or does not succeed, the reports have a failure too,
+ * because a CI system may read only them. Invalid arguments leave the files unchanged.
+ * @param interrupted unset for a command that cannot be interrupted
+ * @throws UsageError or FileError before the command starts, if a reporter cannot be used
+ */
+export async function withReporter(
+  options: ReporterOptions,
+  interrupted: AbortSignal | undefined,
+  command: (reporter: Required<Reporter>) => Promise<number> | number,
+): Promise<number> {
+  const choice = parseReporters(options);
+  for (const { file } of choice.files) prepareReport(file);
+  const writers = choice.files.map(({ format, file }) => WRITING[format](file));
+  const printer = PRINTING[choice.printer]();
+  const sweeps: EndedSweep[] = [];
+  const tests: TestCase[] = [];
+  const notes: string[] = [];
+  const reporter = together(printer, ...writers, {
+    onSweepEnd: (sweep) => void sweeps.push(sweep),
+    onTests: (added) => void tests.push(...added),
+    onNote: (text) => void notes.push(text),
+  });
+  let exitCode: number;
+  try {
+    exitCode = await command(reporter);
+  } catch (error) {
+    const ending = { sweeps: [], tests, notes: [], hasError: true };
+    const failure = commandFailure(describeThrown(error).message);
+    if (error instanceof UsageError) printer.onClose?.({ ...ending, tests: [] });
+    else reporter.onClose({ ...ending, tests: [...tests, failure] });
+    throw error;
+  }
+  // The summary of a sweep says why it has failed.
+  const isExplained = sweeps.length > 0 || tests.some(({ failure }) => failure);
+  if (exitCode === ExitCode.interrupted && interrupted?.aborted === true)
+    tests.push(commandFailure('the command was interrupted'));
+  else if (exitCode !== ExitCode.asExpected && !isExplained)
+    tests.push(commandFailure(`no test failed, but the command ended with exit code ${exitCode}`));
+  reporter.onClose({ sweeps, tests, notes, hasError: false });
+  return exitCode;
+}
