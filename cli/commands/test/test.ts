@@ -25,6 +25,7 @@ import {
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { LastFailures } from '../../../grade/solution/last-failures.ts';
 import { NO_STORED_FAILURE } from '../../../grade/solution/stored-failures.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
 import {
@@ -38,7 +39,6 @@ import {
   wrapCommand,
   type TestInvocation,
 } from '../../../grade/go/failure-report.ts';
-import { LastFailures } from './last-failures.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import { printsText, type ReporterOptions } from '../../options/reporters.ts';
