@@ -23,7 +23,7 @@ async function answer({ words, cwd, env, input }) {
   for (const name of Object.keys(env)) delete process.env[name];
   Object.assign(process.env, usual);
   for (const stream of [stdout, stderr]) stream.removeAllListeners('error');
-  for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.removeAllListeners(signal);
   const [out, err] = written.map((texts) => texts.join(''));
   process.send({ code: process.exitCode ?? 0, out, err });
 }
