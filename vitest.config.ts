@@ -21,12 +21,12 @@ const go = [
 /**
  * The other suites that `npm run test:slow` runs, so that `npm test` stays short. They start many
  * processes, generate many cases or simulate long runs. In their place, smoke.e2e.test.ts runs
- * every lab, system and command once.
+ * every command once.
  */
 const slow = [
   ...named('.prop.test.ts'),
   'cli/e2e/!(smoke).e2e.test.ts',
-  'testing/*.e2e.test.ts',
+  '{site,testing}/*.e2e.test.ts',
   'examples/gallery/*.test.ts',
   'scenarios/{lab*,regressions}/**/*.test.ts',
   'scenarios/{handout-rules,lessons,planted-bugs,questions,system-examples}.test.ts',
@@ -35,7 +35,7 @@ const slow = [
   'harness/{search/search,shrink/shrink,user-code/source-files,files/plan-file}.test.ts',
   'cli/commands/init/{skeletons,grown-raft}.test.ts',
   'raft/{on-disk,storage/disk-storage}.test.ts',
-  'examples/{api-tour,orders}.test.ts',
+  'examples/{api-tour,orders,primary-backup}.test.ts',
   'testing/{property,broken-code}.test.ts',
   'systems/!(parts)/*.test.ts',
   'sim/node/memory.test.ts',

@@ -1,9 +1,8 @@
-/** Runs every lab, system and command once. `npm run test:slow` tests them in depth. */
+/** Runs every command once. `npm run test:slow` tests them in depth. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { packs } from '../../scenarios/catalogue.ts';
 import { EXAMPLES, run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-smoke-'));
@@ -11,7 +10,8 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 /** Later commands read the files of earlier ones. */
 const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [
-  ['demo', 0, /^ 5 Sharded.*pass$[^]*^VIOLATION [^]*orders\/server\.js:\d+[^]*^Next steps:/m],
+  // The demo is slow, so demo.e2e.test.ts runs it.
+  ['demo --help', 0, /Usage: faultlab demo/],
   ['run kv/chaos', 0, /^pass/],
   ['check .faultlab/kv/chaos/1/history.jsonl', 0, /^pass +\d+ operations/],
   ['sweep lock/chaos --bug LK1 --count 5 --jobs 1', 1, /VIOLATION/],
@@ -49,13 +49,4 @@ test('the table above has every command', async () => {
   const listed = new Set(Array.from(out.matchAll(/^ {2}([a-z]+) /gm), ([, name]) => name));
 
   expect(new Set(COMMANDS.map(([line]) => line.split(' ')[0]))).toEqual(listed);
-});
-
-// The demo has run the labs.
-test.each(packs.filter(({ lab }) => lab === undefined))('$name runs', async ({ scenarios }) => {
-  const { name } = scenarios.find(({ isChaos }) => isChaos === true) ?? scenarios[0]!;
-
-  const { code, out } = await run(`sweep ${name} --count 1 --jobs 1`, { cwd });
-
-  expect({ code, out }).toMatchObject({ code: 0 });
 });
