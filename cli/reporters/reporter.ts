@@ -1,6 +1,6 @@
 import type { SavedGrade } from '../../grade/class/kept.ts';
 import type { Grade } from '../../grade/grade-rows.ts';
-import type { GradeJob, GradeListener } from '../../grade/solution/job.ts';
+import type { GradeListener } from '../../grade/solution/job.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { EndedSweep } from '../../harness/sweep/summary.ts';
@@ -49,8 +49,6 @@ export interface Reporter extends GradeListener {
     ) => Promise<void>,
   ): Promise<void>;
 
-  /** Called once the solution of a submission has been found. */
-  onGradeStart?(job: GradeJob): void;
   /** Called instead of `onGradeStart` if `--resume` reuses a saved grade. */
   onGradeResume?(saved: SavedGrade): void;
   onGradeEnd?(grade: Grade): void;

@@ -19,6 +19,7 @@ export async function grade(
   interrupted: AbortSignal,
   listener: GradeListener,
 ): Promise<Grade> {
+  listener.onGradeStart?.(job);
   const startedMs = performance.now();
   const bailed = new AbortController();
   const ended = AbortSignal.any([interrupted, bailed.signal]);

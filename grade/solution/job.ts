@@ -5,7 +5,8 @@ import type { TestSelection } from '../plan.ts';
 import type { TestRun } from '../run-graded.ts';
 import type { CodeInfo } from '../../harness/run/job.ts';
 import type { GradeRow } from '../grade-rows.ts';
-import type { TestHost, TestOptions } from '../run-test.ts';
+import type { OpenTest, TestHost, TestOptions } from '../run-test.ts';
+import type { Failure, Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import type { StoredFailure } from './stored-failures.ts';
 
@@ -73,10 +74,18 @@ export interface GradeHost {
     interrupted: AbortSignal,
     layers?: readonly string[],
   ): Promise<CodeInfo>;
+  /** Shrinks a failing plan. If interrupted, returns the smallest plan so far. */
+  shrink(
+    runs: OpenTest,
+    failure: Pick<Failure, 'plan' | 'failed'>,
+    maxRuns: number,
+    interrupted: AbortSignal,
+  ): Promise<Shrunk>;
 }
 
 /** The hooks of a reporter that a grade calls while it runs. */
 export interface GradeListener {
+  onGradeStart?(job: GradeJob): void;
   /**
    * Called once before the first test.
    * @param notes sentences that say which code and tests run, and what is left out

@@ -47,7 +47,7 @@ import { asTests } from '../../reporters/grade/tests.ts';
 import { together, type Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../harness/define/seed-range.ts';
-import { shrinkFirstFailure } from './shrink-failures.ts';
+import { shrinkFirstFailure } from '../../../grade/solution/shrink-failure.ts';
 import { shrunkText } from '../../../grade/report/failures.ts';
 import { clean } from '../../../report/text/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
@@ -153,7 +153,6 @@ async function gradeOnce(
     const range = seedRange({ count: '1' });
     const job = { ...common, name, file: file!, range, isQuick: true, maxExplained: 0 };
     const reporter = together(reporterFor(round, new QuickReporter(), false), storing(job));
-    reporter.onGradeStart(job);
     const result = await grade(host, job, interrupted, reporter);
     reporter.onGradeEnd(result);
     return result.exitCode;
@@ -229,7 +228,7 @@ async function printShrunk(
   const [first] = result.kinds;
   if (first === undefined) return;
   const own = { ...job, name: result.file, file: first.file };
-  const [shrunk] = (await shrinkFirstFailure(result, own, interrupted)).kinds;
+  const [shrunk] = (await shrinkFirstFailure(host, result, own, interrupted)).kinds;
   if (shrunk !== first) print(shrunkText(shrunk!));
 }
 

@@ -3,7 +3,8 @@ import { unjudged, type Grade } from '../../../../grade/grade-rows.ts';
 import { ExitCode } from '../../../../harness/judge/exit-code.ts';
 import { studentReporter } from '../../../reporters/grade/student.ts';
 import { together, type Reporter } from '../../../reporters/reporter.ts';
-import { gradeSubmission, type Submission } from './grade-submission.ts';
+import { gradeSubmission, type Submission } from '../../../../grade/class/grade-submission.ts';
+import { host } from '../host.ts';
 import { gradeIsolated } from './isolated.ts';
 
 /** The submissions of a class, and the settings for grading them. */
@@ -37,7 +38,7 @@ export async function* gradeClass(
   }
 
   async function gradeOne(name: string): Promise<Grade> {
-    const grader = isIsolated ? gradeIsolated : gradeSubmission;
+    const grader = isIsolated ? gradeIsolated : gradeSubmission.bind(undefined, host);
     if (names.length === 1) return await grader({ ...common, name }, interrupted, reporter);
     const student = studentReporter(({ rows, durationsMs, report, adapt }) => {
       kept.keep(name, { grade: found, rows, durationsMs }, [adapt(report)]);

@@ -3,7 +3,8 @@ import { unjudged } from '../../../../grade/grade-rows.ts';
 import { toJson } from '../../../../report/export/json.ts';
 import { describeThrown } from '../../../../sim/index.ts';
 import { loadPacks } from '../../../load-packs.ts';
-import { gradeSubmission, type Submission } from './grade-submission.ts';
+import { gradeSubmission, type Submission } from '../../../../grade/class/grade-submission.ts';
+import { host } from '../host.ts';
 import type { Notice } from './isolated.ts';
 
 const interrupted = new AbortController();
@@ -12,7 +13,7 @@ const send = (notice: Notice): void => void process.send!(toJson(notice), () => 
 
 async function run(submission: Submission): Promise<void> {
   await loadPacks(submission.job.pack ?? []);
-  const grade = await gradeSubmission(submission, interrupted.signal, {
+  const grade = await gradeSubmission(host, submission, interrupted.signal, {
     onGradeStart: (job) => send({ kind: 'start', job }),
     onPlan: (...args) => send({ kind: 'plan', args }),
     onRow: (row) => send({ kind: 'row', row }),

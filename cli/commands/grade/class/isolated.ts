@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { unjudged, unloadable, type Grade, type GradeRow } from '../../../../grade/grade-rows.ts';
 import type { GradeJob } from '../../../../grade/solution/job.ts';
 import type { Reporter } from '../../../reporters/reporter.ts';
-import type { Submission } from './grade-submission.ts';
+import type { Submission } from '../../../../grade/class/grade-submission.ts';
 
 /** A message from the grading process. */
 export type Notice =

@@ -1,12 +1,10 @@
 /** Shrinks the first failure of a finished grade, for at most a few seconds. */
 import { join } from 'node:path';
-import type { FailureKind, Grade } from '../../../grade/grade-rows.ts';
-import { writeRun } from '../../../report/store/node-output-folder.ts';
-import { shrinkRuns } from '../../running/shrink-runs.ts';
-import type { OpenTest } from '../../../grade/run-test.ts';
-import { host } from './host.ts';
-import { savedRun, withRunsOf } from '../../../grade/solution/explain-failures.ts';
-import type { GradeJob } from '../../../grade/solution/job.ts';
+import type { FailureKind, Grade } from '../grade-rows.ts';
+import { writeRun } from '../../report/store/node-output-folder.ts';
+import type { OpenTest } from '../run-test.ts';
+import { savedRun, withRunsOf } from './explain-failures.ts';
+import type { GradeHost, GradeJob } from './job.ts';
 
 /** Shrinking gets this share of the time that the grade has taken, within these limits in ms. */
 const BUDGET = { share: 0.2, minMs: 1000, maxMs: 3000 } as const;
@@ -21,6 +19,7 @@ const MAX_RUNS = 150;
  * unchanged if no smaller run is found in time, or after an interrupt.
  */
 export async function shrinkFirstFailure(
+  host: GradeHost,
   grade: Grade,
   job: GradeJob,
   interrupted: AbortSignal,
@@ -37,13 +36,14 @@ export async function shrinkFirstFailure(
   ];
   const ended = AbortSignal.any([interrupted, overdue.signal]);
   const shrunk = await withRunsOf(host, kind, job, ended, (runs) =>
-    shrinkFailure(runs, kind, AbortSignal.any([interrupted, spent.signal])),
+    shrinkFailure(host, runs, kind, AbortSignal.any([interrupted, spent.signal])),
   );
   for (const timer of timers) clearTimeout(timer);
   return { ...grade, kinds: grade.kinds.with(0, shrunk) };
 }
 
 async function shrinkFailure(
+  host: GradeHost,
   runs: OpenTest,
   kind: FailureKind,
   stopped: AbortSignal,
@@ -52,7 +52,7 @@ async function shrinkFailure(
   const first = await runs.run({ from: { seed }, isTraced: false });
   if (first?.plan === undefined) return kind;
   const failure = { plan: first.plan, failed: { verdict, events, signature: kind.signature } };
-  const { plan, before, after } = await shrinkRuns(runs, failure, MAX_RUNS, stopped);
+  const { plan, before, after } = await host.shrink(runs, failure, MAX_RUNS, stopped);
   if (after.faults >= before.faults && after.intents >= before.intents) return kind;
   // The original run stays, because the explanation refers to its events.
   const folder = `${kind.folder}-shrunk`;

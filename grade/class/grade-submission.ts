@@ -1,11 +1,9 @@
-import { unjudged, unloadable, type Grade } from '../../../../grade/grade-rows.ts';
-import { isUsage } from '../../../../harness/judge/usage-error.ts';
-import { grade } from '../../../../grade/solution/grade-file.ts';
-import { host } from '../host.ts';
-import type { GradeJob } from '../../../../grade/solution/job.ts';
-import type { Reporter } from '../../../reporters/reporter.ts';
-import { shrinkFirstFailure } from '../shrink-failures.ts';
-import { findSolution } from '../../../../grade/class/submissions.ts';
+import { unjudged, unloadable, type Grade } from '../grade-rows.ts';
+import { isUsage } from '../../harness/judge/usage-error.ts';
+import { grade } from '../solution/grade-file.ts';
+import type { GradeHost, GradeJob, GradeListener } from '../solution/job.ts';
+import { shrinkFirstFailure } from '../solution/shrink-failure.ts';
+import { findSolution } from './submissions.ts';
 
 /** One submission, and the settings for grading it. It is plain data, for another process. */
 export interface Submission {
@@ -26,16 +24,16 @@ const MACHINE_ERRORS: readonly RegExp[] = [
 
 /** Finds the solution in a submission, and grades it. The caller reports the grade's end. */
 export async function gradeSubmission(
+  host: GradeHost,
   { name, layers, job, shrinksFirst }: Submission,
   interrupted: AbortSignal,
-  reporter: Reporter,
+  listener: GradeListener,
 ): Promise<Grade> {
   const result = await findSolution(name, layers).then(
     async (file) => {
       const own = { ...job, name, file };
-      reporter.onGradeStart?.(own);
-      const graded = await grade(host, own, interrupted, reporter);
-      return shrinksFirst ? await shrinkFirstFailure(graded, own, interrupted) : graded;
+      const graded = await grade(host, own, interrupted, listener);
+      return shrinksFirst ? await shrinkFirstFailure(host, graded, own, interrupted) : graded;
     },
     (error: unknown) => {
       if (!isUsage(error)) throw error;
