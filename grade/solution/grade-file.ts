@@ -5,7 +5,7 @@ import type { Outcome } from '../outcome.ts';
 import { gradeOf } from '../score.ts';
 import { runCourseStage } from '../go/course-stage.ts';
 import { planGrade } from './grade-plan.ts';
-import { testsOf, type GradePlan } from './stages.ts';
+import { testsOf, type GradePlan, type Stage } from './stages.ts';
 import type { GradeHost, GradeJob, GradeListener } from './job.ts';
 import { ScenarioRunner } from './scenario-stage.ts';
 import { withStoredFailures } from './rerun-plan.ts';
@@ -37,20 +37,17 @@ export async function grade(
     const tests = plan.stages.flatMap(testsOf);
     scenarios.plan(tests);
     listener.onPlan?.([...tests, ...(plan.missing ?? [])], plan.code, plan.notes);
-    for (const stage of plan.stages) {
-      const pending =
-        'suite' in stage
-          ? runCourseStage(job, stage, rows, ended, listener)
-          : scenarios.run(stage, rows);
-      for await (const outcome of pending) {
-        add(outcome);
-        if (rows.length === tests.length || rows.filter(hasFailed).length !== job.bail) continue;
-        // Release the idle workers before the abort kills them, because they explain the failure.
-        await scenarios.close();
-        bailed.abort();
-        break;
-      }
-      if (ended.aborted) break;
+    const run = (stage: Stage): AsyncIterable<Outcome> =>
+      'suite' in stage
+        ? runCourseStage(job, stage, rows, ended, listener)
+        : scenarios.run(stage, rows);
+    for await (const outcome of outcomesOf(plan.stages, run, ended)) {
+      add(outcome);
+      if (rows.length === tests.length || rows.filter(hasFailed).length !== job.bail) continue;
+      // Release the idle workers before the abort kills them, because they explain the failure.
+      await scenarios.close();
+      bailed.abort();
+      break;
     }
   } catch (error) {
     if (isUsage(error)) return unloadable(job.name, error.message);
@@ -83,6 +80,18 @@ export async function grade(
     ...(!isInterrupted && limitOf(job, bailed.signal.aborted)),
     isNondeterministic: findings.some(({ isNondeterministic }) => isNondeterministic),
   });
+}
+
+/** Runs the stages one after another, until the grade has ended. */
+async function* outcomesOf(
+  stages: readonly Stage[],
+  run: (stage: Stage) => AsyncIterable<Outcome>,
+  ended: AbortSignal,
+): AsyncGenerator<Outcome, void, void> {
+  for (const stage of stages) {
+    yield* run(stage);
+    if (ended.aborted) return;
+  }
 }
 
 function hasFailed(row: GradeRow): boolean {
