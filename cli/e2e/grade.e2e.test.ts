@@ -136,6 +136,10 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   expect(table()).toMatch(/^class\/=anna\.zip,\w+,42,/m);
   expect(table()).toMatch(/^class\/ben,\w+,0,/m);
   expect(table()).toMatch(/^class\/eve\.zip,,.*points outside the archive/m);
+
+  const alone = await grade(['grade', 'class/=anna.zip', ...line.slice(2, 6), '--resume']);
+
+  expect(alone.out).toContain('makeRaft must return');
 });
 
 test('grading one file prints a table, a score, the violation and the next command', async () => {

@@ -30,7 +30,8 @@ export async function* gradeClass(
   const kept = new KeptGrades(settings);
   for (const name of names) {
     if (interrupted.aborted) return;
-    const before = isResumed ? kept.find(name) : undefined;
+    // The report of a single solution is printed while it runs, so it cannot be resumed.
+    const before = isResumed && names.length > 1 ? kept.find(name) : undefined;
     if (before !== undefined) reporter.onGradeResume?.(before);
     const found = before?.grade ?? (await gradeOne(name));
     reporter.onGradeEnd?.(found);
