@@ -149,7 +149,7 @@ function About(): VNode {
         </li>
         <li>
           <b>The page contains the reference solutions,</b> because the tests run them next to your
-          code. If you are taking a ide, follow its rules, and do not read them.
+          code. If you are taking a course, follow its rules, and do not read them.
         </li>
       </ul>
       <p>
