@@ -24,6 +24,7 @@ import {
 import { classHighlighter } from '@lezer/highlight';
 import { diffLines } from 'diff';
 import { EXERCISE_SCENARIO } from '../../page-data.ts';
+import { handoutLink } from './handout-link.ts';
 import type { Ide } from './ide.ts';
 import { languageFor } from './language.ts';
 import { decorationsOf, setValues, valuesField } from './recorded-values.ts';
@@ -95,6 +96,7 @@ export class Editor {
     const extensions = [
       COMMON,
       languageFor(ide, file),
+      handoutLink(ide, file),
       onUpdate,
       EditorState.readOnly.of(isReadOnly(file)),
       EditorView.contentAttributes.of({
