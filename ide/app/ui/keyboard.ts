@@ -17,6 +17,10 @@ function paneOf(element: Element | null): Pane | undefined {
   return PANES.find((pane) => element?.closest(`.pane.${pane}`));
 }
 
+function isVisible(element: Element): boolean {
+  return element.checkVisibility({ visibilityProperty: true });
+}
+
 /** Shows a pane, and gives it the focus. */
 export function focusPane({ store }: Ide, pane: Pane): void {
   store.set({ pane });
@@ -55,8 +59,8 @@ export function keepFocus(shown: () => Ide): void {
   addEventListener('blur', () => setTimeout(remember));
   new MutationObserver(() => {
     const { activeElement, body } = document;
-    if (last === null || ![body, last].includes(activeElement!) || last.checkVisibility()) return;
-    const isShown = document.querySelector(`.pane.${pane}`)!.checkVisibility();
+    if (last === null || ![body, last].includes(activeElement!) || isVisible(last)) return;
+    const isShown = isVisible(document.querySelector(`.pane.${pane}`)!);
     focusPane(shown(), isShown ? pane : shown().state.pane);
   }).observe(document.body, { subtree: true, childList: true, attributeFilter: ['data-pane'] });
 }

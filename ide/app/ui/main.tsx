@@ -58,7 +58,10 @@ function openFailure(file: File): void {
 }
 
 own.openAddress(location.hash);
-addEventListener('hashchange', ({ newURL }) => shown.openAddress(new URL(newURL).hash));
+addEventListener('hashchange', ({ newURL }) => {
+  shown.openAddress(new URL(newURL).hash);
+  shown.store.set({ pane: 'handout' });
+});
 addEventListener('storage', ({ key }) => own.work.onStorage(key));
 addEventListener('beforeunload', (event) => {
   if (own.state.saveProblem !== undefined) event.preventDefault();
