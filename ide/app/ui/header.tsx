@@ -1,6 +1,6 @@
 /** The bar with the labs and their progress, and the actions on the whole project. */
 import type { VNode } from 'preact';
-import { useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { groupBy } from '../../../harness/group-by.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { Unit } from '../../page-data.ts';
@@ -25,7 +25,14 @@ export function Header({
   onOpenFailure: (file: File) => void;
 }): VNode {
   const { store } = ide;
-  useStore(store, 'unit', 'part', 'results', 'files', 'onReference');
+  const { part } = useStore(store, 'unit', 'part', 'results', 'files', 'onReference');
+  const labs = useRef<HTMLElement>(null);
+  // `scrollIntoView` would also move the place at which Tab starts.
+  useLayoutEffect(() => {
+    const nav = labs.current!;
+    const chip = nav.querySelector<HTMLElement>('[aria-current]')!;
+    nav.scrollLeft = chip.offsetLeft - nav.offsetLeft - nav.clientWidth / 2;
+  }, [part]);
   const picker = useRef<HTMLInputElement>(null);
   const onPick = (): void => {
     const [file] = picker.current!.files!;
@@ -39,7 +46,12 @@ export function Header({
       <a class="brand" href="../index.html">
         Faultlab
       </a>
-      <nav class="labs" aria-label="Labs" onKeyDown={(event) => moveInGroup(event, '.chip')}>
+      <nav
+        ref={labs}
+        class="labs"
+        aria-label="Labs"
+        onKeyDown={(event) => moveInGroup(event, '.chip')}
+      >
         {[...groupBy(ide.data.units, ({ title }) => title)].map(([title, units]) => (
           <LabLinks key={title} ide={ide} units={units} />
         ))}

@@ -52,6 +52,9 @@ export function Page({ ide, onOpenFailure, onClose }: Props): VNode {
               {title}
             </button>
           ))}
+          <button type="button" class="primary" onClick={() => void ide.runs.test()}>
+            Test
+          </button>
         </div>
         <HandoutPane ide={ide} />
         <CodePane ide={ide} />

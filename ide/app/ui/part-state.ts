@@ -22,7 +22,7 @@ export function lookOf(part: Part, report: PartProgress | undefined): PartLook {
     case 'borrowed':
       return { tone: 'odd', mark: '', text: 'not all yours' };
     case 'failing':
-      return { tone: 'bad', mark: '✕', text: passed === 0 ? 'fails' : `fails; ${share}` };
+      return { tone: 'bad', mark: '!', text: passed === 0 ? 'fails' : `fails; ${share}` };
     case 'undecided':
       return { tone: 'odd', mark: '', text: `no verdict; ${share}` };
     case 'passing':

@@ -60,7 +60,7 @@ function Tabs({ ide }: Props): VNode {
     <div class="bar">
       <div class="tabs">
         <button type="button" aria-pressed={!cluster && tab === 'result'} onClick={showResult}>
-          Result
+          Report
         </button>
         <button type="button" aria-pressed={!cluster && tab !== 'result'} onClick={showTests}>
           Tests

@@ -3,7 +3,6 @@ import type { VNode } from 'preact';
 import { useStore } from '../../../viewer/app/hooks.ts';
 import type { ObstacleReport } from '../reports.ts';
 import type { Ide } from './ide.ts';
-import { TEST_KEY } from './keyboard.ts';
 import { lookOf } from './part-state.ts';
 import { PlaceLink, RunCard } from './run-card.tsx';
 import { ScoreCard } from './score-card.tsx';
@@ -38,7 +37,7 @@ export function Result({ ide }: Props): VNode {
       <div role="status">
         {isOutdated(ide.data, state, unit) && (
           <p class="note">
-            This result is for an earlier version of your code. Press {TEST_KEY} to test it again.
+            This result is for an earlier version of your code. Press <b>Test</b> again.
           </p>
         )}
         {fixed && <p class="card good slim">{fixed}</p>}
@@ -239,8 +238,8 @@ function Next({ ide }: Props): VNode {
     <div class="card next">
       <h2>Test your code</h2>
       <p>
-        Press <b>Test</b> or {TEST_KEY}. Faultlab runs your code on a simulated network, looks for a
-        failure, and shows how it came about.
+        Press <b>Test</b>. Faultlab runs your code on a simulated network, looks for a failure, and
+        shows how it came about.
       </p>
     </div>
   ) : (

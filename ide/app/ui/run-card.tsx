@@ -198,7 +198,7 @@ function Timeline({ ide, run }: Props): VNode | null {
         <h3>
           What happened{' '}
           <span class="dim">
-            seconds{omittedFaults > 0 && `; ${omittedFaults} of the faults not shown`}
+            times in seconds{omittedFaults > 0 && `; ${omittedFaults} of the faults not shown`}
           </span>
         </h3>
       )}
