@@ -98,14 +98,14 @@ function Actions({ ide, run }: Props): VNode {
           Watch this run
         </button>
       )}
-      {rule && (
-        <button type="button" onClick={readRule}>
-          Read {rule.title}
-        </button>
-      )}
       {details && verdict !== 'pass' && (
         <button type="button" onClick={() => sendFailure(ide, run)}>
           Send this failure
+        </button>
+      )}
+      {rule && (
+        <button type="button" onClick={readRule}>
+          Read {rule.title}
         </button>
       )}
     </p>
@@ -211,7 +211,12 @@ function Timeline({ ide, run }: Props): VNode | null {
             timeUs={timeUs}
           >
             <b>{nodes.join(' ') || 'fault'}</b> {text}
-            {cause && <span class="dim"> ← {cause}</span>}
+            {cause && (
+              <>
+                {' '}
+                <span class="dim cause">← {cause}</span>
+              </>
+            )}
           </MomentRow>
         ))}
       </ol>
