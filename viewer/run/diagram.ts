@@ -4,7 +4,7 @@ import { drawFact } from './draw-facts.ts';
 import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
 import { drawFaultShades, drawLane, drawLine, drawMarks, drawVeil } from './draw-lanes.ts';
-import { drawMoments } from './draw-moments.ts';
+import { drawMoments, placeMoments } from './draw-moments.ts';
 import { drawFaultRow, drawOperationRow, drawSpanRow } from './draw-spans.ts';
 import { hitAt, type Hit } from './hit.ts';
 import { diagramFrameOf, type DiagramFrame } from './diagram-frame.ts';
@@ -27,8 +27,9 @@ function draw(now: DiagramFrame): void {
   for (const row of visible) drawRow(now, row);
   drawVeil(now);
   drawCausalChain(now);
-  drawLabels(now);
-  drawMoments(now);
+  const marks = placeMoments(now);
+  drawLabels(now, marks);
+  drawMoments(now, marks);
   for (const row of visible) if (row.kind === 'section') drawSection(now, row);
 }
 

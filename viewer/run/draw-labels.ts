@@ -1,5 +1,6 @@
 import { topOf } from '../canvas/frame.ts';
 import { arrowOf, isDimmed, isShown, type Arrow } from './draw-flights.ts';
+import { RADIUS_PX, type MomentMark } from './draw-moments.ts';
 import { LOST, type DiagramFrame } from './diagram-frame.ts';
 
 /** If more messages than this are visible, none is labelled, because labels would be ambiguous. */
@@ -18,8 +19,8 @@ interface Box {
   readonly y: number;
 }
 
-/** Draws the labels of messages on their lines, where there is room. */
-export function drawLabels(diagram: DiagramFrame): void {
+/** Draws the labels of messages on their lines, where other labels and `marks` leave room. */
+export function drawLabels(diagram: DiagramFrame, marks: readonly MomentMark[]): void {
   const { context, model, palette, window, width } = diagram;
   const { flights, data } = model;
   const [first, end] = flights.during(window.fromUs, window.untilUs);
@@ -29,7 +30,7 @@ export function drawLabels(diagram: DiagramFrame): void {
   }
   if (seen.length > MAX_MESSAGES) return;
   const zones = freeZones(diagram);
-  const taken: Box[] = [];
+  const taken = marks.map(({ x, y }): Box => ({ left: x - RADIUS_PX, right: x + RADIUS_PX, y }));
   context.font = `${TEXT_PX}px ${palette.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';

@@ -2,18 +2,24 @@ import { groupBy } from '../../harness/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
 import type { DiagramFrame } from './diagram-frame.ts';
 
-const RADIUS_PX = 8;
+export const RADIUS_PX = 8;
 /** The distance from a node's line down to the centre of a number, in px. */
 const BELOW_PX = 12;
 /** A number is drawn this far to the left of its event, so that the cursor does not cover it. */
 const LEFT_PX = RADIUS_PX + 1;
 
-/** Draws the numbers of the story's events below their nodes' lines. */
-export function drawMoments(diagram: DiagramFrame): void {
-  const { context, model, palette, laneY, width } = diagram;
-  context.font = `600 11px ${palette.sans}`;
-  context.textAlign = 'center';
-  context.textBaseline = 'middle';
+/** The number of one of the story's events. `x` and `y` are its centre. */
+export interface MomentMark {
+  readonly number: number;
+  readonly x: number;
+  readonly y: number;
+  readonly eventX: number;
+}
+
+/** Places the numbers of the story's events below their nodes' lines. */
+export function placeMoments(diagram: DiagramFrame): MomentMark[] {
+  const { model, laneY, width } = diagram;
+  const marks: MomentMark[] = [];
   for (const [node, own] of groupBy(model.moments, ({ nodes }) => nodes[0])) {
     const lineY = laneY[model.lanes.findIndex(({ id }) => id === node)] ?? NaN;
     if (Number.isNaN(lineY)) continue;
@@ -25,18 +31,31 @@ export function drawMoments(diagram: DiagramFrame): void {
       const limit = eventX > width ? Infinity : width - (own.length - i) * (2 * RADIUS_PX + 1);
       const [x, y] = [Math.max(Math.min(eventX - LEFT_PX, limit), free), lineY + BELOW_PX];
       free = x + 2 * RADIUS_PX + 1;
-      context.strokeStyle = context.fillStyle = palette.bad;
-      context.lineWidth = 1;
-      context.beginPath();
-      context.moveTo(eventX, lineY);
-      context.lineTo(x, y);
-      context.stroke();
-      context.beginPath();
-      context.arc(x, y, RADIUS_PX, 0, 2 * Math.PI);
-      context.fill();
-      context.fillStyle = palette.card;
-      context.fillText(String(number), x, y + 0.5);
+      marks.push({ number, x, y, eventX });
     }
+  }
+  return marks;
+}
+
+export function drawMoments(
+  { context, palette }: DiagramFrame,
+  marks: readonly MomentMark[],
+): void {
+  context.font = `600 11px ${palette.sans}`;
+  context.textAlign = 'center';
+  context.textBaseline = 'middle';
+  for (const { number, x, y, eventX } of marks) {
+    context.strokeStyle = context.fillStyle = palette.bad;
+    context.lineWidth = 1;
+    context.beginPath();
+    context.moveTo(eventX, y - BELOW_PX);
+    context.lineTo(x, y);
+    context.stroke();
+    context.beginPath();
+    context.arc(x, y, RADIUS_PX, 0, 2 * Math.PI);
+    context.fill();
+    context.fillStyle = palette.card;
+    context.fillText(String(number), x, y + 0.5);
   }
   context.textAlign = 'left';
 }
