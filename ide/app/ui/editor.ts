@@ -44,8 +44,6 @@ const COMMON: Extension = [
   highlightSelectionMatches(),
   syntaxHighlighting(classHighlighter),
   javascript({ typescript: true }),
-  // Wrapped code is hard to read, but on a phone, scrolling sideways is harder.
-  matchMedia('(max-width: 900px)').matches ? EditorView.lineWrapping : [],
   valuesField,
   keymap.of([
     ...closeBracketsKeymap,
