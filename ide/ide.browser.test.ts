@@ -259,6 +259,23 @@ describePages('the page of the labs', (pages) => {
     expect(await page.locator('.cm-content').innerText()).toBe('// edited');
   });
 
+  test('a phone opens the handout of a part, and links a skeleton to it', async () => {
+    await page.setViewportSize({ width: 390, height: 800 });
+    await button('Code').click();
+    await page.getByRole('link', { name: /^5B, / }).click();
+    const heading = page.getByRole('heading', { name: /^5B: / });
+    await heading.waitFor();
+    expect((await heading.boundingBox())!.y).toBeLessThan(150);
+
+    await button('Code').click();
+    expect(await page.locator('.cm-line').first().innerText()).not.toContain('handouts/');
+    await button('the handout').click();
+    await page.locator('article:focus').waitFor();
+    await button('Test').click();
+    await page.getByRole('heading', { name: /^To do: lab 5A/ }).waitFor();
+    await page.setViewportSize({ width: 1280, height: 720 });
+  });
+
   test('the handouts link to their lessons, and name no command', async () => {
     const { handouts } = JSON.parse(await page.locator(`#${DATA_ID}`).innerText()) as PageData;
     const text = Object.values(handouts).join();
