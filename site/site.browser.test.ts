@@ -97,4 +97,9 @@ describePages('the site', (pages) => {
       expect(await problemsIn(page)).toEqual([]);
     },
   );
+
+  test('the reference is accessible with its sidebar', async () => {
+    const page = await pages.open(`${site.url}api/index.html`, { width: 1280 });
+    expect(await problemsIn(page)).toEqual([]);
+  });
 });

@@ -16,7 +16,8 @@ const linkTo = ({ name, url }) => ({ text: name, link: `/${url}` });
 const apiSidebar = [
   { text: 'Start here', link: '/api/' },
   { text: 'Advanced', items: modules.filter((one) => !isSystem(one)).map(linkTo) },
-  { text: 'Systems', collapsed: true, items: modules.filter(isSystem).map(linkTo) },
+  // A group that can be collapsed has a button inside a button, which screen readers cannot use.
+  { text: 'Systems', items: modules.filter(isSystem).map(linkTo) },
 ];
 const nav = [
   ...links,
