@@ -13,8 +13,8 @@ import { Trace } from '../../../sim/index.ts';
 import { Why, type TracedValue } from '../../../viewer/model/why.ts';
 import type { CodeFrame, RunDetails, Moment, OutputLine, ShownValue } from '../reports.ts';
 
-/** The maximum length of a value between the lines, in characters. */
-const VALUE_ROOM = 80;
+/** The maximum length of a value between the lines, in characters. A change holds two values. */
+const VALUE_ROOM = 140;
 
 const MAX_OUTPUT_LINES = 20_000;
 
