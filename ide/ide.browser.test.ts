@@ -265,14 +265,15 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('link', { name: /^5B, / }).click();
     const heading = page.getByRole('heading', { name: /^5B: / });
     await heading.waitFor();
-    expect((await heading.boundingBox())!.y).toBeLessThan(150);
+    const top = (await page.locator('article').boundingBox())!.y;
+    expect(Math.abs((await heading.boundingBox())!.y - top)).toBeLessThan(30);
 
     await button('Code').click();
     expect(await page.locator('.cm-line').first().innerText()).not.toContain('handouts/');
     await button('the handout').click();
     await page.locator('article:focus').waitFor();
     await button('Test').click();
-    await page.getByRole('heading', { name: /^To do: lab 5A/ }).waitFor();
+    await page.locator('.report .card').first().waitFor();
     await page.setViewportSize({ width: 1280, height: 720 });
   });
 

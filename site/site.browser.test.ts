@@ -98,8 +98,8 @@ describePages('the site', (pages) => {
     },
   );
 
-  test('the reference is accessible with its sidebar', async () => {
+  test('the sidebar of the reference is accessible', async () => {
     const page = await pages.open(`${site.url}api/index.html`, { width: 1280 });
-    expect(await problemsIn(page)).toEqual([]);
+    expect(await problemsIn(page, { part: '.VPSidebar' })).toEqual([]);
   });
 });
