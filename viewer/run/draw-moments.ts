@@ -1,5 +1,6 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
+import type { PlacedMoment } from '../model/moments.ts';
 import type { DiagramFrame } from './diagram-frame.ts';
 
 export const RADIUS_PX = 8;
@@ -10,7 +11,7 @@ const LEFT_PX = RADIUS_PX + 1;
 
 /** The number of one of the story's events. `x` and `y` are its centre. */
 export interface MomentMark {
-  readonly number: number;
+  readonly number: PlacedMoment['number'];
   readonly x: number;
   readonly y: number;
   readonly eventX: number;
