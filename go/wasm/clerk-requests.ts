@@ -1,7 +1,7 @@
 /** Records the requests of a Go program's clerks, so that a scenario can check their results. */
 import type { ClerkRequest } from '../../kvsrv/index.ts';
 import { decodeMessage } from './decode-messages.ts';
-import { lowerFirst } from './text.ts';
+import { withLowerNames } from './text.ts';
 
 /** A request as it crosses the network: encoded bytes, or an object for a server in TypeScript. */
 interface SentRequest {
@@ -46,6 +46,5 @@ export class ClerkRequests {
 export function fieldsOf(message: unknown): Record<string, unknown> | undefined {
   if (message === undefined) return undefined;
   const value = typeof message === 'string' ? decodeMessage(message) : message;
-  const fields = typeof value === 'object' ? Object.entries(value ?? {}) : [];
-  return Object.fromEntries(fields.map(([name, field]) => [lowerFirst(name), field]));
+  return typeof value === 'object' ? withLowerNames(value ?? {}) : {};
 }

@@ -3,12 +3,14 @@ import type { TraceColumns } from '../../sim/index.ts';
 import { hashString } from '../../sim/kernel/digest.ts';
 import type { Bytes } from './node-instance.ts';
 import { withPaperNames } from './raft-fields/paper-names.ts';
-import { decodeUtf8, utf8 } from './text.ts';
+import { decodeUtf8, memoized, utf8 } from './text.ts';
 
 const HEADER_SIZE = 8;
 
 /** The descriptors of the types that a program has registered, by their name. */
 type Descriptors = ReadonlyMap<string, string>;
+
+const NO_DESCRIPTORS: Descriptors = new Map();
 
 /** Returns a copy of a trace in which the messages of Go code are replaced with their fields. */
 export function decodeMessages(trace: TraceColumns, descriptors: Descriptors): TraceColumns {
@@ -31,18 +33,23 @@ export function decodeMessages(trace: TraceColumns, descriptors: Descriptors): T
  * A message describes its own type, but only names the types inside its interfaces. Decoding stops
  * at a value of such a type, unless it is basic or in `descriptors`, and leaves out the rest.
  */
-export function decodeMessage(message: Bytes, descriptors: Descriptors = new Map()): unknown {
-  const bytes = Buffer.from(message, 'latin1');
+export function decodeMessage(message: Bytes, descriptors: Descriptors = NO_DESCRIPTORS): unknown {
+  if (uint16At(message, 0) + 0x1_0000 * uint16At(message, 2) !== message.length - HEADER_SIZE) {
+    return message;
+  }
   try {
-    if (bytes.readUInt32LE(0) !== bytes.length - HEADER_SIZE) return message;
-    const end = HEADER_SIZE + bytes.readUInt16LE(4);
-    const reader = new Reader(bytes.subarray(end), descriptors);
-    const value = reader.value(parseType(message.slice(HEADER_SIZE, end).split('')));
+    const end = HEADER_SIZE + uint16At(message, 4);
+    const reader = new Reader(message.slice(end), descriptors);
+    const value = reader.value(typeOf(message.slice(HEADER_SIZE, end)));
     return reader.hasStopped || reader.left === 0 ? value : message;
   } catch (error) {
     if (error instanceof RangeError) return message;
     throw error;
   }
+}
+
+function uint16At(bytes: Bytes, at: number): number {
+  return bytes.charCodeAt(at) | (bytes.charCodeAt(at + 1) << 8);
 }
 
 /** A parsed type descriptor. See descriptor.go for the codes. */
@@ -52,6 +59,8 @@ interface Type {
   readonly key?: Type;
   readonly element?: Type;
 }
+
+const typeOf = memoized((descriptor) => parseType(descriptor.split('')));
 
 /** Parses the type at the start of a descriptor, and removes its characters from the list. */
 function parseType(rest: string[]): Type {
@@ -82,19 +91,19 @@ const BASIC_TYPES = Object.entries({
 });
 
 /** Describes bytes. Without the hash, an explanation would take two messages for duplicates. */
-function summarize(bytes: Buffer): string {
-  return `${bytes.length} bytes, hash ${(hashString(bytes.toString('latin1')) >>> 0).toString(16)}`;
+function summarize(bytes: Bytes): string {
+  return `${bytes.length} bytes, hash ${(hashString(bytes) >>> 0).toString(16)}`;
 }
 
 /** Reads the body of a message. Its methods throw a RangeError if the body is invalid. */
 class Reader {
   /** True after a value of unknown length, which hides where the next value starts. */
   hasStopped = false;
-  private readonly bytes: Buffer;
+  private readonly bytes: Bytes;
   private readonly descriptors: Descriptors;
   private at = 0;
 
-  constructor(bytes: Buffer, descriptors: Descriptors) {
+  constructor(bytes: Bytes, descriptors: Descriptors) {
     this.descriptors = descriptors;
     this.bytes = bytes;
   }
@@ -108,18 +117,14 @@ class Reader {
     if (this.hasStopped) return '(not decoded)';
     switch (code) {
       case 'b':
-        return this.uint() !== 0n;
+        return this.uint() !== 0;
       case 'i':
-      case 'u': {
-        const bits = this.uint();
-        const n = code === 'u' ? bits : (bits >> 1n) ^ -(bits & 1n);
-        // Random IDs often have 62 bits, which a number would round.
-        return Number.isSafeInteger(Number(n)) ? Number(n) : String(n);
-      }
+      case 'u':
+        return this.integer(code === 'i');
       case 'f':
-        return new Float64Array(BigUint64Array.of(this.uint()).buffer)[0];
+        return new Float64Array(BigUint64Array.of(this.bigUint()).buffer)[0];
       case 's':
-        return this.slice().toString();
+        return decodeUtf8(this.slice());
       case 'y':
       case 'o':
         return `(${summarize(this.slice())})`;
@@ -138,52 +143,83 @@ class Reader {
     }
   }
 
+  private integer(isSigned: boolean): number | string {
+    const start = this.at;
+    const small = this.uint();
+    if (small < 2 ** 31) return isSigned ? (small >> 1) ^ -(small & 1) : small;
+    this.at = start;
+    const bits = this.bigUint();
+    const n = isSigned ? (bits >> 1n) ^ -(bits & 1n) : bits;
+    // Random IDs often have 62 bits, which a number would round.
+    return Number.isSafeInteger(Number(n)) ? Number(n) : String(n);
+  }
+
   private struct(fields: NonNullable<Type['fields']>): object {
-    const values = fields.map(([name, { code }]): [string, unknown] => [name, ZERO[code] ?? null]);
-    for (let i = -1, gap = this.uint(); gap > 0n; gap = this.uint()) {
-      i += Number(gap);
-      if (i >= fields.length) throw new RangeError(`the struct has no field ${i}`);
-      values[i]![1] = this.value(fields[i]![1]);
-      if (this.hasStopped) return Object.fromEntries(values.slice(0, i + 1));
+    const struct: Record<string, unknown> = {};
+    // Each field that is present is preceded by its distance from the previous one. 0 is the end.
+    let gap = this.uint();
+    for (const [name, type] of fields) {
+      if (--gap !== 0) {
+        struct[name] = ZERO[type.code] ?? null;
+        continue;
+      }
+      struct[name] = this.value(type);
+      if (this.hasStopped) return struct;
+      gap = this.uint();
     }
-    return Object.fromEntries(values);
+    if (gap > 0) throw new RangeError('the struct has too few fields');
+    return struct;
   }
 
   private interfaceValue(): unknown {
-    const name = this.slice().toString();
+    const name = decodeUtf8(this.slice());
     if (name === '') return null;
     const descriptor = this.descriptors.get(name);
-    if (descriptor !== undefined) return this.value(parseType(utf8(descriptor).split('')));
+    if (descriptor !== undefined) return this.value(typeOf(utf8(descriptor)));
     const code = BASIC_TYPES.find(([, names]) => names.test(name))?.[0];
     return code === undefined ? this.stop(name.split('/').at(-1)!) : this.value({ code });
   }
 
   private stop(typeName: string): string {
     this.hasStopped = true;
-    return `(${typeName}; the rest is not decoded: ${summarize(this.bytes.subarray(this.at))})`;
+    return `(${typeName}; the rest is not decoded: ${summarize(this.bytes.slice(this.at))})`;
   }
 
   private list<T>(read: () => T): T[] {
     return Array.from({ length: this.length() }, read);
   }
 
-  private slice(): Buffer {
+  private slice(): Bytes {
     const length = this.length();
     this.at += length;
-    return this.bytes.subarray(this.at - length, this.at);
+    return this.bytes.slice(this.at - length, this.at);
   }
 
   private length(): number {
-    const length = Number(this.uint());
+    const length = this.uint();
     if (length > this.left) throw new RangeError('the message ends too early');
     return length;
   }
 
-  private uint(): bigint {
+  /** Reads an unsigned integer, which is rounded if it has more than 53 bits. */
+  private uint(): number {
+    for (let n = 0, factor = 1; ; factor *= 0x80) {
+      const byte = this.byte();
+      n += (byte & 0x7f) * factor;
+      if (byte < 0x80) return n;
+    }
+  }
+
+  private bigUint(): bigint {
     for (let n = 0n, shift = 0n; ; shift += 7n) {
-      const byte = this.bytes.readUInt8(this.at++);
+      const byte = this.byte();
       n |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return n;
     }
+  }
+
+  private byte(): number {
+    if (this.left === 0) throw new RangeError('the message ends too early');
+    return this.bytes.charCodeAt(this.at++);
   }
 }

@@ -13,7 +13,7 @@ import {
 import type { ProcessFiles } from './process-files.ts';
 import { FloodWatch } from './flood-watch.ts';
 import { SlowHandlers } from './slow-handlers.ts';
-import { decodeUtf8, lowerFirst, utf8 } from './text.ts';
+import { decodeUtf8, lowerFirst, memoized, utf8, withLowerNames } from './text.ts';
 
 /**
  * The type codes of the messages (frames) to and from a Go program. They must match
@@ -36,6 +36,8 @@ const WARNING = '\u001C';
 
 /** Go code cannot set the timeout of a `Call`, so it waits for a running handler on any network. */
 const AS_LABRPC = { waitsForHandler: true };
+
+const NO_LINES: readonly string[] = [];
 
 /** Approximately the largest process ID on Linux. */
 const MAX_PID = 4_000_000;
@@ -367,7 +369,7 @@ export class GoProcess implements LockWatcher {
       this.setOutputStep(undefined);
     }
     const { exitCode } = this.program;
-    const printed = this.printed.splice(0);
+    const printed = this.printed.length === 0 ? NO_LINES : this.printed.splice(0);
     this.env.log(() => outputBeforeExit(printed));
     if (exitCode !== undefined && !this.hasExited) {
       const exit = new GoExitError(exitCode, printed, this.program.module);
@@ -445,24 +447,26 @@ export class GoProcess implements LockWatcher {
     }
   }
 
-  private call({ id, n, parts: [to = '', method = '', ...args] }: Frame): void {
+  private call({ id, n, parts }: Frame): void {
+    const to = parts[0]!;
     const target = this.targets.get(to);
     if (target !== undefined) {
-      target(method, args, n, (answer) => this.enter(TO.answer, id, 1, [answer]));
+      target(parts[1]!, parts.slice(2), n, (answer) => this.enter(TO.answer, id, 1, [answer]));
       return;
     }
     const peer = this.peers.get(to) ?? this.env.peer(to);
     // A server in TypeScript exchanges plain objects. A server in Go exchanges encoded bytes.
     const isPlain = n === 1;
-    const message = isPlain ? parseFields(args[0]!) : args[0];
-    const onReply = this.onRequest?.(to, wireName(method), message);
+    const method = wireName(parts[1]!);
+    const message = isPlain ? parseFields(parts[2]!) : parts[2];
+    const onReply = this.onRequest?.(to, method, message);
     const done = (reply: unknown): void => {
       const hasReply = isPlain ? reply !== undefined : typeof reply === 'string';
       if (hasReply) onReply?.(reply);
       const answer = isPlain ? utf8(JSON.stringify(reply ?? {})) : (reply as Bytes);
       this.enter(TO.answer, id, hasReply ? 1 : 0, [hasReply ? answer : '']);
     };
-    peer.request(wireName(method), message, done, AS_LABRPC);
+    peer.request(method, message, done, AS_LABRPC);
   }
 }
 
@@ -476,17 +480,14 @@ const SHARED = ['Get', 'Put', 'FreezeShard', 'InstallShard', 'DeleteShard'];
  * Returns the name of an RPC on the simulated network: `Raft.RequestVote` becomes `RequestVote`,
  * and `KVServer.Get` becomes `get`.
  */
-export function wireName(method: string): string {
+export const wireName: (method: string) => string = memoized((method) => {
   const name = method.slice(method.indexOf('.') + 1);
   return SHARED.includes(name) ? lowerFirst(name) : name;
-}
+});
 
 /**
  * Parses a Go struct from JSON, and converts its field names to those of the TypeScript contracts.
  */
 function parseFields(text: Bytes): Readonly<Record<string, unknown>> {
-  const fields = JSON.parse(decodeUtf8(text)) as Readonly<Record<string, unknown>>;
-  return Object.fromEntries(
-    Object.entries(fields).map(([name, value]) => [lowerFirst(name), value]),
-  );
+  return withLowerNames(JSON.parse(decodeUtf8(text)) as object);
 }

@@ -34,6 +34,7 @@ const SHIFT_PAIR = 0x0100_0100;
 
 /** A buffer that {@link storable} reuses, because allocating one costs more than most calls. */
 const scratch = new Uint32Array(1 << 16);
+const scratchBytes = Buffer.from(scratch.buffer);
 
 /**
  * Converts bytes to a string of the same length for the simulated disk. Saved traces are JSON,
@@ -43,13 +44,33 @@ const scratch = new Uint32Array(1 << 16);
 export function storable(bytes: Bytes): string {
   const pairs = (bytes.length + 1) >> 1;
   const words = pairs <= scratch.length ? scratch : new Uint32Array(pairs);
-  const buffer = Buffer.from(words.buffer);
+  const buffer = words === scratch ? scratchBytes : Buffer.from(words.buffer);
   const size = buffer.write(bytes, 'utf16le');
   for (let i = 0; i < pairs; i++) words[i]! |= SHIFT_PAIR;
   return buffer.toString('utf16le', 0, size);
 }
 
 /** Converts an exported name of Go to the name in TypeScript: `VoteGranted` to `voteGranted`. */
-export function lowerFirst(name: string): string {
-  return name.charAt(0).toLowerCase() + name.slice(1);
+export const lowerFirst: (name: string) => string = memoized(
+  (name) => name.charAt(0).toLowerCase() + name.slice(1),
+);
+
+/** Returns a copy of a Go struct whose fields have their names in TypeScript. */
+export function withLowerNames(struct: object): Record<string, unknown> {
+  const copy: Record<string, unknown> = {};
+  for (const name of Object.keys(struct)) copy[lowerFirst(name)] = struct[name as keyof object];
+  return copy;
+}
+
+/**
+ * Caches a conversion of the names in a program, which recur in every message. V8 would have to
+ * hash each newly built string before it could serve as a key.
+ */
+export function memoized<T>(convert: (name: string) => T): (name: string) => T {
+  const results = new Map<string, T>();
+  return (name) => {
+    let result = results.get(name);
+    if (result === undefined) results.set(name, (result = convert(name)));
+    return result;
+  };
 }

@@ -183,11 +183,14 @@ func event() bool {
 	}
 	f := Frame{Op: word(in[0:]), Id: word(in[4:]), N: int32(word(in[8:]))}
 	f.Parts = make([][]byte, word(in[12:]))
-	at := 16
+	// The parts share one copy of the input buffer. An empty part is nil.
+	rest := append([]byte(nil), in[16:size]...)
 	for i := range f.Parts {
-		n := int(word(in[at:]))
-		f.Parts[i] = append([]byte(nil), in[at+4:at+4+n]...)
-		at += 4 + n
+		end := 4 + int(word(rest))
+		if end > 4 {
+			f.Parts[i] = rest[4:end:end]
+		}
+		rest = rest[end:]
 	}
 	take(f)
 	return true

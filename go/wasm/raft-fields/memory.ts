@@ -112,9 +112,9 @@ export function commandAt(memory: Memory, shape: Shape, at: number): unknown {
   if (type === types.json) return JSON.parse(textAt(memory, value));
   const fields = structs[type];
   if (fields === undefined) return undefined;
-  return Object.fromEntries(
-    fields.map((field) => [field.name, partAt(memory, shape, field, value + field.at)]),
-  );
+  const struct: Record<string, unknown> = {};
+  for (const field of fields) struct[field.name] = partAt(memory, shape, field, value + field.at);
+  return struct;
 }
 
 /** Decodes a field of a command. Returns undefined for lists and other unsupported kinds. */

@@ -22,6 +22,9 @@ const SYNONYMS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   InstallSnapshot: { lastIncludedIndex: /^(lastincluded?|snapshot)?(index|idx)$/ },
 };
 
+/** The results of {@link paperNames}, by the type of message and the names of its fields. */
+const knownStructs = new Map<string, readonly string[]>();
+
 /**
  * Gives the fields of a Go struct lower-case names, and the paper's names if they are recognized.
  * @param type the RPC's method, followed by `.reply` for a reply
@@ -29,13 +32,21 @@ const SYNONYMS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
 export function withPaperNames(type: string, message: unknown): unknown {
   if (typeof message !== 'object' || message === null || Array.isArray(message)) return message;
   const names = Object.keys(message);
+  const key = `${type} ${names.join(' ')}`;
+  let renamed = knownStructs.get(key);
+  if (renamed === undefined) knownStructs.set(key, (renamed = paperNames(type, names)));
+  const values: unknown[] = Object.values(message);
+  const fields: Record<string, unknown> = {};
+  for (let i = 0; i < values.length; i++) fields[renamed[i]!] = values[i];
+  return fields;
+}
+
+function paperNames(type: string, names: readonly string[]): string[] {
   const renamed = new Map<string, string>();
   const paperType = `${paperMethod(type)}${type.endsWith('.reply') ? '.reply' : ''}`;
   for (const [paper, synonyms] of Object.entries(SYNONYMS[paperType] ?? {})) {
     const fitting = names.filter((name) => synonyms.test(name.toLowerCase().replace(/log|_/g, '')));
     if (fitting.length === 1) renamed.set(fitting[0]!, paper);
   }
-  return Object.fromEntries(
-    Object.entries(message).map(([name, value]) => [renamed.get(name) ?? lowerFirst(name), value]),
-  );
+  return names.map((name) => renamed.get(name) ?? lowerFirst(name));
 }

@@ -70,7 +70,7 @@ export class GoRaftView implements RaftView {
     const [request, response] = JSON.parse(outline) as unknown[];
     const args = withPaperNames(method, request) as Record<string, unknown>;
     if (typeof args['entries'] === 'number')
-      args['entries'] = Array.from({ length: args['entries'] });
+      args['entries'] = Array<undefined>(args['entries']).fill(undefined);
     this.replied.push({ method, args, reply: withPaperNames(`${method}.reply`, response) });
   }
 
@@ -121,7 +121,8 @@ export class GoRaftView implements RaftView {
   /** Returns true if a field has changed in a way that the invariants do not see. */
   private readLog(): boolean {
     const { mapping, log } = this;
-    const [before, checked] = [this.inspection.actual, [this.commitIndex, this.lastApplied]];
+    const before = this.inspection.actual;
+    const { commitIndex: checkedCommit, lastApplied: checkedApplied } = this;
     log.refresh();
     // Never let the commit index or the applied index fall below the snapshot's index or below
     // their previous values. A solution's fields may do so without harm, for example when a new
@@ -140,7 +141,7 @@ export class GoRaftView implements RaftView {
         ...(lastApplied !== undefined && { lastApplied }),
       };
     }
-    return isChanged && this.commitIndex === checked[0] && this.lastApplied === checked[1];
+    return isChanged && this.commitIndex === checkedCommit && this.lastApplied === checkedApplied;
   }
 
   private index({ name, offset, isRelative }: IndexField): number {
