@@ -52,6 +52,19 @@ function sizeOf({ instance }: Slot): number {
   return instance.exports.mem.buffer.byteLength;
 }
 
+const ZEROS = Buffer.alloc(1 << 16);
+
+/**
+ * Sets all bytes to 0. It writes only to blocks that need it, because a program never touches much
+ * of its memory, and a write would make the operating system allocate those pages.
+ */
+function clear(memory: Buffer): void {
+  for (let start = 0; start < memory.length; start += ZEROS.length) {
+    const end = Math.min(start + ZEROS.length, memory.length);
+    if (memory.compare(ZEROS, 0, end - start, start, end) !== 0) memory.fill(0, start, end);
+  }
+}
+
 export class InstancePool {
   private readonly module: object;
   private readonly image: Uint8Array;
@@ -92,7 +105,7 @@ export class InstancePool {
     if (slot === undefined) return undefined;
     const { buffer } = slot.instance.exports.mem;
     this.idleBytes -= buffer.byteLength;
-    new Uint8Array(buffer).fill(0, this.image.length);
+    clear(Buffer.from(buffer, this.image.length));
     return slot;
   }
 
