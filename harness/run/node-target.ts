@@ -1,7 +1,7 @@
 /** Loads and runs targets in Node.js. */
 import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { parseParams } from '../define/params.ts';
 import type { Registry } from '../define/registry.ts';
@@ -94,4 +94,18 @@ export function collectedHeapBytes(): number {
   collect();
   collect();
   return process.memoryUsage().heapUsed;
+}
+
+/** V8 collects before the heap reaches this size, unless a recent run was unusually large. */
+const USUAL_HEAP_BYTES = 192 * 2 ** 20;
+
+let maxHeapBytes = USUAL_HEAP_BYTES;
+
+/**
+ * Collects garbage if the heap is unusually large. Call it between runs. V8 lets the heap grow to
+ * four times what was in use at its last collection, which may have been during a large run.
+ */
+export function limitGarbage(): void {
+  if (getHeapStatistics().used_heap_size <= maxHeapBytes) return;
+  maxHeapBytes = Math.max(USUAL_HEAP_BYTES, 2 * collectedHeapBytes());
 }

@@ -6,7 +6,7 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import { Registry } from '../define/registry.ts';
 import { propertyValue } from '../record/value-text.ts';
-import { Target } from '../run/node-target.ts';
+import { limitGarbage, Target } from '../run/node-target.ts';
 import { inspectCode } from '../user-code/node-inspect.ts';
 import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node-protocol.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
@@ -107,6 +107,7 @@ async function handleRequest(order: Order): Promise<Answer> {
       throw new Error('the worker was asked to run before a target was opened');
     const { monitor, judging } = watchdog;
     if (order.kind === 'seeds') {
+      limitGarbage();
       const results: RunResult[] = [];
       for (const [index, seed] of order.seeds.entries()) {
         watchdog.startSeed(index);
