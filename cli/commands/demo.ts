@@ -34,6 +34,9 @@ export interface DemoOptions {
  */
 const LAB_SEEDS = { short: 2, all: 10 };
 
+/** Matches the scenarios that run without `--all`. The others are variants of them. */
+const MAIN_CHAOS = /\/chaos(-3|-shared)?$/;
+
 /** Number of seeds per system. The demo runs one chaos scenario of each system. */
 const SYSTEM_SEEDS = 3;
 
@@ -67,7 +70,7 @@ export async function demoCommand({ all = false }: DemoOptions): Promise<number>
   const labsText = all
     ? `each official test once (${courseMinutes()} minutes in the course), ` +
       `and ${LAB_SEEDS.all} seeds per scenario with random faults`
-    : `${LAB_SEEDS.short} seeds per scenario with random faults (--all adds tests and systems)`;
+    : `${LAB_SEEDS.short} seeds per main scenario with faults (--all adds tests and systems)`;
   print(
     `${pc.bold(`faultlab ${VERSION}`)}   node ${process.versions.node}   ` +
       `${pc.dim('Press Ctrl-C to stop early')}\nLabs: ${labsText}\n`,
@@ -98,7 +101,9 @@ type SeedCounts = ReadonlyMap<string, number>;
 
 function labSeeds({ scenarios }: Pack, isAll: boolean): SeedCounts {
   const chaosSeeds = isAll ? LAB_SEEDS.all : LAB_SEEDS.short;
-  const shown = scenarios.filter(({ test, isChaos }) => (test === undefined ? isChaos : isAll));
+  const shown = scenarios.filter(({ name, test, isChaos }) =>
+    isAll ? test !== undefined || isChaos : MAIN_CHAOS.test(name),
+  );
   return new Map(shown.map(({ name, test }) => [name, test === undefined ? chaosSeeds : 1]));
 }
 
