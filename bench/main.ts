@@ -77,6 +77,11 @@ addBenchmark(
   .option('--count <n>', 'the number of seeds', parsePositiveInteger, 12)
   .option('--impl <path>', 'run this solution instead of the known bugs');
 addBenchmark(
+  'density',
+  'count the events per fault of each chaos scenario',
+  () => import('./density.ts'),
+).option('--count <n>', 'the number of seeds', parsePositiveInteger, 3);
+addBenchmark(
   'course',
   'time `grade --watch` from a save to the explained failure',
   () => import('./course.ts'),
