@@ -50,3 +50,34 @@ function textOf(value: unknown): string {
     return Object.prototype.toString.call(value);
   }
 }
+
+/** Stands for a value that cannot be read without running the user's code. */
+export const UNREADABLE: unique symbol = Symbol('unreadable');
+
+/** Returns the value of a property, or {@link UNREADABLE} if it has a getter or a proxy. */
+export function propertyValue(object: unknown, key: unknown): unknown {
+  // Reading an error's stack calls `Error.prepareStackTrace`.
+  if (Object(key) === key || (key === 'stack' && types.isNativeError(object))) return UNREADABLE;
+  for (let at = object; Object(at) === at; at = Object.getPrototypeOf(at)) {
+    if (types.isProxy(at)) return UNREADABLE;
+    const property = Object.getOwnPropertyDescriptor(at, key as PropertyKey);
+    if (property !== undefined) return 'value' in property ? property.value : UNREADABLE;
+  }
+  return undefined;
+}
+
+/** Returns true for a promise whose `then` runs none of the user's code. */
+export function isPlainPromise(value: unknown): value is Promise<unknown> {
+  if (!types.isPromise(value) || Object.hasOwn(value, 'constructor')) return false;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype !== null && classOf(prototype) === 'Promise';
+}
+
+/** Returns the name of the class with this prototype. */
+export function classOf(prototype: object): string {
+  if (types.isProxy(prototype)) return 'object';
+  const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  if (typeof maker !== 'function' || types.isProxy(maker)) return 'object';
+  const name: unknown = Object.getOwnPropertyDescriptor(maker, 'name')?.value;
+  return typeof name === 'string' && name !== '' ? name.replace(/^_|(?<=[a-z])\d$/g, '') : 'object';
+}

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { exampleOperations } from '../../harness/define/script.ts';
 import { bugsOf } from '../../harness/define/pack.ts';
 import { alignColumns } from '../../report/text/table.ts';
@@ -113,7 +113,7 @@ function printParams(scenario: Scenario): void {
   }
   for (const { intent, clients } of exampleOperations(scenario)) {
     const by = `by ${[...clients].slice(0, 3).join(', ')}${clients.size > 3 ? ', ...' : ''}`;
-    print(pc.dim(`${' '.repeat(INDENT)}operation ${compact(intent)} (${by})`));
+    print(pc.dim(`${' '.repeat(INDENT)}operation ${fieldsText(intent)} (${by})`));
   }
 }
 

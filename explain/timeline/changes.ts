@@ -8,15 +8,8 @@ import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
 import { isAboutOther, isForKey, mentionsInChange } from './mentions.ts';
 import { isRecord, NodeState, placeOf, type File } from './known-state.ts';
-import {
-  decoded,
-  differences,
-  isComposite,
-  isEqual,
-  pathText,
-  Sized,
-  type Difference,
-} from './values.ts';
+import { decoded, isComposite, Sized } from '../../harness/decoded.ts';
+import { differences, isEqual, pathText, type Difference } from './differences.ts';
 
 /** A file that has grown longer than this is shown by its size. */
 const FILE_MAX = 20_000;

@@ -5,7 +5,7 @@ import { messageName } from '../trace/event-words.ts';
 import { httpOf } from '../trace/http-text.ts';
 import { isArrival, Messages, REPLY } from '../trace/messages.ts';
 import type { Past } from './fact.ts';
-import { decoded } from './values.ts';
+import { decoded } from '../../harness/decoded.ts';
 
 /** The search for the cause of an event ends after this many earlier events. */
 const CAUSES_MAX = 64;

@@ -1,5 +1,6 @@
 /** Holds what one node has published and saved, and names its parts. */
-import { isComposite, isEqual, pathText, type Difference } from './values.ts';
+import { isComposite } from '../../harness/decoded.ts';
+import { isEqual, pathText, type Difference } from './differences.ts';
 
 type Path = Difference['path'];
 

@@ -1,7 +1,8 @@
 /** Finds the data of a failure's subject in changes, requests and operations. */
 import { countMentions, type SubjectEntry } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import { isComposite, type Difference } from './values.ts';
+import { isComposite } from '../../harness/decoded.ts';
+import { type Difference } from './differences.ts';
 
 /** Only this many parts of one value are searched. */
 const PARTS_MAX = 500;

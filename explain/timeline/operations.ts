@@ -7,7 +7,8 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
-import { isComposite, isEqual } from './values.ts';
+import { isComposite } from '../../harness/decoded.ts';
+import { isEqual } from './differences.ts';
 
 /** An operation's line names at most this many of the nodes that replied. */
 const REPLIERS_MAX = 3;

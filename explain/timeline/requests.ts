@@ -7,7 +7,7 @@ import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.
 import { outageTest } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
 import type { Operations } from './operations.ts';
-import { isEqual } from './values.ts';
+import { isEqual } from './differences.ts';
 
 /** This many equal requests in a row are counted on one line. */
 const REPEATS_MIN = 3;

@@ -5,7 +5,9 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../sim/index.ts';
 import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
-import { abbreviated, decoded, differences } from './values.ts';
+import { decoded } from '../../harness/decoded.ts';
+import { valueText } from '../../harness/value-text.ts';
+import { differences } from './differences.ts';
 
 interface Setting extends Pick<TracedFailure, 'focus'> {
   readonly disk?: string;
@@ -193,8 +195,8 @@ test('an entry that only moves to another file is no change', async () => {
 test('an abbreviation keeps whole items, and never joins parts of two', () => {
   const log = [1, 2, 3, 4].map((term) => ({ term, command: `c1-${term}` }));
 
-  expect(abbreviated(log, 40)).toBe('[…3 more {term:4 command:c1-4}]');
-  expect(abbreviated(log, 24)).toBe('[…3 more {term:4 …}]');
+  expect(valueText(log, 40)).toBe('[…3 more {term:4 command:c1-4}]');
+  expect(valueText(log, 24)).toBe('[…3 more {term:4 …}]');
 });
 
 test('checksummed records, JSON in strings and saved maps are compared as data', () => {
@@ -235,8 +237,8 @@ test('an abbreviation keeps the short fields, and the element that has the subje
   const weigh = (_: string, part: unknown): number =>
     Number(JSON.stringify(part).includes('wanted'));
 
-  expect(abbreviated({ state: rows, num: 2 }, 26)).toBe('{state:[4 items] num:2}');
-  expect(abbreviated(rows, 40, weigh)).toBe('[…1 more {key:wanted …} …2 more]');
+  expect(valueText({ state: rows, num: 2 }, 26)).toBe('{state:[4 items] num:2}');
+  expect(valueText(rows, 40, weigh)).toBe('[…1 more {key:wanted …} …2 more]');
 });
 
 test('a file that is never read is left out, unless only it has the subject', async () => {

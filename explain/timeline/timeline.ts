@@ -16,7 +16,7 @@ import { outputFacts } from './output.ts';
 import { byRelevance, nearestFaults } from './relevance.ts';
 import { requestFacts } from './requests.ts';
 import { statesOf, type TimelineState } from './states.ts';
-import { abbreviated } from './values.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 export interface TimelineLine {
   /** The number of the event in the trace, or 0 if it is unknown. */
@@ -227,6 +227,6 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
         ? Infinity
         : Math.max(...subject.events),
     isHidden: (name) => !isAboutLower && isLower(name),
-    quote: (value, room) => abbreviated(value, room, weigh),
+    quote: (value, room) => valueText(value, room, weigh),
   };
 }

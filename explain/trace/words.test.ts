@@ -59,9 +59,9 @@ describe('describing a trace record', () => {
   });
 
   test.each<[unknown, string]>([
-    [{ a: [1, { b: null }], c: '3', d: 'x\n' }, 'a=[1, {b=null}] c="3" d="x\\n"'],
+    [{ a: [1, { b: null }], c: '3', d: 'x\n' }, 'a=[1 {b:null}] c="3" d="x\\n"'],
     [{ big: 5n, bytes: new Uint8Array(12), yes: true }, 'big=5n bytes=<12 bytes> yes=true'],
-    [['', 'true', 'v1'], '["", "true", v1]'],
+    [['', 'true', 'v1'], '["" "true" v1]'],
     [new Uint8Array(3), '<3 bytes>'],
   ])('a payload is compact, and strings are distinguishable from numbers', (payload, words) => {
     expect(wordsOf(record({ kind: 'state', payload }))).toBe(`* ${words}`);
@@ -75,7 +75,7 @@ describe('describing a trace record', () => {
   ])('%s is cut short', (_, payload) => {
     const words = wordsOf(record({ kind: 'state', payload }));
     expect(words.length).toBeLessThan(100);
-    expect(words).toContain('...');
+    expect(words).toMatch(/…|<\d+ bytes>/);
   });
 });
 

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { topicOf, type Topic, type TraceRecord } from '../../sim/index.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { Messages } from './messages.ts';
 
 /** Maximum length of a payload on a trace line, in characters. */
@@ -11,7 +11,7 @@ const PAYLOAD_ROOM = 60;
  */
 export function wordsOf(record: TraceRecord, messages?: Messages): string {
   const { kind, label, from, to, n, payload, text = '' } = record;
-  const content = payload === undefined ? '' : ` ${compact(payload, PAYLOAD_ROOM)}`;
+  const content = payload === undefined ? '' : ` ${fieldsText(payload, PAYLOAD_ROOM)}`;
   const what = `${label} #${n}`;
   switch (kind) {
     case 'send':
@@ -51,7 +51,7 @@ export function wordsOf(record: TraceRecord, messages?: Messages): string {
     case 'log':
       return text;
     case 'state':
-      return `* ${compact(payload, PAYLOAD_ROOM)}`;
+      return `* ${fieldsText(payload, PAYLOAD_ROOM)}`;
     case 'crash':
       return label.startsWith('exit') ? `CRASH, ${label}` : 'CRASH';
     case 'pause':

@@ -518,7 +518,7 @@ describe.skipIf(solutions === undefined || !hasGo)(
       const report = await target.run({ from: { seed: '1' }, isTraced: true, isPictured: true });
       const logs = report.picture!.revealed.filter(({ view }) => view === 'log');
       expect('snapshots taken' in report.result.activity).toBe(hasSnapshots);
-      expect(JSON.stringify(logs)).toMatch(/\[1,"Id=\d+ Req=\{Key=k Value=c0\.0\.0 Version=0\}"\]/);
+      expect(JSON.stringify(logs)).toMatch(/\[1,"Id=\d+ Req=\{Key:k Value:c0\.0\.0 Version:0\}"\]/);
     });
 
     test('finds commits of older terms in runs with snapshots', async () => {

@@ -1,5 +1,5 @@
 /** The parts of a cluster view that a pack gets if it does not define them. */
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { NodeState } from '../../harness/define/cluster-state.ts';
 import type { ClusterView, NodeLook } from '../../harness/define/cluster-view.ts';
 import type { Panel } from '../../harness/define/panels.ts';
@@ -143,5 +143,5 @@ const messagesPanel: Panel = {
 };
 
 function cellText(value: unknown): string {
-  return typeof value === 'string' ? value : value === undefined ? '' : compact(value, 30);
+  return typeof value === 'string' ? value : value === undefined ? '' : fieldsText(value, 30);
 }

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../sim/index.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { milliseconds } from '../text/gutter.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import type { Alignment, Difference } from './alignment.ts';
@@ -46,7 +46,7 @@ function contentWords(a: TraceRecord, b: TraceRecord): string {
   }
   const path = pathOf(a.payload, b.payload);
   const where = path.length === 0 ? '' : `${path.join('.')} is `;
-  const [one, other] = [a, b].map(({ payload }) => compact(within(payload, path), VALUE_ROOM));
+  const [one, other] = [a, b].map(({ payload }) => fieldsText(within(payload, path), VALUE_ROOM));
   return `${where}${one} in A, ${other} in B`;
 }
 

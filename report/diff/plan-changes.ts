@@ -1,6 +1,6 @@
 import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
 import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { toJson } from '../export/json.ts';
 
 /** One difference between two plans. `a` or `b` is undefined if that plan lacks the item. */
@@ -54,7 +54,7 @@ function faultEntry(action: FaultAction): Entry {
 }
 
 function overrideEntry({ link, type, n, fate }: MessageOverride): Entry {
-  return [`${link} ${type} #${n}`, compact(fate)];
+  return [`${link} ${type} #${n}`, fieldsText(fate)];
 }
 
 /** Returns the added, removed and changed entries, in the order of `a` and then of `b`. */
@@ -73,7 +73,7 @@ function clientChanges(a: readonly ClientPlan[], b: readonly ClientPlan[]): Plan
       return changes('client', wholeClient(inA), wholeClient(inB));
     }
     const settings = (client: ClientPlan): Entry[] => [
-      [`${id} settings`, compact(client.settings)],
+      [`${id} settings`, fieldsText(client.settings)],
     ];
     return [...changes('client', settings(inA), settings(inB)), ...intentChanges(inA, inB)];
   });
@@ -85,7 +85,7 @@ function wholeClient(client: ClientPlan | undefined): Entry[] {
 
 /** Compares two clients' planned operations, after skipping their common prefix and suffix. */
 function intentChanges(a: ClientPlan, b: ClientPlan): PlanChange[] {
-  const [ofA, ofB] = [a, b].map(({ intents }) => intents.map((intent) => compact(intent)));
+  const [ofA, ofB] = [a, b].map(({ intents }) => intents.map((intent) => fieldsText(intent)));
   if (ofA === undefined || ofB === undefined) return [];
   const least = Math.min(ofA.length, ofB.length);
   let start = 0;

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { groupBy } from '../../harness/group-by.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { failureLine } from '../failed-check.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { fold } from '../text/fold.ts';
@@ -152,10 +152,10 @@ function changeLines({ client, number, a, b }: OperationChange, width: number): 
 function operationText(line: HistoryLine | undefined): string {
   if (line === undefined) return 'not called';
   const { input, output, status, event } = line;
-  const asked = compact(input, VALUE_ROOM);
+  const asked = fieldsText(input, VALUE_ROOM);
   if (status === 'pending') return `${asked}: never returned`;
   if (status === 'failed') return `${asked}: known to have had no effect`;
-  return `${asked}: ${compact(output, VALUE_ROOM)} (event ${event})`;
+  return `${asked}: ${fieldsText(output, VALUE_ROOM)} (event ${event})`;
 }
 
 function painted(mark: string, text: string): string {

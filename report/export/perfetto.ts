@@ -3,7 +3,7 @@ import { operationName } from '../../harness/define/latency.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { byName } from '../../harness/lists.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { toJson } from './json.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
@@ -89,8 +89,8 @@ function* operations(
     const pid = places.get(client) ?? WORLD;
     const name = operationName(input);
     const span = { cat: 'operation', id: `o${id}`, name, pid, tid: THREAD } as const;
-    yield { ...span, ph: 'b', ts: invokedUs, args: { input: compact(input, VALUE_ROOM) } };
-    const result = { status, output: compact(output, VALUE_ROOM) };
+    yield { ...span, ph: 'b', ts: invokedUs, args: { input: fieldsText(input, VALUE_ROOM) } };
+    const result = { status, output: fieldsText(output, VALUE_ROOM) };
     yield { ...span, ph: 'e', ts: completedUs ?? endUs, args: result };
   }
 }
@@ -177,7 +177,7 @@ class RunWriter {
       if (typeof value === 'number') {
         yield { ph: 'C', name, ts, pid, tid: THREAD, args: { [name]: value } };
       } else {
-        const text = `${name} = ${compact(value, VALUE_ROOM)}`;
+        const text = `${name} = ${fieldsText(value, VALUE_ROOM)}`;
         yield { ph: 'i', s: 't', name: text, cat: 'state', ts, pid, tid: THREAD };
       }
     }

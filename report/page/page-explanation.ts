@@ -8,7 +8,7 @@ import {
   type TimelineLine,
   type TimelineState,
 } from '../../explain/timeline/timeline.ts';
-import { namedValuesText } from '../trace/value-words.ts';
+import { namedValuesText } from '../trace/code-words.ts';
 
 /** A statement that the explanation quotes. */
 export interface PageLine {

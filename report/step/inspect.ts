@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Trace } from '../../sim/index.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText, valueText } from '../../harness/value-text.ts';
 import { callText, statusText, operationText } from '../text/state.ts';
 import { statesAfter, type NodeState } from '../trace/state-at.ts';
 import { clean, fold } from '../text/fold.ts';
@@ -99,11 +99,11 @@ function itemsOf(state: NodeState): Item[] {
     { name: 'status', text: statusText(state) },
     ...Object.entries(fields).map(([name, value]) => ({
       name,
-      text: `${name} = ${compact([value], VALUE_ROOM).slice(1, -1)}`,
+      text: `${name} = ${valueText(value, VALUE_ROOM)}`,
     })),
     ...operations.map((record): Item => ({
       sort: 'operations',
-      name: `operation ${record.event} ${compact(record.payload)}`,
+      name: `operation ${record.event} ${fieldsText(record.payload)}`,
       text: operationText(record, VALUE_ROOM),
     })),
     ...calls.map((call): Item => ({

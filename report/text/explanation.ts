@@ -7,8 +7,7 @@ import type {
   StackFrame,
 } from '../../harness/record/explanation.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
-import { valuesText } from '../trace/code-words.ts';
-import { namedValuesText } from '../trace/value-words.ts';
+import { valuesText, namedValuesText } from '../trace/code-words.ts';
 import { clean, ellipsized, splitLine } from './fold.ts';
 import { wrap } from './run.ts';
 

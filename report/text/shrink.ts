@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { Run } from '../../harness/run/run-plan.ts';
 import type { PlanSize } from '../../harness/shrink/plan-size.ts';
@@ -90,8 +90,8 @@ export function faultLine(action: FaultAction): string {
 }
 
 function clientLines({ id, settings, intents }: Plan['clients'][number]): string[] {
-  const texts = intents.map((intent) => compact(intent));
-  if (Object.keys(settings).length > 0) texts.unshift(`(settings: ${compact(settings)})`);
+  const texts = intents.map((intent) => fieldsText(intent));
+  if (Object.keys(settings).length > 0) texts.unshift(`(settings: ${fieldsText(settings)})`);
   return texts.map((text) => `${id.padEnd(12)}  ${text}`);
 }
 

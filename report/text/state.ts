@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import type { Trace, TraceRecord } from '../../sim/index.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { statesAt, type NodeState } from '../trace/state-at.ts';
@@ -43,7 +43,7 @@ function detailsOf(state: NodeState): string[] {
   const { fields, operations, calls, files } = state;
   return [
     statusText(state),
-    ...(Object.keys(fields).length === 0 ? [] : [`shows ${compact(fields, VALUE_ROOM)}`]),
+    ...(Object.keys(fields).length === 0 ? [] : [`shows ${fieldsText(fields, VALUE_ROOM)}`]),
     ...operations.map((record) => operationText(record, VALUE_ROOM)),
     ...calls.map(callText),
     ...(files.length === 0 ? [] : [`files ${files.map(clean).join(', ')}`]),
@@ -57,7 +57,7 @@ export function statusText({ status, incarnation }: NodeState): string {
 
 /** Describes a client operation that has not returned yet. */
 export function operationText(record: TraceRecord, room: number): string {
-  return `running ${compact(record.payload, room)} ${since(record)}`;
+  return `running ${fieldsText(record.payload, room)} ${since(record)}`;
 }
 
 /** Describes an RPC that has no reply yet. */

@@ -1,5 +1,5 @@
 /** The state of a node before and after an event, and the event that last changed each field. */
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { CodeTarget } from './recorded-code.ts';
 import type { RunModel } from './run-model.ts';
 
@@ -21,7 +21,7 @@ export function publishedFields(model: RunModel, node: string, event: number): F
   const before = history?.after(data.firstOf(event) - 1)?.fields ?? {};
   const after = history?.after(data.firstOf(event + 1) - 1)?.fields ?? {};
   const textOf = (value: unknown): string =>
-    value === undefined ? '–' : compact(value, VALUE_ROOM);
+    value === undefined ? '–' : fieldsText(value, VALUE_ROOM);
   return Object.keys({ ...before, ...after }).map((name) => ({
     name,
     before: textOf(before[name]),

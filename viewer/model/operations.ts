@@ -1,5 +1,5 @@
 import { byName } from '../../harness/lists.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunData } from './run-data.ts';
 
@@ -119,7 +119,7 @@ const POSITIONAL_FIELDS = new Set(['key', 'keys', 'value', 'values', 'path', 'na
  */
 export function operationText(value: unknown): string {
   if (typeof value !== 'object' || value === null)
-    return value === undefined ? '' : compact(value, 60);
+    return value === undefined ? '' : fieldsText(value, 60);
   const { op, ...rest } = value as Readonly<Record<string, unknown>>;
   // For a MapReduce job, show only the program's name. The other fields just select the input.
   if (typeof rest['program'] === 'string') return `job “${rest['program']}”`;
@@ -127,7 +127,7 @@ export function operationText(value: unknown): string {
     .filter(([, field]) => field !== undefined)
     .map(([name, field]) => {
       if (Array.isArray(field)) return field.map(itemText).join(', ');
-      return compact(POSITIONAL_FIELDS.has(name) ? field : { [name]: field }, 60);
+      return fieldsText(POSITIONAL_FIELDS.has(name) ? field : { [name]: field }, 60);
     });
   const list = roundNumbers(fields.filter((field) => field !== '').join(', '));
   // Cut between words, so that the last one can still get its display name.
@@ -163,9 +163,9 @@ function fieldOf(value: unknown, name: string): unknown {
 
 /** Formats an item of a list without its field names. An amount to add has a sign. */
 function itemText(item: unknown): string {
-  if (typeof item !== 'object' || item === null) return compact(item, 20);
+  if (typeof item !== 'object' || item === null) return fieldsText(item, 20);
   return Object.entries(item)
-    .map(([name, part]) => (name === 'add' && Number(part) > 0 ? '+' : '') + compact(part, 20))
+    .map(([name, part]) => (name === 'add' && Number(part) > 0 ? '+' : '') + fieldsText(part, 20))
     .join(' ');
 }
 

@@ -1,5 +1,5 @@
 import { byName } from '../../harness/lists.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { LogView, OwnershipView, TableView } from '../../harness/define/view.ts';
 import type { LogHistory, RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
@@ -284,7 +284,7 @@ function textsIn(values: readonly unknown[]): string[] {
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : compact(value, WORDS_MAX);
+  return typeof value === 'string' ? value : fieldsText(value, WORDS_MAX);
 }
 
 function listed(text: string): string[] {

@@ -2,7 +2,7 @@
 import type { NamedValue } from '../../harness/record/explanation.ts';
 import type { DependencyGraph, GraphStep } from '../../explain/code/graph.ts';
 import { LineValues } from '../../explain/code/line-values.ts';
-import { namedValuesText } from '../../report/trace/value-words.ts';
+import { namedValuesText } from '../../report/trace/code-words.ts';
 
 /** A step that the user has reached, and the question that led there. */
 export interface Visit {

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import type { RunApp } from './run-app.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
@@ -42,7 +42,7 @@ export function RunPanel({ app }: { readonly app: RunApp }): VNode {
       <h3>Profiles</h3>
       <Facts rows={Object.entries(world)} />
       {Object.keys(params).length > 0 && <h3>Parameters</h3>}
-      <Facts rows={Object.entries(params).map(([name, value]) => [name, compact(value, 80)])} />
+      <Facts rows={Object.entries(params).map(([name, value]) => [name, fieldsText(value, 80)])} />
     </div>
   );
 }

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import type { LogView, TableView } from '../../harness/define/view.ts';
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';
 import { lastPublished } from '../model/field-changes.ts';
@@ -160,7 +160,7 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
                 </button>
               </dt>
               <dd>
-                {app.named(compact(fields[name], 60))}
+                {app.named(fieldsText(fields[name], 60))}
                 {isChanged && <span class="changed-mark"> ●</span>}
               </dd>
             </div>

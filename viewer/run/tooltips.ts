@@ -1,4 +1,4 @@
-import { compact } from '../../harness/define/compact.ts';
+import { fieldsText } from '../../harness/value-text.ts';
 import { fates, type Fate } from '../model/flights.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
@@ -96,7 +96,7 @@ function recordLines(model: RunModel, i: number): string[] {
   const took = tookUs === undefined ? [] : [`took ${lengthText(tookUs)}`];
   const words = recordText(model.faults, { ...record, payload: undefined });
   const head = `${record.node ?? 'world'}  ${words}`;
-  const content = record.payload === undefined ? [] : [compact(record.payload, PAYLOAD_ROOM)];
+  const content = record.payload === undefined ? [] : [fieldsText(record.payload, PAYLOAD_ROOM)];
   return [head, ...content, ...took, `event ${record.event}, ${clockText(record.timeUs, 1)}`];
 }
 
@@ -110,7 +110,7 @@ function flightLines(model: RunModel, i: number): string[] {
   const arrived = fate === 'lost' || fate === 'in flight' ? '' : ` after ${lengthText(took)}`;
   return [
     `${sent.from} → ${sent.to}  ${sent.label} #${sent.n}`,
-    ...(payload === undefined ? [] : [compact(payload, PAYLOAD_ROOM)]),
+    ...(payload === undefined ? [] : [fieldsText(payload, PAYLOAD_ROOM)]),
     `${FATE_WORDS[fate]}${arrived}`,
     `sent at ${clockText(sent.timeUs, 1)}`,
   ];

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { GraphStep } from '../../explain/code/graph.ts';
-import { namedValuesText } from '../../report/trace/value-words.ts';
+import { namedValuesText } from '../../report/trace/code-words.ts';
 import type { TracedValue } from '../model/why.ts';
 import { clockText } from '../time/clock-text.ts';
 import { RecordedChange } from './recorded-value.tsx';

@@ -1,5 +1,5 @@
 /** Summarizes the last RPCs of a run that is too long or too slow to be traced. */
-import { compact } from '../../../harness/define/compact.ts';
+import { fieldsText } from '../../../harness/value-text.ts';
 import { groupBy } from '../../../harness/group-by.ts';
 import { nodeName, type RawRecord } from './raw-trace.ts';
 
@@ -21,7 +21,7 @@ export function describeLastRpcs(records: readonly RawRecord[]): string[] {
     if (rpc === undefined) continue;
     if (record.kind === 'route' && record.server !== null)
       rpc.to = ` on ${nodeName(record.server)}`;
-    if (record.kind === 'reply') rpc.outcome = compact(record.value, REPLY_ROOM);
+    if (record.kind === 'reply') rpc.outcome = fieldsText(record.value, REPLY_ROOM);
     if (record.kind === 'return' && !record.ok) rpc.outcome = 'no reply';
   }
   const texts = [...rpcs.values()].map(({ method, to, outcome }) => `${method}${to}: ${outcome}`);

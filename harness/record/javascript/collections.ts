@@ -1,6 +1,5 @@
 /** Classifies the calls of built-in collections by the receiver's actual type and method. */
-import { types } from '../../introspection.ts';
-import { propertyValue } from '../value-text.ts';
+import { propertyValue, types } from '../../introspection.ts';
 
 /**
  * - `lookup` reads, and `entry` writes, the entry whose key is the first argument.

@@ -7,7 +7,8 @@
  * records them as its reads. A method that wraps an expression returns that expression's value.
  */
 import { Condition, Mutex } from '../../../sim/node/mutex.ts';
-import { isPlainPromise, propertyValue, UNREADABLE, valueText } from '../value-text.ts';
+import { isPlainPromise, propertyValue, UNREADABLE } from '../../introspection.ts';
+import { captureValue } from '../../value-text.ts';
 import type { Site, Write } from '../recording.ts';
 import { accessOf, entryOf, isPlainArray, keysWritten, type Access } from './collections.ts';
 import {
@@ -392,7 +393,7 @@ export class Frame {
     const { isOpen } = recorder.log;
     const name = recorder.locationOf(operand);
     if (access === 'rearrange') {
-      const old = isOpen ? valueText(object) : '';
+      const old = isOpen ? captureValue(object).text : '';
       call.finish = () => {
         recorder.writers.rearrange(object, step);
         if (isOpen) writes.push({ ...recorder.write({ name }, object), old });
@@ -446,7 +447,14 @@ export class Frame {
     const operands = this.operands.splice(mark);
     if (recorder.log.isOpen) {
       const writes = name === undefined ? undefined : [recorder.write({ name }, value)];
-      recorder.add(site, step, this.id, [writes?.[0]!.value ?? valueText(value)], operands, writes);
+      recorder.add(
+        site,
+        step,
+        this.id,
+        [writes?.[0]!.value ?? captureValue(value).text],
+        operands,
+        writes,
+      );
     }
     return step;
   }

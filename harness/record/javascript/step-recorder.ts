@@ -1,7 +1,7 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
-import { isKnownToBePending } from '../../introspection.ts';
-import { describeValue, isPlainPromise, valueText } from '../value-text.ts';
-import type { Location, Read, Site, Write } from '../recording.ts';
+import { isKnownToBePending, isPlainPromise, types } from '../../introspection.ts';
+import { captureValue } from '../../value-text.ts';
+import type { Location, Read, Site, Write, RecordedValue, ValueKind } from '../recording.ts';
 import type { StepLog } from '../step-log.ts';
 import { entryName } from './collections.ts';
 import type { Call, Named, Operand } from './operands.ts';
@@ -99,7 +99,7 @@ export class StepRecorder<Frame> {
 
   /** Formats the arguments of a call. */
   texts(values: readonly unknown[]): string[] {
-    const texts = values.slice(0, VALUES_MAX).map((value) => valueText(value));
+    const texts = values.slice(0, VALUES_MAX).map((value) => captureValue(value).text);
     return values.length > VALUES_MAX ? [...texts, '…'] : texts;
   }
 
@@ -111,7 +111,7 @@ export class StepRecorder<Frame> {
 
   /** Describes a write. Texts are short, so two different values can have the same one. */
   change(target: Named, before: unknown, after: unknown): Write {
-    const old = valueText(before);
+    const old = captureValue(before).text;
     const { value, kind, isWhole } = describeValue(after);
     const isReplaced = (!isWhole && value === old && !Object.is(before, after)) || undefined;
     return { ...this.locationOf(target), value, kind, old, isReplaced };
@@ -121,7 +121,7 @@ export class StepRecorder<Frame> {
   locationOf({ name, entry }: Named): Location {
     const own = typeof name === 'string' ? this.locationOfCode(name) : name;
     if (entry === undefined) return own;
-    const key = isObject(entry.key) ? '…' : valueText(entry.key);
+    const key = isObject(entry.key) ? '…' : captureValue(entry.key).text;
     const { field = own.name, keys = [] } = own;
     return { name: entryName(own.name, entry.object, key), field, keys: [...keys, key] };
   }
@@ -134,4 +134,23 @@ export class StepRecorder<Frame> {
     }
     return location;
   }
+}
+
+/** Returns a value's text and kind. `isWhole` is false if the text leaves out a part. */
+function describeValue(value: unknown): RecordedValue & { readonly isWhole: boolean } {
+  const { text, isWhole, hasMethod } = captureValue(value);
+  return { value: text, kind: hasMethod ? 'opaque' : kindOf(value), isWhole };
+}
+
+function kindOf(value: unknown): ValueKind | undefined {
+  if (typeof value === 'string') return /^[[{]/.test(value) ? 'encoded' : undefined;
+  if (typeof value !== 'object' || value === null || types.isNativeError(value)) return undefined;
+  if (types.isProxy(value)) return 'opaque';
+  if (Array.isArray(value)) return 'list';
+  return isPlain(value) || types.isMap(value) || types.isSet(value) ? 'object' : 'opaque';
+}
+
+function isPlain(object: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(object);
+  return prototype === Object.prototype || prototype === null;
 }

@@ -8,7 +8,7 @@ import { isAsExpected } from '../../../harness/judge/result.ts';
 import type { Job, JobReport } from '../../../harness/run/job.ts';
 import { timeText } from '../../../explain/timeline/fact.ts';
 import { failureTimeline } from '../../../explain/timeline/timeline.ts';
-import { namedValuesText } from '../../../report/trace/value-words.ts';
+import { namedValuesText } from '../../../report/trace/code-words.ts';
 import { Trace } from '../../../sim/index.ts';
 import { Why, type TracedValue } from '../../../viewer/model/why.ts';
 import type { CodeFrame, RunDetails, Moment, OutputLine, ShownValue } from '../reports.ts';

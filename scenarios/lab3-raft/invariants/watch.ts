@@ -3,7 +3,7 @@ import type { RaftView, ServerState } from '../../../raft/index.ts';
 import type { WatchInvariants } from '../../../go/wasm/raft-fields/invariant-watch.ts';
 import type { LogChange } from '../../../harness/define/view.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { compact } from '../../../harness/define/compact.ts';
+import { fieldsText } from '../../../harness/value-text.ts';
 import { commitRule } from './commit-rule.ts';
 import { Committed } from './committed.ts';
 import { conflictsOnly } from './conflicts-only.ts';
@@ -337,7 +337,7 @@ function isAheadOf({ currentTerm, log }: RaftView, message: ObservedMessage): bo
 function logChange({ log }: RaftView, newFrom: number): LogChange {
   const from = Math.max(newFrom, log.snapshotIndex + 1);
   const entries = Array.from({ length: Math.max(0, log.lastIndex - from + 1) }, (_, i) => {
-    const text = compact(log.command(from + i), COMMAND_ROOM);
+    const text = fieldsText(log.command(from + i), COMMAND_ROOM);
     return [log.term(from + i) ?? 0, text] as const;
   });
   return { base: log.snapshotIndex, from, entries };

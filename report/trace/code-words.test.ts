@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { namedValuesText } from './value-words.ts';
+import { namedValuesText } from './code-words.ts';
 
 test('a shortened change keeps the part that differs', () => {
   const [old, value] = ['17', '42'].map((n) => `[${'1, '.repeat(30)}${n}${', 1'.repeat(30)}]`);

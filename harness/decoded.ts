@@ -1,0 +1,54 @@
+/** Decodes the text of a file or a message into data that a report can compare and format. */
+
+/** Stands for content that is shown only by its size. */
+export class Sized {
+  readonly bytes: number;
+  /** Tells contents of the same size apart. Undefined if the trace has only the size. */
+  readonly content: string | undefined;
+
+  constructor(bytes: number, content?: string) {
+    this.bytes = bytes;
+    this.content = content;
+  }
+}
+
+/** Matches the checksums with which a record on a disk may start. */
+const CHECKSUM = /^([\da-f]{8} )+(?=[[{]|$)/;
+
+/** Matches binary data, also if its bytes have been moved to the range from U+0100 for the disk. */
+const BINARY = /\0|[\u0100-\u01ff]{8}/;
+
+export function isComposite(value: unknown): value is Readonly<Record<string, unknown>> {
+  const isOpaque = value instanceof Sized || ArrayBuffer.isView(value);
+  return typeof value === 'object' && value !== null && !isOpaque;
+}
+
+/** Decodes the text of a file. Lines become a list, and JSON becomes data, also inside strings. */
+export function decoded(text: string): unknown {
+  if (text.endsWith('\n') && !text.includes('\0'))
+    return text.slice(0, -1).split('\n').map(decoded);
+  const content = text.replace(CHECKSUM, '');
+  if (content === '') return '';
+  try {
+    return JSON.parse(content, revived);
+  } catch {
+    // A file may start with an attachment, such as a snapshot, and the length of that attachment.
+    const [prefix, length] = /^(\d+) /.exec(text) ?? [];
+    const end = (prefix?.length ?? 0) + Number(length);
+    const rest = text[end] === '{' ? decoded(text.slice(end)) : undefined;
+    if (isComposite(rest)) return { ...rest, attachment: decoded(text.slice(prefix!.length, end)) };
+    if (BINARY.test(text)) return new Sized(text.length, text);
+    return text.includes('\n') ? text.split('\n').map(decoded) : text;
+  }
+}
+
+function revived(_: string, part: unknown): unknown {
+  if (typeof part === 'string')
+    return /^([\da-f]{8} )?[[{]/.test(part) || BINARY.test(part) ? decoded(part) : part;
+  // A Map is saved as a list of pairs.
+  const isPair = (one: unknown): boolean =>
+    Array.isArray(one) && one.length === 2 && typeof one[0] === 'string';
+  if (!Array.isArray(part) || part.length === 0 || !part.every(isPair)) return part;
+  const map = Object.fromEntries(part as [string, unknown][]);
+  return Object.keys(map).length === part.length ? map : part;
+}
