@@ -18,10 +18,7 @@ export const worldHints: readonly Hint[] = [
     guarantee: 'no exception escapes from a handler or task of the code under test',
     source: "an uncaught exception or panic ends a real server's process",
     tests: [],
-    questions: [
-      'Which request, or which state after a restart, does the code fail to handle?',
-      'What may have changed between the start of the task and the line that throws?',
-    ],
+    questions: [],
   },
   {
     checks: ['leak'],
@@ -45,9 +42,6 @@ export const worldHints: readonly Hint[] = [
     guarantee: 'every operation returns, as long as a majority is up and connected',
     source: 'the labs: a test takes 120 s at most',
     tests: [],
-    questions: [
-      'Which tasks wait for each other? Does any task hold a lock while it waits?',
-      'Is a waiting task notified when the event that it waits for can no longer happen?',
-    ],
+    questions: [],
   },
 ];

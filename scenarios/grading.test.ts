@@ -196,11 +196,12 @@ describe('hints', () => {
   });
 
   test('ask questions instead of giving the solution', () => {
-    const hints = packs.flatMap((pack) => pack.hints ?? []);
-
-    for (const { questions } of hints) {
-      expect(questions.length).toBeGreaterThan(0);
-      for (const question of questions) expect(question).toMatch(/\?/);
+    for (const { lab = 0, hints = [] } of packs) {
+      for (const { questions } of hints) {
+        // A question about a graded lab would have to guess at the cause.
+        expect(questions.length > 0).toBe(lab === 0);
+        for (const question of questions) expect(question).toMatch(/\?/);
+      }
     }
   });
 

@@ -1,9 +1,11 @@
 /**
  * Connects the labs' checks with the rules of their handouts. A check is listed under a rule only
- * if every failure of the check breaks that rule, because reports cite the rule as a fact.
+ * if every failure of the check breaks that rule, because reports cite the rule as a fact. A check
+ * that another component can make fail is therefore not listed under the rules of one component.
  */
 import { z } from 'zod';
 import type { HandoutRule } from '../harness/define/handout-rule.ts';
+import type { Hint } from '../harness/define/pack.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { CHECK_RULES } from '../harness/run/run-checks.ts';
 import { withSkippableFaults } from '../harness/workload/rpc-faults.ts';
@@ -55,4 +57,12 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
     const params = scenario.params.extend({ [CHECK_RULES]: checkRulesField });
     return { ...scenario, params, ruleOf, observers, checkClasses, isBuiltIn: true };
   });
+}
+
+/**
+ * Returns the hints of a lab, which ask no questions. A hint is shown only for a check that cites
+ * no rule. Such a check has many possible causes, and a question would guess at one of them.
+ */
+export function labHints(hints: readonly Omit<Hint, 'questions'>[]): Hint[] {
+  return hints.map((hint) => ({ ...hint, questions: [] }));
 }

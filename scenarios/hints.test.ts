@@ -107,62 +107,70 @@ const asksOne: MakeReplicatedKvClerk = (env, peers) =>
  * For each bug: the scenario that exposes it, the buggy components, and a pattern that the
  * resulting hint must match.
  */
-const BUGS: Readonly<Record<string, readonly [scenario: string, Layers, asks: RegExp]>> = {
+const BUGS: Readonly<Record<string, readonly [scenario: string, Layers, states: RegExp]>> = {
   'a handler that waits while it holds a lock': [
     'mapreduce/job-count',
     { makeCoordinator: locked },
-    /lock that another handler holds/,
+    /reassigned only after/,
   ],
   'a lock that takes ErrMaybe for a refusal': [
     'lock/one-client-unreliable',
     { makeLock: waitsForItself },
-    /returned ErrMaybe/,
+    /acquire returns once no other client holds the lock/,
   ],
   'a clerk that stays with one server': [
     'kvraft/basic',
     { makeReplicatedKvClerk: asksOne },
-    /until it finds the leader/,
+    /as long as a majority/,
   ],
   'a log that overlaps a snapshot': [
     'raft/snapshot-all-crash',
     { makeRaft: Object.assign(overlapping, { isSynchronous: true }) },
-    /entries that the snapshot covers/,
+    /later entries keep their index/,
   ],
   'two controllers that win one number': [
     'shardkv/concurrent-ctrlers',
     { makeShardCtrler: bothWin },
-    /with the same number/,
+    /at most one group serves a shard/,
   ],
   'a change that is left half-done': [
     'shardkv/recover-ctrler',
     { makeShardCtrler: leavesHalfDone },
-    /distinguish an interrupted change/,
+    /completes a change that another controller started/,
   ],
   'a clerk that never reads the configuration again': [
     'shardkv/join-basic',
     { makeShardClerk: neverLooksAgain },
-    /does a clerk .*configuration/,
+    /even if its shard moves/,
   ],
 };
 
-test.each(Object.keys(BUGS))('%s has a hint that asks about it', async (bug) => {
-  const [name, layers, asks] = BUGS[bug]!;
+test.each(Object.keys(BUGS))('%s has a hint that states the broken guarantee', async (bug) => {
+  const [name, layers, states] = BUGS[bug]!;
   const scenario = registry.scenario(name);
   const { result } = await runScenario(scenario, 1, { layers });
 
   expect(result.verdict).not.toBe('pass');
   const hint = hintOn(packs, scenario.lab, result.check!, result);
-  expect([result.check, ...(hint?.questions ?? [])].join('\n')).toMatch(asks);
+  expect(hint?.guarantee).toMatch(states);
+  expect(hint?.questions).toEqual([]);
 });
 
-test('a report leaves out the hint of a later part, and questions about absent crashes', () => {
-  const shown = (check: string, part: string, crashes: number): readonly string[] | undefined => {
-    const result = { scenario: 'shardkv/join-basic', check, activity: { crashes } };
-    return hintToShow(packs, result as unknown as RunResult, part)?.questions;
+test('a report leaves out the hint of a later part', () => {
+  const result = { scenario: 'shardkv/join-basic', check: 'no change is lost', activity: {} };
+  const shown = (part: string): unknown => hintToShow(packs, result as RunResult, part)?.source;
+
+  expect([shown('5A'), shown('5C')]).toEqual([undefined, 'lab 5B, 5C']);
+});
+
+test('a report leaves out a question about crashes if there was none', () => {
+  const hint = { checks: ['c'], guarantee: '', source: '', tests: [] };
+  const questions = ['What is saved?', 'What survives a crash?'];
+  const pack = { ...packs.at(-1)!, hints: [{ ...hint, questions }] };
+  const shown = (crashes: number): unknown => {
+    const result = { scenario: pack.scenarios[0]!.name, check: 'c', activity: { crashes } };
+    return hintToShow([pack], result as unknown as RunResult, '')?.questions;
   };
 
-  expect(shown('each shard has one owner per configuration', '5A', 0)).toBeUndefined();
-  expect(shown('each shard has one owner per configuration', '5C', 0)).toHaveLength(2);
-  expect(shown('moved shards are deleted', '5A', 0)).toHaveLength(1);
-  expect(shown('moved shards are deleted', '5A', 1)).toHaveLength(2);
+  expect([shown(0), shown(1)]).toEqual([['What is saved?'], questions]);
 });

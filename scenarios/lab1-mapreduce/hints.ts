@@ -1,7 +1,8 @@
 import type { Hint } from '../../harness/define/pack.ts';
+import { labHints } from '../handout-rules.ts';
 
 /** Debugging hints for students. Each hint lists the checks for whose failure it is shown. */
-export const hints: readonly Hint[] = [
+export const hints: readonly Hint[] = labHints([
   {
     checks: [
       'the output equals the output of a sequential run',
@@ -12,10 +13,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.3 "Semantics in the Presence of Failures"',
     part: '1',
     tests: ['TestWc', 'TestIndexer', 'TestCrashWorker'],
-    questions: [
-      'Which attempt of a map task does a reduce task read? Can it mix output from two attempts?',
-      'Do all pairs with the same key go to the same reduce task?',
-    ],
   },
   {
     checks: [
@@ -27,10 +24,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.3 "atomic commits of map and reduce task outputs"',
     part: '1',
     tests: ['TestCrashWorker', 'TestEarlyExit'],
-    questions: [
-      'What does a reader see if an attempt has written half of the file, or crashes at that ' +
-        'point?',
-    ],
   },
   {
     checks: ['no process exits before the job has finished'],
@@ -38,7 +31,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 1: TestEarlyExit',
     part: '1',
     tests: ['TestEarlyExit'],
-    questions: ['If a worker gets no task, how does it know whether to wait or to exit?'],
   },
   {
     checks: ['workers do not panic'],
@@ -46,7 +38,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 1: the rules for the coordinator and its workers',
     part: '1',
     tests: [],
-    questions: ['Can a task have no input, or can a file that the worker expects be missing?'],
   },
   {
     checks: ['each map task is run once'],
@@ -54,12 +45,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.3; lab 1: the task timeout of ten seconds',
     part: '1',
     tests: ['TestJobCount'],
-    questions: [
-      'When a timeout fires, how does the coordinator know which attempt of the task it is ' +
-        'for?',
-      'Can two workers be assigned the same task?',
-      'Can a completion report block on a lock that another handler holds while waiting?',
-    ],
   },
   {
     checks: ['a worker pauses before it asks for a task again'],
@@ -67,7 +52,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 1: idle workers sleep between requests',
     part: '1',
     tests: [],
-    questions: ['After a worker is told to wait, does it sleep before it requests a task again?'],
   },
   {
     checks: [
@@ -79,7 +63,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.1',
     part: '1',
     tests: ['TestMapParallel', 'TestReduceParallel'],
-    questions: ["If one worker is busy, what delays another worker's request for a task?"],
   },
   {
     checks: ['the job finishes in time'],
@@ -88,10 +71,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 1: the rules for the coordinator and its workers',
     part: '1',
     tests: ['TestWc', 'TestIndexer', 'TestMapParallel'],
-    questions: [
-      'Does a handler wait while it holds a lock that other handlers need?',
-      'What reply does a worker get when no task is available, and what does it do next?',
-    ],
   },
   {
     checks: ['the job finishes after the faults have ended', 'the job finishes in time'],
@@ -99,11 +78,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.3',
     part: '1',
     tests: ['TestCrashWorker'],
-    questions: [
-      'What happens to a task whose worker dies, either before or after completing it?',
-      'What happens if a request or a reply is lost or duplicated?',
-      'Does a handler wait while it holds a lock that other handlers need?',
-    ],
   },
   {
     checks: ['a task is reassigned only after its timeout'],
@@ -111,7 +85,6 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.3; lab 1: job.expiryMs',
     part: '1',
     tests: [],
-    questions: ['From which moment does the coordinator measure the timeout of a second attempt?'],
   },
   {
     checks: ['intermediate data passes only between workers'],
@@ -122,6 +95,5 @@ export const hints: readonly Hint[] = [
     source: 'MapReduce §3.1, steps 4 and 5',
     part: '1',
     tests: [],
-    questions: ['Through which nodes does a key/value pair pass on its way from map to reduce?'],
   },
-];
+]);

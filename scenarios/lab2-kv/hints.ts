@@ -1,9 +1,10 @@
 import type { Hint } from '../../harness/define/pack.ts';
+import { labHints } from '../handout-rules.ts';
 
 const UNRELIABLE = ['TestUnreliableNet'];
 
 /** Debugging hints for students. Each is shown when one of the checks that it lists fails. */
-export const hints: readonly Hint[] = [
+export const hints: readonly Hint[] = labHints([
   {
     checks: [
       'get returns the result that the contract specifies',
@@ -14,9 +15,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the specification of Put and Get',
     part: '2',
     tests: ['TestReliablePut'],
-    questions: [
-      'What does Put return if the key exists or is missing, and the version matches or differs?',
-    ],
   },
   {
     checks: [
@@ -32,10 +30,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the clerk, on a network that drops messages',
     part: '2',
     tests: UNRELIABLE,
-    questions: [
-      'What does a clerk know about its first attempt after it has retransmitted a request?',
-      'When does ErrVersion no longer prove that the put was not applied?',
-    ],
   },
   {
     checks: ['the version counts the successful puts', 'the version counts the puts'],
@@ -43,7 +37,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: TestPutConcurrentReliable',
     part: '2',
     tests: ['TestPutConcurrentReliable'],
-    questions: ['What can run between the version check and the write?'],
   },
   {
     checks: ['the history is linearizable'],
@@ -51,11 +44,6 @@ export const hints: readonly Hint[] = [
     source: 'Herlihy and Wing 1990; lab 2',
     part: '2',
     tests: ['TestPutConcurrentReliable', ...UNRELIABLE],
-    questions: [
-      'At what point does each operation in the history take effect?',
-      'What does a client know after ErrVersion, and after ErrMaybe?',
-      'Which state must survive a crash so that earlier replies remain true?',
-    ],
   },
   {
     checks: [
@@ -67,10 +55,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the lock',
     part: '2',
     tests: ['TestManyClientsReliable', 'TestManyClientsUnreliable'],
-    questions: [
-      'How does a client know that it holds the lock, including after ErrMaybe?',
-      "How does a client distinguish its own ID in the lock from another client's?",
-    ],
   },
   {
     checks: [
@@ -78,16 +62,10 @@ export const hints: readonly Hint[] = [
       'release returns without waiting',
       'every client finishes',
     ],
-    guarantee:
-      'acquire returns once no other client holds the lock; different names are independent',
+    guarantee: 'acquire returns once no other client holds the lock, and release always returns',
     source: 'lab 2: the lock',
     part: '2',
     tests: ['TestReliableNested', 'TestOneClientReliable'],
-    questions: [
-      'Which key does Release write if the client holds, or has held, a second lock?',
-      "Which state belongs to a single lock, and which is shared by all of a client's locks?",
-      'Which client holds the lock if the Put in Acquire returned ErrMaybe?',
-    ],
   },
   {
     checks: ['all clients finish after the faults have ended'],
@@ -95,10 +73,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: a clerk retries until it receives a reply',
     part: '2',
     tests: UNRELIABLE,
-    questions: [
-      'Which loops can run forever?',
-      'If the outcome of a release is unknown, what ensures that the lock is freed?',
-    ],
   },
   {
     checks: [
@@ -109,7 +83,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the clerk',
     part: '2',
     tests: [],
-    questions: ['Does the clerk limit the number of retries or their total time?'],
   },
   {
     checks: ['a clerk pauses between retries'],
@@ -117,7 +90,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the pause of 100 ms between retries',
     part: '2',
     tests: [],
-    questions: ['How many requests does a client send per second while it waits?'],
   },
   {
     checks: ['the server stores no state per client'],
@@ -125,7 +97,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: TestMemPutManyClientsReliable',
     part: '2',
     tests: ['TestMemPutManyClientsReliable'],
-    questions: ['What does the server still store after all clients have finished?'],
   },
   {
     checks: ['a write is durable before the server reveals it'],
@@ -133,7 +104,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the server',
     part: '2',
     tests: [],
-    questions: ['If the server crashed right after this reply, what would it read from its disk?'],
   },
   {
     checks: [
@@ -147,6 +117,5 @@ export const hints: readonly Hint[] = [
     source: 'lab 2: the server',
     part: '2',
     tests: [],
-    questions: ['What does the server still store about a put after its key has been overwritten?'],
   },
-];
+]);

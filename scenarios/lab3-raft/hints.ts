@@ -1,21 +1,17 @@
 import type { Hint } from '../../harness/define/pack.ts';
 import { RAFT_CHECKS } from '../../raft/check-names.ts';
+import { labHints } from '../handout-rules.ts';
 
 const BACKUP = ['TestBackup3B', 'TestFigure8Unreliable3C'];
 
 /** Debugging hints that are shown when one of the Raft checks fails. */
-export const hints: readonly Hint[] = [
+export const hints: readonly Hint[] = labHints([
   {
     checks: [RAFT_CHECKS.electionSafety, 'at most one leader is elected per term'],
     guarantee: 'Election Safety: at most one leader can be elected in a given term',
     source: 'Raft §5.2, Figure 3',
     part: '3A',
     tests: ['TestInitialElection3A', 'TestReElection3A', 'TestManyElections3A'],
-    questions: [
-      'Can a server vote twice in one term, for example if it crashes in between?',
-      'Does a candidate check which election a vote belongs to before counting it?',
-      'What does a candidate or leader do when it sees a newer term?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.electedByMajority],
@@ -24,10 +20,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.2',
     part: '3A',
     tests: ['TestReElection3A', 'TestFailNoAgree3B'],
-    questions: [
-      'Is the majority computed from all servers, or only from those that reply?',
-      'Is every counted vote for the current term and from a different server?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.termAdoption, 'servers agree on the term'],
@@ -36,7 +28,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, Figure 2 "Rules for Servers, All Servers"',
     part: '3A',
     tests: ['TestReElection3A', 'TestRejoin3B'],
-    questions: ['Which messages can carry a newer term? Does the server check all of them?'],
   },
   {
     checks: ['requests from earlier terms are rejected'],
@@ -44,9 +35,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, Figure 2 "Receiver implementation"',
     part: '3A',
     tests: [],
-    questions: [
-      'How does a server that has not voted in its current term reply to a stale request?',
-    ],
   },
   {
     checks: ['a leader stops its background work when its term ends'],
@@ -55,7 +43,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 3A: at most ten heartbeats per second',
     part: '3A',
     tests: ['TestCount3B'],
-    questions: ['Which tasks and timers does an election start? What stops each of them?'],
   },
   {
     checks: ['a candidate becomes a follower when another server wins its term'],
@@ -64,9 +51,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.2, Figure 2 "Rules for Servers, Candidates"',
     part: '3A',
     tests: [],
-    questions: [
-      "What happens to a server's role when it receives a heartbeat for its current term?",
-    ],
   },
   {
     checks: [
@@ -79,10 +63,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.2, Figure 2 "Rules for Servers, Followers"',
     part: '3A',
     tests: ['TestReElection3A', 'TestManyElections3A'],
-    questions: [
-      'Which events reset the election timer: AppendEntries, granting a vote, denying a vote?',
-      'How many consecutive heartbeats can be lost before a server starts an election?',
-    ],
   },
   {
     checks: [
@@ -94,10 +74,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3, §5.5',
     part: '3B',
     tests: ['TestCount3B', 'TestFollowerFailure3B'],
-    questions: [
-      'Which task waits for an RPC reply, and what is blocked in the meantime?',
-      'How many RPCs to one server can be in flight at once? What ends each of them?',
-    ],
   },
   {
     checks: ['a follower catches up without a new command'],
@@ -105,10 +81,6 @@ export const hints: readonly Hint[] = [
       "every server's service receives all committed state, even if no further command arrives",
     source: 'Raft §5.3, §7, Figure 13',
     tests: [],
-    questions: [
-      'What does a leader do when a follower rejects a heartbeat?',
-      'Which task delivers entries and snapshots to the service, and what wakes that task?',
-    ],
   },
   {
     checks: ['Start returns the term of the new entry'],
@@ -116,7 +88,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 3B',
     part: '3B',
     tests: ['TestConcurrentStarts3B'],
-    questions: ['Does Start read the term and append the entry in the same critical section?'],
   },
   {
     checks: ["the first leader's term is at least 1"],
@@ -124,7 +95,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, Figure 2 "Rules for Servers, Candidates"',
     part: '3A',
     tests: ['TestInitialElection3A'],
-    questions: ['Which state does a server change when it becomes a candidate?'],
   },
   {
     checks: [
@@ -136,11 +106,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, Figure 2 "Updated on stable storage before responding to RPCs"',
     part: '3C',
     tests: ['TestPersist13C', 'TestPersist23C', 'TestFigure83C'],
-    questions: [
-      'Where does your code change currentTerm, votedFor or the log, and when is each change ' +
-        'persisted?',
-      'Can another server see a change of the term, vote or log before it is persisted?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.monotone, 'a server votes at most once per term'],
@@ -148,11 +113,6 @@ export const hints: readonly Hint[] = [
       'a server votes once per term, and its term, commitIndex and lastApplied never decrease',
     source: 'Raft §5.2, Figure 2 "State"',
     tests: ['TestReElection3A', 'TestFigure8Unreliable3C'],
-    questions: [
-      'Can a server vote twice in one term, for example if it restarts right after its reply?',
-      'Can a stale message or snapshot reset a field to an earlier value?',
-      'What can change between checking a condition and the write that depends on it?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.leaderAppendOnly],
@@ -160,7 +120,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3, Figure 3',
     part: '3B',
     tests: ['TestConcurrentStarts3B', 'TestRejoin3B'],
-    questions: ["Which code modifies a server's log while it is the leader?"],
   },
   {
     checks: [RAFT_CHECKS.logMatching],
@@ -170,10 +129,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3, Figure 3',
     part: '3B',
     tests: ['TestRejoin3B', ...BACKUP],
-    questions: [
-      'How does a follower verify the part of its log that precedes the entries it receives?',
-      'Does the consistency check run for every request, including those without entries?',
-    ],
   },
   {
     checks: ["a candidate's lastLogTerm is at least the term of the last entry that it applied"],
@@ -182,10 +137,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3, §7; Figure 13, steps 6 and 7',
     part: '3D',
     tests: ['TestSnapshotInstall3D'],
-    questions: [
-      'When may a follower keep the entries that follow an installed snapshot?',
-      'What is lastLogTerm if the snapshot covers the whole log?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.matchIndex],
@@ -193,11 +144,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.3, Figure 2 "matchIndex"',
     part: '3B',
     tests: ['TestRejoin3B', 'TestFigure8Unreliable3C'],
-    questions: [
-      'Which request does a reply belong to, and which entries did that request contain?',
-      'What happens if a reply arrives out of order, in a later term, or after the log has ' +
-        'changed?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.commitRule],
@@ -206,10 +152,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.4.2, Figure 8',
     part: '3B',
     tests: ['TestFigure83C'],
-    questions: [
-      'Which servers does the leader count as storing an entry, and how many does it need?',
-      'Can an entry that is stored on a majority still be overwritten? By which leader?',
-    ],
   },
   {
     checks: [RAFT_CHECKS.leaderCompleteness, 'a committed command stays in the log'],
@@ -217,10 +159,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.4, Figure 3',
     part: '3B',
     tests: ['TestFigure83C', 'TestReliableChurn3C', 'TestUnreliableChurn3C'],
-    questions: [
-      'Can a server that lacks a committed entry win an election?',
-      'Can a follower lose an entry that it has acknowledged?',
-    ],
   },
   {
     checks: [
@@ -236,11 +174,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7, Figure 13',
     part: '3D',
     tests: ['TestSnapshotBasic3D', 'TestSnapshotInstall3D', 'TestSnapshotInit3D'],
-    questions: [
-      'How is an index mapped to a position in the trimmed log, including after a restart?',
-      'Which entries are retained if a snapshot ends in the middle of the log?',
-      'What happens if a request contains entries that the snapshot covers?',
-    ],
   },
   {
     checks: [
@@ -252,12 +185,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.4.3, Figure 3',
     part: '3B',
     tests: ['TestRejoin3B', 'TestFigure83C', 'TestFigure8Unreliable3C'],
-    questions: [
-      'Two servers applied different entries. How did each decide that its entry was committed?',
-      "When a follower receives leaderCommit, how much of its log is known to match the leader's?",
-      'After a snapshot replaces a prefix of the log, which indices do the remaining entries ' +
-        'have?',
-    ],
   },
   {
     checks: [
@@ -270,11 +197,6 @@ export const hints: readonly Hint[] = [
       'each index is applied once and in order, and a snapshot never rolls the service back',
     source: 'Raft §5.3, §7; Figure 2 "lastApplied"',
     tests: ['TestBasicAgree3B', 'TestSnapshotInstall3D', 'TestSnapshotAllCrash3D'],
-    questions: [
-      'Does one task deliver messages to the service, or can several do so?',
-      'What happens if a snapshot arrives while entries are being applied?',
-      'What are the initial values of commitIndex and lastApplied after a restart?',
-    ],
   },
   {
     checks: [
@@ -288,11 +210,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.2, §5.6 (timing)',
     part: '3A',
     tests: ['TestInitialElection3A', 'TestManyElections3A'],
-    questions: [
-      'What starts an election, and which events postpone it?',
-      'How wide is the range of election timeouts? Is a new random timeout chosen each time?',
-      'Does one unresponsive server delay the requests to the others?',
-    ],
   },
   {
     checks: ['a leader is elected after the faults have ended'],
@@ -300,13 +217,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1, §5.2, §5.6 (timing)',
     part: '3A',
     tests: ['TestReElection3A', 'TestManyElections3A'],
-    questions: [
-      'What starts an election, and which events postpone it?',
-      'Which servers can believe that they are the leader, and which messages make them step ' +
-        'down?',
-      'Can a server get stuck in a state in which it neither wins an election nor follows a ' +
-        'leader?',
-    ],
   },
   {
     checks: [
@@ -317,11 +227,6 @@ export const hints: readonly Hint[] = [
       'all connected servers promptly apply a command accepted by the leader of a majority',
     source: 'Raft §5.3',
     tests: ['TestFailAgree3B', ...BACKUP],
-    questions: [
-      'How many round trips does a leader need to find out which entries a follower is missing?',
-      'How and when do followers learn that an entry is committed?',
-      "After a log conflict, can the follower reject the leader's retries forever?",
-    ],
   },
   {
     checks: [
@@ -332,11 +237,6 @@ export const hints: readonly Hint[] = [
     guarantee: 'after all faults have ended, every server catches up',
     source: 'Raft §5.3, §5.5, §7',
     tests: ['TestUnreliableAgree3C', 'TestSnapshotInstallCrash3D'],
-    questions: [
-      'What does each task do if an RPC fails or the term changes while the RPC is in flight?',
-      'Can the leader stop sending to a server that is still missing entries?',
-      'What does a leader send to a follower that needs entries which a snapshot has replaced?',
-    ],
   },
   {
     checks: [
@@ -348,7 +248,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.2',
     part: '3A',
     tests: ['TestReElection3A', 'TestCount3B'],
-    questions: ['Which server started the new term, and how long had it been without a heartbeat?'],
   },
   {
     checks: [
@@ -359,9 +258,6 @@ export const hints: readonly Hint[] = [
     guarantee: 'electing a leader or committing an entry requires a majority of all servers',
     source: 'Raft §5.2, §5.3',
     tests: ['TestReElection3A', 'TestFailNoAgree3B'],
-    questions: [
-      'Is the majority computed from all servers? Which replies count, and do failed RPCs count?',
-    ],
   },
   {
     checks: [
@@ -373,7 +269,6 @@ export const hints: readonly Hint[] = [
     source: 'the labs: TestBasicAgree3B',
     part: '3B',
     tests: ['TestBasicAgree3B', 'TestFailNoAgree3B'],
-    questions: ['Does the log contain entries other than commands, such as no-ops?'],
   },
   {
     checks: [
@@ -386,10 +281,6 @@ export const hints: readonly Hint[] = [
       'elections, agreement and idle periods use few RPCs, and each command is sent once per peer',
     source: 'lab 3: TestCount3B, TestRPCBytes3B; at most ten heartbeats per second',
     tests: ['TestCount3B', 'TestRPCBytes3B'],
-    questions: [
-      'What triggers a request, and can two triggers send the same entries?',
-      'How often is an entry resent to a follower whose reply is still in flight?',
-    ],
   },
   {
     checks: [
@@ -400,7 +291,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7',
     part: '3D',
     tests: ['TestSnapshotBasic3D', 'TestSnapshotAllCrash3D'],
-    questions: ['What still holds a reference to entries that the snapshot has replaced?'],
   },
   {
     checks: ['a server can read its saved state after a restart'],
@@ -409,9 +299,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §5.1; docs/faults.md',
     part: '3C',
     tests: [],
-    questions: [
-      "In what order do a file's data, its rename and its directory entry become durable?",
-    ],
   },
   {
     checks: ['any value can be a command'],
@@ -419,7 +306,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 3B',
     part: '3B',
     tests: [],
-    questions: ['Does any code test or compare the value of a command?'],
   },
   {
     checks: [RAFT_CHECKS.conflictsOnly, RAFT_CHECKS.snapshotKeepsSuffix],
@@ -427,7 +313,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft Figure 2 "AppendEntries RPC", Figure 13',
     part: '3B',
     tests: [],
-    questions: ['What happens if an old, shorter request arrives after a newer one?'],
   },
   {
     checks: ['a saved snapshot is replaced only by another snapshot'],
@@ -435,7 +320,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7; lab 3D: the persister',
     part: '3D',
     tests: [],
-    questions: ['Which snapshot does each call of persister.save pass, also after a restart?'],
   },
   {
     checks: ['snapshots keep the costs of Raft independent of its history'],
@@ -446,6 +330,5 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7',
     part: '3D',
     tests: [],
-    questions: ['What remains of an entry after a snapshot has covered it?'],
   },
-];
+]);

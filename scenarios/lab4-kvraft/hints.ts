@@ -1,9 +1,10 @@
 import type { Hint } from '../../harness/define/pack.ts';
+import { labHints } from '../handout-rules.ts';
 
 const PERSIST = ['TestPersistPartitionUnreliableLinearizable4B'];
 
 /** Debugging hints that are shown when a check of the replicated service fails. */
-export const hints: readonly Hint[] = [
+export const hints: readonly Hint[] = labHints([
   {
     checks: [
       "an inc request returns the counter's new value",
@@ -18,11 +19,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4A',
     part: '4A',
     tests: ['TestBasic4A', 'TestConcurrent4A', 'TestLeaderPartition4A'],
-    questions: [
-      'How does a waiting Submit call know that the applied operation is its own request?',
-      'Can two different requests get the same index, for example in different terms?',
-      'What may a server return if it does not know the outcome of a request?',
-    ],
   },
   {
     checks: [
@@ -35,11 +31,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §2 "replicated state machines"',
     part: '4A',
     tests: ['TestConcurrent4A', 'TestRestartReplay4A', 'TestSnapshot4C'],
-    questions: [
-      'Which task calls DoOp? Can two tasks call it concurrently?',
-      'What state does a replica have after a restart, with and without a snapshot?',
-      'Does a result depend on anything other than the preceding requests?',
-    ],
   },
   {
     checks: [
@@ -52,7 +43,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4A, Raft §8',
     part: '4A',
     tests: ['TestLeaderPartition4A', 'TestOnePartition4B'],
-    questions: ['How does a server know that it is still the leader when it replies?'],
   },
   {
     checks: [
@@ -64,7 +54,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B',
     part: '4B',
     tests: ['TestBasic4B', ...PERSIST],
-    questions: ['Which of the servers that a clerk contacted may have applied the put?'],
   },
   {
     checks: ['the history is linearizable'],
@@ -72,11 +61,6 @@ export const hints: readonly Hint[] = [
     source: 'Herlihy and Wing 1990; Raft §8',
     part: '4B',
     tests: PERSIST,
-    questions: [
-      'At what point does each operation in the history take effect, and on which server?',
-      'Can a server serve a read from stale state?',
-      'After which replies can a clerk no longer know whether its put was applied?',
-    ],
   },
   {
     checks: ['a rejected put has no effect', 'a put with the current version is accepted'],
@@ -84,10 +68,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B',
     part: '4B',
     tests: PERSIST,
-    questions: [
-      'If an earlier attempt of a put got no reply or ErrWrongLeader, does an error from the ' +
-        'last attempt prove that the put was not applied?',
-    ],
   },
   {
     checks: [
@@ -102,11 +82,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4A',
     part: '4A',
     tests: ['TestShutdown4A', 'TestRestartSubmit4A', 'TestLeaderPartition4A'],
-    questions: [
-      'What wakes the waiting Submit calls when the leader is deposed?',
-      'Does any return path leave a lock held?',
-      'Can an entry be applied before Submit has started to wait for it?',
-    ],
   },
   {
     checks: [
@@ -118,11 +93,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B',
     part: '4B',
     tests: ['TestBasic4B', 'TestOnePartition4B'],
-    questions: [
-      'Does a clerk try every server in turn until it finds the leader, also after a timeout?',
-      'What wakes a waiting request when its server is no longer the leader?',
-      'Does a handler wait while it holds a lock that others need?',
-    ],
   },
   {
     checks: ['puts are fast enough'],
@@ -132,10 +102,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B: TestSpeed4B',
     part: '4B',
     tests: ['TestSpeed4B', 'TestSpeed4C'],
-    questions: [
-      'Does the leader wait between Start and sending AppendEntries, or between applying a ' +
-        'request and replying to it?',
-    ],
   },
   {
     checks: [
@@ -147,10 +113,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4A',
     part: '4A',
     tests: ['TestSpeed4B'],
-    questions: [
-      'Which tasks and timers does a request start, and what ends each of them?',
-      'Which code removes a request from the map of pending requests?',
-    ],
   },
   {
     checks: [
@@ -162,9 +124,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7, lab 4C',
     part: '4C',
     tests: ['TestSnapshotRPC4C', 'TestSnapshotSize4C'],
-    questions: [
-      'When does the server check the size of the Raft state, and what does the snapshot contain?',
-    ],
   },
   {
     checks: ['doOp modifies neither its request nor an earlier result'],
@@ -172,10 +131,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B: the state machine',
     part: '4B',
     tests: [],
-    questions: [
-      "Which objects does the state machine share with Raft's log, or with " +
-        'a reply that is not sent yet?',
-    ],
   },
   {
     checks: ['a clerk does not wait forever for one server'],
@@ -183,9 +138,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 4B: the clerk',
     part: '4B',
     tests: [],
-    questions: [
-      'When does a call end if the server has accepted the request, but cannot commit it?',
-    ],
   },
   {
     checks: [
@@ -196,10 +148,6 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7, lab 4C',
     part: '4C',
     tests: [],
-    questions: [
-      'On which two occasions does a server get a snapshot that it has not just taken?',
-      'Does restore set every field that snapshot reads, and nothing else?',
-    ],
   },
   {
     checks: ['snapshots keep the stored bytes independent of the history'],
@@ -209,6 +157,5 @@ export const hints: readonly Hint[] = [
     source: 'Raft §7',
     part: '4C',
     tests: [],
-    questions: ['What does a server still store about a value that has been overwritten?'],
   },
-];
+]);

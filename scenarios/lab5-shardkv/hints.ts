@@ -1,41 +1,23 @@
 import type { Hint } from '../../harness/define/pack.ts';
+import { labHints } from '../handout-rules.ts';
 
 const RECOVERY = ['TestRecoverCtrler5B', 'TestPartitionControllerJoin5C'];
 const CLERKS = ['TestManyConcurrentClerkReliable5A', 'TestManyConcurrentClerkUnreliable5A'];
 
 /** Debugging hints that are shown when a check of the sharded service fails. */
-export const hints: readonly Hint[] = [
-  {
-    checks: ['each shard has one owner per configuration'],
-    guarantee:
-      'each configuration number identifies one configuration, even with concurrent controllers',
-    source: 'lab 5C: concurrent controllers',
-    part: '5C',
-    tests: ['TestConcurrentReliable5C', 'TestAcquireLockConcurrentUnreliable5C'],
-    questions: [
-      'If two controllers propose configurations with the same number, which write decides ' +
-        'the winner?',
-      'What does a controller do if another one stored its configuration first? What if its ' +
-        'own write returned ErrMaybe?',
-    ],
-  },
+export const hints: readonly Hint[] = labHints([
   {
     checks: [
       'at most one group serves a shard at a time',
+      'each shard has one owner per configuration',
       'a group accepts the next step of a move',
       'a group serves exactly the shards that it has',
       'a server without a majority completes no step of a move',
     ],
-    guarantee: 'at most one group serves a shard at any time',
-    source: 'lab 5A: freeze, install, delete',
+    guarantee: 'at most one group serves a shard at any time, and in any configuration',
+    source: 'lab 5A',
     part: '5A',
     tests: CLERKS,
-    questions: [
-      "At what point of a move does a shard's old group start to reject requests for that " +
-        'shard?',
-      'Is ownership checked when a request arrives or when it is applied?',
-      'Does a server recover the ownership of its shards when it restarts from a snapshot?',
-    ],
   },
   {
     checks: ['the history is linearizable'],
@@ -43,11 +25,6 @@ export const hints: readonly Hint[] = [
     source: 'Herlihy and Wing 1990; lab 5A',
     part: '5A',
     tests: CLERKS,
-    questions: [
-      'In which group does each operation in the history take effect, and which group owned ' +
-        'the shard at that time?',
-      'Does a clerk remember its earlier attempts when it retries with another group?',
-    ],
   },
   {
     checks: [
@@ -62,9 +39,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5C: fencing with configuration numbers',
     part: '5C',
     tests: RECOVERY,
-    questions: [
-      'Which requests from a partitioned or paused controller can still arrive, and how late?',
-    ],
   },
   {
     checks: [
@@ -83,11 +57,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A',
     part: '5A',
     tests: ['TestJoinBasic5A', 'TestJoinLeaveBasic5A', ...CLERKS],
-    questions: [
-      'In what order does a move update the old and the new group, and what happens if one ' +
-        'of its steps is repeated?',
-      'Can a write reach a shard after it was frozen? Can an install overwrite newer data?',
-    ],
   },
   {
     checks: [
@@ -112,11 +81,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B, 5C',
     part: '5C',
     tests: [...RECOVERY, 'TestConcurrentReliable5C'],
-    questions: [
-      'If two controllers want the same configuration number, which write decides between ' +
-        'them, and what does the loser do?',
-      'Does a new controller complete the interrupted change, or replace it with its own?',
-    ],
   },
   {
     checks: [],
@@ -125,10 +89,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B, 5C: recovery of a controller',
     part: '5B',
     tests: ['TestConcurrentReliable5C', ...RECOVERY],
-    questions: [
-      'What does InitController read if no change is in progress, or if another controller is ' +
-        'making one?',
-    ],
   },
   {
     checks: [
@@ -139,10 +99,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B: recovery of a controller',
     part: '5B',
     tests: RECOVERY,
-    questions: [
-      'What is recorded about a change before the first shard moves, and where?',
-      'How does InitController distinguish an interrupted change from a completed one?',
-    ],
   },
   {
     checks: ['the run finishes', 'all clients finish after the faults have ended'],
@@ -150,10 +106,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: ErrWrongGroup',
     part: '5A',
     tests: ['TestJoinBasic5A', 'TestJoinLeaveBasic5A'],
-    questions: [
-      'After which replies, or how long without a reply, does a clerk reread the configuration?',
-      'Can a clerk retry forever with a group that has left or no longer owns the shard?',
-    ],
   },
   {
     checks: [
@@ -172,11 +124,6 @@ export const hints: readonly Hint[] = [
     guarantee: 'a configuration change completes once the groups that it needs are available',
     source: 'lab 5B',
     tests: ['TestJoinLeave5B', ...RECOVERY],
-    questions: [
-      'What does a group reply to a freeze, install or delete that it has already applied, ' +
-        'or that a later change has superseded?',
-      'Which loops never exit if another controller has already completed the change?',
-    ],
   },
   {
     checks: [
@@ -194,10 +141,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: serving shards during a change',
     part: '5A',
     tests: ['TestProgressShutdown5A', 'TestProgressJoin5A'],
-    questions: [
-      'Which shards does a change affect, and which operations wait for which group?',
-      'When does a clerk check for a newer configuration?',
-    ],
   },
   {
     checks: [
@@ -212,9 +155,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B: TestJoinLeave5B',
     part: '5A',
     tests: ['TestJoinLeave5B', 'TestJoinBasic5A'],
-    questions: [
-      'What does the controller do if a freeze, install or delete request gets no reply?',
-    ],
   },
   {
     checks: [
@@ -226,12 +166,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: TestDeleteBasic5A',
     part: '5A',
     tests: ['TestDeleteBasic5A'],
-    questions: [
-      'Which code deletes a moved shard from its old group, and when? What remains in that ' +
-        "group's snapshot?",
-      'If the controller crashes just before it deletes a moved shard, what deletes the ' +
-        'shard later?',
-    ],
   },
   {
     checks: ['a repeated or delayed request of a move changes nothing'],
@@ -239,10 +173,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A: the group',
     part: '5A',
     tests: [],
-    questions: [
-      'What does the group do with this request, for each status of the shard and each ' +
-        "relation of the request's number to the shard's?",
-    ],
   },
   {
     checks: ['shards move only for the configuration that becomes current'],
@@ -251,10 +181,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5B, 5C',
     part: '5B',
     tests: [],
-    questions: [
-      'What does the store say about this number before the first ' +
-        'freeze, and who can overwrite that?',
-    ],
   },
   {
     checks: ['a delayed controller returns'],
@@ -262,9 +188,6 @@ export const hints: readonly Hint[] = [
     source: 'lab 5C',
     part: '5C',
     tests: [],
-    questions: [
-      'How can a controller that is retrying a group learn that its change is already complete?',
-    ],
   },
   {
     checks: [
@@ -277,8 +200,5 @@ export const hints: readonly Hint[] = [
     source: 'lab 5A',
     part: '5A',
     tests: [],
-    questions: [
-      'Which nodes does a put need, and which of them can a move of another shard block?',
-    ],
   },
-];
+]);

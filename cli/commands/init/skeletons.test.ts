@@ -74,7 +74,7 @@ describe('a skeleton', () => {
     expect(first!.part).toBe(system);
     expect(readFileSync(join(own, 'README.md'), 'utf8')).toMatch(/^# Lab: [^{]*(?:\{[^{][^{]*)*$/);
     expect(result!.verdict).toBe('violation');
-    expect(hintOn(packs, undefined, result!.check!, result)?.questions).not.toHaveLength(0);
+    expect(hintOn(packs, undefined, result!.check!, result)?.guarantee).toBeDefined();
   });
 });
 
