@@ -98,7 +98,7 @@ test.each(edits)(
     const [ignored] = result.advice ?? [];
     const broken =
       isAdvice === true ? scenario.ruleOf!(ignored!.check, ignored!.subject) : result.rule;
-    expect([result.verdict, broken?.title]).toEqual([
+    expect([result.verdict, broken?.title ?? null]).toEqual([
       isAdvice === true ? 'pass' : 'violation',
       cites,
     ]);

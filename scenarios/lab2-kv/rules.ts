@@ -31,7 +31,7 @@ export const lab2Rules: readonly RuleList[] = [
         'a clerk returns the result that the server sent',
         'a clerk returns a definite result only if its replies prove it',
       ],
-      3: ['the history is linearizable'],
+      3: [],
     },
   },
   {

@@ -8,16 +8,9 @@ export const lab5Rules: readonly RuleList[] = [
     part: '5A',
     handout: `${HANDOUT}#the-group`,
     rules: {
-      1: [
-        'at most one group serves a shard at a time',
-        'each shard has one owner per configuration',
-      ],
+      1: [],
       2: ["a shard's configuration number never decreases"],
-      3: [
-        'acknowledged writes are not lost',
-        'a shard is deleted only after another group has installed it',
-        'a controller deletes a shard only after its install has succeeded',
-      ],
+      3: [],
       4: [
         'a repeated or delayed request of a move changes nothing',
         'delayed requests from an old change have no effect',
@@ -53,7 +46,6 @@ export const lab5Rules: readonly RuleList[] = [
     handout: `${HANDOUT}#the-clerk`,
     rules: {
       1: [
-        'the history is linearizable',
         'a clerk returns only after a server has sent a result',
         'a clerk returns a definite result only if its replies prove it',
         'a clerk returns the result that the server sent',

@@ -10,8 +10,11 @@ export interface BrokenRule {
   readonly shows: readonly [test: string, seed: number];
   /** True if the rule is advice. The test then passes, and its result lists the advice. */
   readonly isAdvice?: boolean;
-  /** The more general rule that the failure cites, if this one has no check of its own. */
-  readonly cites?: string;
+  /**
+   * The more general rule that the failure cites, if this one has no check of its own. It is null
+   * if the failed check cannot tell which component is wrong, and so cites no rule.
+   */
+  readonly cites?: string | null;
 }
 
 /** The edits of one example solution. */

@@ -13,7 +13,7 @@ export const lab2Edits: BrokenRules = {
         ],
       ],
       shows: ['kv/any-request', 1],
-      cites: 'rule 3 of the clerk in lab 2',
+      cites: null,
     },
     {
       rule: 'rule 2 of the server in lab 2',
@@ -83,6 +83,7 @@ return reply as GetReply;`,
         ],
       ],
       shows: ['kv/any-request', 1],
+      cites: null,
     },
     {
       rule: 'rule 1 of the lock in lab 2',
