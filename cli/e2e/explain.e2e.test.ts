@@ -256,7 +256,7 @@ test.each([
     're-election --seed 2',
     /(?<=this\.votedFor = undefined;\s+)this\.role = 'follower';/,
     '',
-    /in adoptTerm, .*handles that message/,
+    /in adoptTerm, .*detected after[^]*> +\d+ \| +this\.currentTerm = term/,
   ],
   [
     'a value at a restart',

@@ -5,7 +5,7 @@ import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts
 import { placeOf } from './code-lines.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { fieldOf, isChange, NO_RECORDING, type Write } from '../../harness/record/recording.ts';
+import { fieldOf, isChange, type Write } from '../../harness/record/recording.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The remark for a change that may only reveal an earlier bug. */
@@ -32,35 +32,93 @@ export function breakingSteps(
   const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];
   return events.flatMap(
     (event) =>
-      breakingStep(graph, result, subject, event) ??
-      lastChange(graph, result, subject, event) ??
+      fieldChange(graph, subject, event) ??
+      judgedCall(graph, result, subject, event) ??
+      dataChange(graph, result, subject, event) ??
       [],
   );
 }
 
+/** Returns the step of an event that has changed a field of the subject. */
+function fieldChange(
+  graph: DependencyGraph,
+  { fields }: SubjectParts,
+  number: number,
+): CitedStep | undefined {
+  const steps = graph.stepsOf(graph.index.at(number));
+  const step = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
+  if (step === undefined || !isNodeStart(step.event.record))
+    return step && { step, remark: DETECTED };
+  // A statement that restores a saved value only reveals what was saved.
+  const isConstant = step.reads.every(({ from }) => from === undefined);
+  return isConstant ? { step, remark: 'the value at the restart' } : undefined;
+}
+
 /**
- * Returns the last change of state in the event in which a server has broken a rule. If a check has
- * wrapped one function, such as `doOp`, only the changes during its call count.
+ * Returns the call, or the statement with the result, that a check of this one node has judged. Any
+ * other check compares it with what other code has done, which may be the wrong part.
  */
-function lastChange(
+function judgedCall(
+  graph: DependencyGraph,
+  { event, rule }: RunResult,
+  { nodes, fields }: SubjectParts,
+  number: number,
+): CitedStep | undefined {
+  // A check that names an earlier event has singled out what happened in it.
+  if (number !== event) return resultOf(graph, graph.stepsOf(graph.index.at(number)).at(-1));
+  const { rejectedStep, failedStep, isInCall } = graph.recording;
+  const last = graph.step(rejectedStep ?? failedStep);
+  if (last === undefined || nodes.length !== 1 || last.event.node !== nodes[0]) return undefined;
+  const isJudged = rule?.isJudgedAtCall === true;
+  // A check that names a field has judged the state, and a call has only published that.
+  if (!isJudged && fields.length > 0) return undefined;
+  if (rejectedStep !== undefined || isInCall === true) {
+    if (isJudged) return { step: last, remark: 'this call breaks the rule', breaksRule: true };
+    const place = rejectedStep === undefined ? 'in this call' : 'on its output';
+    return { step: last, remark: `the check fails ${place}` };
+  }
+  // A client usually just passes on what a server has replied.
+  const result = resultOf(graph, last);
+  return result && (isJudged || isHandler(graph, result.step)) ? result : undefined;
+}
+
+function resultOf(graph: DependencyGraph, last: GraphStep | undefined): CitedStep | undefined {
+  const step = last && resultBefore(graph, last);
+  return step && { step, remark: 'returns the result' };
+}
+
+/**
+ * Returns the last change of the subject's data in the event in which a server has broken a rule.
+ * If a check has judged one function, such as `doOp`, any change during its call counts.
+ */
+function dataChange(
   graph: DependencyGraph,
   result: RunResult,
-  { nodes }: SubjectParts,
+  { nodes, data }: SubjectParts,
   number: number,
 ): CitedStep | undefined {
   const event = graph.index.at(number);
-  const isNamed = nodes.includes(event?.node ?? '');
   // A test may call its servers directly, so that none of them receives a request.
   const isServer = graph.servers.size === 0 || graph.servers.has(event?.node);
-  if (!isNamed || !isServer || result.rule === undefined) return undefined;
-  const { failedStep } = number === result.event ? graph.recording : NO_RECORDING;
-  const steps = graph.stepsOf(event);
-  const last = graph.step(failedStep);
+  if (!nodes.includes(event?.node ?? '') || !isServer) return undefined;
+  const last = graph.step(number === result.event ? graph.recording.failedStep : undefined);
   const call = last && graph.callersOf(last)[0];
-  const isUsed = usageTest(graph);
-  const step = steps
-    .filter(({ order }) => order > (call?.order ?? -1) && order <= (last?.order ?? Infinity))
-    .findLast((one) => one.writes.some((write) => isChange(write) && isUsed(one, write)));
+  const isOfSubject = (write: Write): boolean =>
+    data.some(([name, value]) => {
+      const text = JSON.stringify(value);
+      // A number is the subject's only as a key, or in a field of that name.
+      const isNamed = typeof value === 'string' || fieldOf(write).includes(name.toLowerCase());
+      return write.keys?.includes(text) === true || (isNamed && write.value === text);
+    });
+  const isUsed = result.rule?.isJudgedAtCall === true ? usageTest(graph) : undefined;
+  const isCited = (one: GraphStep, write: Write): boolean =>
+    isUsed === undefined
+      ? isOfSubject(write)
+      : one.order > (call?.order ?? -1) && isUsed(one, write);
+  const step = graph
+    .stepsOf(event)
+    .filter(({ order }) => order <= (last?.order ?? Infinity))
+    .findLast((one) => one.writes.some((write) => isChange(write) && isCited(one, write)));
   return step && { step, remark: DETECTED };
 }
 
@@ -77,55 +135,6 @@ function usageTest(graph: DependencyGraph): (writer: GraphStep, write: Write) =>
   }
   return ({ site }, write) =>
     [...(readers.get(fieldOf(write)) ?? [])].some((place) => place !== placeOf(site));
-}
-
-function breakingStep(
-  graph: DependencyGraph,
-  result: RunResult,
-  { fields, events, nodes, data }: SubjectParts,
-  number: number,
-): CitedStep | undefined {
-  const event = graph.index.at(number);
-  const steps = graph.stepsOf(event);
-  if (event === undefined) return undefined;
-  const cite = (step: GraphStep | undefined, remark: string): CitedStep | undefined =>
-    step && { step, remark };
-  const change = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
-  if (change !== undefined) {
-    return cite(change, isNodeStart(event.record) ? 'the value at the restart' : DETECTED);
-  }
-  const { rejectedStep, failedStep, isInCall } =
-    number === result.event ? graph.recording : NO_RECORDING;
-  // Any other check compares the call with what other code has done, which may be the wrong part.
-  const isJudged = result.rule?.isJudgedAtCall === true && nodes.length === 1;
-  const citeCall = (step: GraphStep | undefined, remark: string): CitedStep | undefined =>
-    isJudged && step
-      ? { step, remark: 'this call breaks the rule', breaksRule: true }
-      : cite(step, remark);
-  if (rejectedStep !== undefined)
-    return citeCall(graph.step(rejectedStep), 'the check fails on its output');
-  const last = number === result.event ? graph.step(failedStep) : steps.at(-1);
-  if (isInCall === true) return citeCall(last, 'the check fails in this call');
-  // A check may only happen to run after a call, such as a read of the state that it compares.
-  const isNamed = nodes.includes(event.node ?? '') || events.length > 0;
-  const returned = last && resultBefore(graph, last);
-  const isReply =
-    returned !== undefined &&
-    graph.servers.has(event.node) &&
-    (result.subject === undefined || isHandler(graph, returned));
-  if (returned !== undefined && (isNamed || isReply)) return cite(returned, 'returns the result');
-  // The node has broken the rule by the way in which it reacted to a message about the subject.
-  const content = (event.record.from !== undefined && event.record.payload) || {};
-  const isTrigger = Object.entries(content).some((one) =>
-    data.some(([name, value]) => name === one[0] && value === one[1]),
-  );
-  if (!isNamed || !isTrigger || !graph.servers.has(event.node)) return undefined;
-  const isOfSubject = (write: Write): boolean =>
-    isChange(write) && data.some(([, value]) => write.value === JSON.stringify(value));
-  const reaction =
-    steps.findLast(({ writes }) => writes.some(isOfSubject)) ??
-    steps.findLast(({ site }) => site.kind === 'condition' || site.kind === 'assignment');
-  return cite(reaction, 'handles that message');
 }
 
 /**

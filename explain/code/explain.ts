@@ -19,6 +19,9 @@ import { followTrail, type Lead } from './trail.ts';
 const NEAREST_STEPS = 50;
 const MISSING_MAX = 10;
 
+/** The call that an excerpt shows may have started this many events before its statement. */
+const LEAD_EVENTS = 500;
+
 /** A failed run. */
 export interface ExplainedRun {
   readonly result: RunResult;
@@ -63,6 +66,18 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
     limits: [...new Set(recording.problems)],
     trailLimits: trailLimits(recording, missing),
   };
+}
+
+/**
+ * Returns the first event that must be recorded for the excerpts of a failure, without its trail.
+ * Returns undefined if the whole run matters, as for a stall or a value that may have been lost.
+ */
+export function excerptWindow(result: RunResult): number | undefined {
+  const { node: _, ...subject } = result.subject ?? {};
+  const { events, data } = partsOfSubject(subject, new Set());
+  const mayBeLost = data.some(([, value]) => typeof value === 'string');
+  if (result.class === 'liveness' || mayBeLost) return undefined;
+  return Math.min(result.event ?? result.events, ...events) - LEAD_EVENTS;
 }
 
 /** Returns the explanation, or the reason why there is none. A run's verdict stands either way. */

@@ -6,6 +6,7 @@ import type { DependencyGraph, GraphStep } from './graph.ts';
 import { isChange, type Read, type Write } from '../../harness/record/recording.ts';
 import { timeOf } from './run-index.ts';
 import type { Lead } from './trail.ts';
+import { countMentions } from '../../harness/judge/subject.ts';
 
 /** A recorded fact, and the statements that it is about. */
 export interface Damage {
@@ -24,7 +25,7 @@ const QUOTE_MAX = 40;
 /**
  * Finds the nearest read on the trail that found an entry of the subject back at an earlier value,
  * because a restart or an assignment had replaced the collection. Without such a read, finds the
- * nearest statement on the trail with which a server has replaced that entry.
+ * nearest statement on the trail with which a server has replaced a value of the subject.
  */
 export function lostValue(
   graph: DependencyGraph,
@@ -51,11 +52,14 @@ export function lostValue(
       if (damage !== undefined) return damage;
     }
   }
+  const values = names.filter((name) => ![data['key']].flat().includes(name));
   const replaces = (write: Write): boolean =>
     isChange(write) &&
     write.old !== 'undefined' &&
     // An entry for a node, as in a table of clients, is not the data that the check is about.
-    names.some((name) => hasKey(write, name) && !graph.index.nodes.has(name));
+    names.some((name) => hasKey(write, name) && !graph.index.nodes.has(name)) &&
+    // Correct code replaces entries too, so the change must involve a value that the check names.
+    values.some((value) => countMentions(`${write.old} ${write.value}`, value) > 0);
   // If the check names servers, a change on another one is not the damage.
   const named = [node].flat().filter((one) => graph.servers.has(String(one)));
   const servers: ReadonlySet<unknown> = named.length > 0 ? new Set(named) : graph.servers;

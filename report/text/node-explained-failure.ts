@@ -1,7 +1,7 @@
 /** Builds the report of a failure: its timeline, and then what a replay with recorded code adds. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { tryToExplain } from '../../explain/code/explain.ts';
+import { excerptWindow, tryToExplain } from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
@@ -143,6 +143,7 @@ async function codeLinesOf(
       maxLines,
       width,
     );
+  const window = isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result);
   const attempt = async (
     recordsSteps: readonly number[],
   ): Promise<Explanation | string | undefined> => {
@@ -150,12 +151,13 @@ async function codeLinesOf(
       isExplained: true,
       recordsSteps,
       recordsPackages,
+      ...(window !== undefined && { recordsFrom: window }),
     });
     return typeof recorded === 'object' ? recorded.explanation : recorded;
   };
   let explanation = await attempt([]);
   // If the trail leaves the recorded end of a long run, record the earlier steps that it needs.
-  if (typeof explanation === 'object' && explanation.missing.length > 0) {
+  if (typeof explanation === 'object' && explanation.missing.length > 0 && window === undefined) {
     explanation = await attempt(explanation.missing);
   }
   return explanation === undefined ? [] : formatted(explanation, maxLines, width);
