@@ -27,7 +27,7 @@ const RECORDED_STRING_MAX = 80;
 /** A recording abbreviates only this many levels of a value, and shows deeper ones whole or not. */
 const RECORDED_DEPTH_MAX = 3;
 
-/** Only this many of the last elements of a list, or the first fields of an object, can be shown. */
+/** Only this many of a list's last elements, or of an object's first fields, can be shown. */
 const ITEMS_MAX = 200;
 const RECORDED_ITEMS_MAX = 30;
 
@@ -57,6 +57,19 @@ export function fieldsText(value: unknown, room: number = Infinity): string {
     text += isName ? `${item} ` : `${name}=${valueText(item, room - text.length)} `;
   }
   return text.trimEnd();
+}
+
+/** Formats the input of an operation like a request, such as `put {key:x}`. */
+export function callText(input: unknown, quote: (value: unknown) => string = valueText): string {
+  const op = operationName(input);
+  if (op === undefined) return quote(input);
+  const { op: _, ...args } = input as Record<string, unknown>;
+  return Object.keys(args).length === 0 ? op : `${op} ${quote(args)}`;
+}
+
+/** Returns the field `op` of an operation's input, if that is a string. */
+export function operationName(input: unknown): string | undefined {
+  return isComposite(input) && typeof input['op'] === 'string' ? input['op'] : undefined;
 }
 
 /** The text of a value in a recording. */
@@ -212,7 +225,7 @@ class Formatter {
     return `[${first > 0 ? `…${first} more ` : ''}${texts.join(' ')}${end}]`;
   }
 
-  /** Gives room to the fields with the most weight, then to the short ones, and then to the rest. */
+  /** Gives room to the fields with the most weight, then to the short ones, then to the rest. */
   private objectText(object: Items, room: number, depth: number): string {
     let left = room - `${object.open} …}`.length;
     const fields = Array.from({ length: Math.min(object.length, ITEMS_MAX) }, (_, i) => {

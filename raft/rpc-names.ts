@@ -9,6 +9,9 @@ export function paperMethod(method: string): PaperMethod | undefined {
   return /install_?snap/i.test(method) ? 'InstallSnapshot' : undefined;
 }
 
-/** Matches Raft's RPCs, the persister's files, and the fields that the harness publishes for it. */
+/**
+ * Matches Raft's RPCs, the persister's files, and the fields that the harness publishes for it. It
+ * leaves out InstallSnapshot, which replaces the state of the service.
+ */
 export const RAFT_NAMES: RegExp =
-  /append_?(entr|log)|heart_?beat|vote|install_?snap|^raft\b|^(role|term|\w*Index|lastApplied)$/i;
+  /append_?(entr|log)|heart_?beat|vote|^raft\b|^(role|term|\w*Index|lastApplied)$/i;

@@ -31,6 +31,13 @@ interface Part extends Difference {
   readonly isOnDisk: boolean;
   /** True for a published field whose change has also been written to the disk. */
   readonly isSaved?: boolean;
+  /** The file in which a fault has made the write land instead. */
+  readonly landedIn?: string;
+}
+
+interface Move {
+  readonly file: string;
+  readonly to: string;
 }
 
 interface Change {
@@ -48,6 +55,8 @@ export class Changes {
   constructor(past: Past) {
     this.past = past;
     for (const record of past.records) this.follow(record);
+    // A disk may flush a write before the trace has its record, so this needs a second pass.
+    for (const record of past.records) if (record.label === 'misdirected') this.misdirect(record);
     this.dropUnreadCopies();
   }
 
@@ -116,7 +125,8 @@ export class Changes {
         ...(isForKey(this.past.subject.data, trigger?.payload) && { isAboutSubject: true }),
         ...(trigger?.kind === 'message' &&
           attempts.has(exchanges.of(trigger)) && { isAboutSubject: true, kind: `attempt ${node}` }),
-        isAboutOther: isAboutOther(this.past.subject.data, trigger?.payload),
+        isAboutOther: isAboutOther(this.past, trigger?.payload),
+        isAtRestart: cause === 'restart',
         // The nodes that share a line may have received messages with different content.
         cause: (room) => causeText(own.nodes.length > 1 ? 0 : room),
       };
@@ -129,6 +139,13 @@ export class Changes {
   events(): number[] {
     const changes = this.changes.filter(({ parts }) => parts.length > 0);
     return changes.map(({ record }) => record.event);
+  }
+
+  /** Returns the names of the files to which data of the subject was written. */
+  filesOfSubject(): Set<unknown> {
+    const saved = this.changes.flatMap(({ parts }) => parts.filter(({ isOnDisk }) => isOnDisk));
+    const own = saved.filter((part) => mentionsInChange(this.past.subject.data, part).length > 0);
+    return new Set(own.map(({ path }) => path[0]));
   }
 
   private factOf(record: TraceRecord, parts: readonly Part[]): Fact {
@@ -186,6 +203,7 @@ export class Changes {
     if (value === undefined && Array.isArray(old)) return `${before} removed from ${name}`;
     const change =
       old === undefined || before === after ? ` = ${after}` : `: ${before} -> ${after}`;
+    if (part.landedIn !== undefined) return `${name}${change} (misdirected to ${part.landedIn})`;
     return name + change + (part.isSaved === true ? ' (saved)' : '');
   }
 
@@ -229,7 +247,7 @@ export class Changes {
     const { label, payload, text, n: size } = record;
     const { files } = state;
     if (label === 'rename') {
-      const { file, to } = payload as { file: string; to: string };
+      const { file, to } = payload as Move;
       const moved = files.get(file);
       files.delete(file);
       return this.put(record, state, to, moved);
@@ -245,6 +263,20 @@ export class Changes {
     const whole = isKnown ? start + text : undefined;
     const value = whole === undefined ? new Sized(size) : decoded(whole);
     this.put(record, state, payload, { text: whole, value });
+  }
+
+  /** Marks the last write of a file as misdirected. The content of both files is then unknown. */
+  private misdirect({ kind, node, event, payload }: TraceRecord): void {
+    if (kind !== 'save') return;
+    const { file, to } = payload as Move;
+    const isOfFile = ({ isOnDisk, path }: Part): boolean => isOnDisk && path[0] === file;
+    const write = this.changes.findLast(
+      ({ record, parts }) =>
+        record.event <= event && (record.to ?? record.node) === node && parts.some(isOfFile),
+    );
+    if (write !== undefined)
+      write.parts = write.parts.map((part) => (isOfFile(part) ? { ...part, landedIn: to } : part));
+    this.stateOf(node!).damagedFiles.add(file).add(to);
   }
 
   private put(record: TraceRecord, state: NodeState, name: string, file: File | undefined): void {
@@ -295,6 +327,7 @@ export class Changes {
 function isCopy(saved: Part, published: Part): boolean {
   const { path, old, value } = published;
   if (!saved.isOnDisk || published.isOnDisk || !isEqual(saved.value, value)) return false;
+  if (saved.landedIn !== undefined) return false;
   const [own, other] = [saved.path, path].map((one) => String(one.at(-1)).toLowerCase());
   // Two counters may change in step by chance, so their names must be alike.
   const isAlike = own!.includes(other!) || other!.includes(own!);
@@ -306,7 +339,8 @@ function isWholeList({ old, value }: Part): boolean {
   return isComposite(old) && isComposite(value);
 }
 
-function isLost({ path, old, value }: Part): boolean {
+function isLost({ path, old, value, landedIn }: Part): boolean {
+  if (landedIn !== undefined) return true;
   if (old === undefined) return false;
   if (typeof old === 'number' && typeof value === 'number') return value < old;
   return value === undefined || value === DELETED || typeof path.at(-1) === 'number';

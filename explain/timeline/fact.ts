@@ -22,10 +22,14 @@ export interface Fact {
   readonly isAboutSubject?: boolean;
   /** True for a change of which a part was written to a disk. */
   readonly isSaved?: boolean;
+  /** True for a change that a node has published as it restarted. */
+  readonly isAtRestart?: boolean;
   /** The nodes that a fault has crashed. */
   readonly crashed?: readonly string[];
   /** True if the fact results from a request about other data, such as another key. */
   readonly isAboutOther?: boolean;
+  /** True for a request of a type that the subject names. */
+  readonly isNamed?: boolean;
   /** True if the failed check has named the fact itself, or has failed in it. */
   readonly isCited?: boolean;
   /** True if a message was lost, or a value was removed, replaced in a list, or lowered. */
@@ -48,6 +52,10 @@ export interface Past {
   readonly isStall: boolean;
   /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
   isHidden(name: string): boolean;
+  /** See {@link Pack.relatedFields}. */
+  readonly relatedFields: readonly string[];
+  /** See {@link Pack.operationNames}. */
+  readonly operationNames: Readonly<Record<string, string>>;
   /** Formats a value in about `room` characters, and prefers the parts that have the subject. */
   quote(value: unknown, room: number): string;
 }

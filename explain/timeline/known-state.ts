@@ -28,6 +28,8 @@ export class NodeState {
   readonly files: Map<string, File> = new Map();
   /** The names of the files that were ever read. */
   readonly readFiles: Set<string> = new Set();
+  /** The names of the files whose content a fault has changed. */
+  readonly damagedFiles: Set<string> = new Set();
   /** For each field of the files, the names of the files that have ever had it. */
   readonly owners: Map<string | number | undefined, Set<string>> = new Map();
 
@@ -43,6 +45,7 @@ export class NodeState {
         ? Object.entries(value).flatMap(([key, part]) => partsOf([...path, key], part))
         : [{ name: this.nameOf(path), path, value, isOnDisk: true }];
     const saved = [...this.files]
+      .filter(([file]) => !this.damagedFiles.has(file))
       .flatMap(([file, { value }]) => partsOf([file], value))
       .filter(({ path, value }) => {
         const name = String(path.at(-1));

@@ -2,7 +2,8 @@
 import { countMentions, type SubjectEntry } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { isComposite } from '../../harness/decoded.ts';
-import { type Difference } from './differences.ts';
+import type { Past } from './fact.ts';
+import type { Difference } from './differences.ts';
 
 /** Only this many parts of one value are searched. */
 const PARTS_MAX = 500;
@@ -70,11 +71,16 @@ export function distinctiveData(
   );
 }
 
-/** Returns true if a request has a field of the subject, such as `key`, with another string. */
-export function isAboutOther(data: readonly SubjectEntry[], request: unknown): boolean {
-  const hasField = ([name, value]: SubjectEntry): boolean =>
-    isComposite(request) && typeof value === 'string' && typeof request[name] === 'string';
-  return data.some(hasField) && mentionsIn(data, request).length === 0;
+/** Returns true if a request is for other data than the subject, such as another key or shard. */
+export function isAboutOther(
+  { subject: { data }, relatedFields }: Past,
+  request: unknown,
+): boolean {
+  const own = data.filter(([name]) => isComposite(request) && request[name] !== undefined);
+  const related = own.filter(([name]) => relatedFields.includes(name));
+  if (related.length > 0) return mentionsIn(related, request).length === 0;
+  const hasString = own.some(([, value]) => typeof value === 'string');
+  return hasString && mentionsIn(data, request).length === 0;
 }
 
 /** Returns true if a request is for a key of the subject. */

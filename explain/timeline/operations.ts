@@ -7,8 +7,8 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
-import { isComposite } from '../../harness/decoded.ts';
 import { isEqual } from './differences.ts';
+import { callText, operationName } from '../../harness/value-text.ts';
 
 /** An operation's line names at most this many of the nodes that replied. */
 const REPLIERS_MAX = 3;
@@ -75,12 +75,14 @@ export function operationsOf(
     const fact: Fact = {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
-      kind: `${nameOf(input) ?? ''} ${hasReturned} ${kindOfMentions(mentions)}`,
+      kind: `${operationName(input) ?? ''} ${hasReturned} ${kindOfMentions(mentions)}`,
       isAboutSubject: mentions.length > 0,
       isLoss: !hasReturned,
+      // Only a model can describe an operation that has no name.
       text: (room) =>
-        told?.text ?? fitting(room, (left) => operationText(past, line, hasReturned, left)),
-      cause: (room) => (hasReturned ? callText(line, repliers, room) : ''),
+        (operationName(input) === undefined ? told?.text : undefined) ??
+        fitting(room, (left) => operationText(past, line, hasReturned, left)),
+      cause: (room) => (hasReturned ? timingText(line, repliers, room) : ''),
     };
     return [fact];
   });
@@ -132,28 +134,22 @@ function between(exchanges: readonly Exchange[], first: number, end: number): Ex
 }
 
 function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room: number): string {
-  const call = inputText(past, line.input, room);
+  const op = Object.entries(past.operationNames).find(([own]) => own === operationName(line.input));
+  const input = op === undefined ? line.input : { ...(line.input as object), op: op[1] };
+  const call = callText(input, (value) => past.quote(value, room));
   if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
   return `${call} ${line.status === 'failed' ? 'failed' : `-> ${past.quote(line.output, room)}`}`;
 }
 
 /** Says when an operation was called and, if there is room, which nodes sent the last replies. */
-function callText({ invokedUs }: HistoryLine, answered: readonly Exchange[], room: number): string {
+function timingText(
+  { invokedUs }: HistoryLine,
+  answered: readonly Exchange[],
+  room: number,
+): string {
   const latest = new Set(answered.map(({ sent }) => sent.to).toReversed());
   const last = [...latest].slice(0, REPLIERS_MAX).toReversed();
   const brief = `called at ${timeText(invokedUs)}`;
   const whole = `${brief}, via ${last.join(' ')}`;
   return last.length > 0 && whole.length <= room ? whole : brief;
-}
-
-function nameOf(input: unknown): string | undefined {
-  return isComposite(input) && typeof input['op'] === 'string' ? input['op'] : undefined;
-}
-
-/** Formats an operation like a request, such as `put {key:x}`. */
-function inputText(past: Past, input: unknown, room: number): string {
-  const op = nameOf(input);
-  if (op === undefined) return past.quote(input, room);
-  const { op: _, ...args } = input as Record<string, unknown>;
-  return Object.keys(args).length === 0 ? op : `${op} ${past.quote(args, room)}`;
 }

@@ -25,8 +25,17 @@ export function byRelevance(facts: readonly Fact[], faults: readonly Fact[], pas
   const causes = others.filter((fact) => distances.has(fact) && fact.isAboutOther !== true);
   // Other data in the subject's own lists and files says nothing about the subject.
   const ownPlaces = new Set(own.flatMap(({ places = [] }) => places));
+  // A server that has answered differently about a named item has learned something in between.
+  const isItem = subject.data.some(([, value]) => typeof value === 'string');
+  const servers = new Set(
+    [...cited, ...own.slice(-1)].flatMap((one) => (one.type === 'request' ? one.nodes : [])),
+  );
+  const firstEvent = Math.min(own[0]?.event ?? Infinity, cited.at(-1)?.event ?? Infinity);
+  const isBetween = ({ event, nodes, record }: Fact): boolean =>
+    isItem && event > firstEvent && servers.has(nodes[0]!) && record?.kind !== 'lost';
   const isContext = (fact: Fact): boolean => {
     if (isStall) return true;
+    if (hasSubject && fact.type === 'request') return isBetween(fact);
     if (hasSubject) return (fact.places ?? []).some((place) => !ownPlaces.has(place));
     // A request that has changed nothing matters only if the failure follows at once.
     const isPlain = fact.type === 'request' || fact.type === 'operation';
@@ -42,18 +51,23 @@ export function byRelevance(facts: readonly Fact[], faults: readonly Fact[], pas
     same.slice(0, -1).toSpliced(REPEATS - 1, 0, same.at(-1)!);
   const ownRounds = roundsOf(kindsOf(own, past).map(withOrigin), nearestFirst);
   const contextRounds = roundsOf(kindsOf(context, past), lossesFirst);
+  const saves = savesBeforeCrashes(causes, faults);
+  // A node whose state has changed in a restart has started from that write.
+  const isRestored = ({ event, nodes }: Fact): boolean =>
+    causes.some((one) => one.isAtRestart && one.event > event && nodes.includes(one.nodes[0]!));
   const ordered = [
     ...cited,
     ...(ownRounds[0] ?? []),
+    ...saves.filter((save) => save.isAboutSubject === true || isRestored(save)),
     // A stall shows in what the nodes keep doing, and not in what they saved long before.
     ...(isStall && !hasSubject ? (contextRounds[0] ?? []) : []),
-    ...savesBeforeCrashes(causes, faults),
+    ...(hasSubject ? [] : saves),
     ...ownRounds.slice(1, REPEATS).flat(),
     ...contextRounds.slice(0, hasSubject ? 1 : REPEATS).flat(),
     ...ownRounds
       .slice(REPEATS)
       .flat()
-      .filter(({ type }) => type !== 'request'),
+      .filter(({ type, isNamed }) => type !== 'request' || isNamed),
   ];
   return [...new Set(ordered)];
 }

@@ -5,9 +5,10 @@ import { messageName } from '../trace/event-words.ts';
 import { contentOf, type Exchange, type Exchanges } from './exchanges.ts';
 import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { outageTest } from './faults.ts';
-import { mentionsIn } from './mentions.ts';
+import { mentionsIn, isAboutOther } from './mentions.ts';
 import type { Operations } from './operations.ts';
 import { isEqual } from './differences.ts';
+import { isComposite } from '../../harness/decoded.ts';
 
 /** This many equal requests in a row are counted on one line. */
 const REPEATS_MIN = 3;
@@ -21,19 +22,27 @@ export interface RequestRoles extends Pick<Operations, 'attempts'> {
   readonly cited: ReadonlySet<Exchange | undefined>;
   /** The requests for which the line of a change or an operation stands. */
   readonly covered: ReadonlySet<Exchange | undefined>;
+  /** The names of the files that hold data of the subject. */
+  readonly files: ReadonlySet<unknown>;
 }
 
 /** Returns one fact for each request. Equal ones in a row on one link are counted. */
 export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRoles): Fact[] {
   const { cited, attempts, covered } = roles;
-  const [retried, isInOutage] = [retriedElsewhere(exchanges.all), outageTest(past.records)];
+  const [retried, isInOutage] = [retriedElsewhere(past, exchanges.all), outageTest(past.records)];
+  const missed = missedFiles(exchanges, roles.files);
+  const hasNamedType = ({ request: { label } }: Exchange): boolean =>
+    past.subject.data.some(([name, value]) => name === 'request' && value === label);
   // The line of an outage already says that its messages are lost.
   const isImplied = (one: Exchange): boolean =>
-    retried.has(one) || (one.request.kind === 'lost' && isInOutage(one.request));
+    retried.has(one) ||
+    (one.request.kind === 'lost' && isInOutage(one.request) && !missed.has(one));
   const shown = exchanges.all.filter(
     (one) =>
       isReadable(one.sent) &&
-      (cited.has(one) || (!covered.has(one) && (attempts.has(one) || !isImplied(one)))),
+      (cited.has(one) ||
+        hasNamedType(one) ||
+        (!covered.has(one) && (attempts.has(one) || !isImplied(one)))),
   );
   const hasLoss = (one: Exchange): boolean =>
     one.request.kind === 'lost' || exchanges.isReplyLost(one);
@@ -41,6 +50,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const { request, sent, reply } = exchange;
     const { event, timeUs, from, to = '', label } = request;
     const [isLost, isReplyLost] = [request.kind === 'lost', exchanges.isReplyLost(exchange)];
+    const isOther = isAboutOther(past, sent.payload);
+    const isNamed = hasNamedType(exchange);
     const mentions = mentionsIn(past.subject.data, [sent.payload, reply?.payload]);
     const since = timeText(same[0]!.request.timeUs);
     const times = same.length > 1 ? `, ${same.length} times since ${since}` : '';
@@ -60,13 +71,20 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     };
     const isLoss = hasLoss(exchange);
     // One periodic request stands for those on the other links.
-    const topic = mentions.length > 0 || same.length > 1 ? kindOfMentions(mentions) : to;
+    const isPeriodic = same.length > 1 && !isNamed;
+    const topic = mentions.length > 0 || isPeriodic ? kindOfMentions(mentions) : to;
     return {
       ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from, isLoss },
       kind: attempts.has(exchange)
         ? `attempt of ${from} ${retried.has(exchange) ? '' : to} ${label} ${isLoss}`
         : `${messageName(label)} ${isLoss ? 'lost' : topic}`,
-      isAboutSubject: mentions.length > 0 || attempts.has(exchange),
+      isAboutSubject:
+        (mentions.length > 0 && !isOther) ||
+        isNamed ||
+        attempts.has(exchange) ||
+        missed.has(exchange),
+      isAboutOther: isOther,
+      isNamed,
       isCited: cited.has(exchange),
       repliedUs: same.length === 1 ? reply?.timeUs : undefined,
       text: (room) => fitting(room, text),
@@ -94,9 +112,12 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
  * Returns the requests that their sender then sent to another node, from which it got another
  * reply. For example, a client tries one server after another until it has found the leader.
  */
-function retriedElsewhere(all: readonly Exchange[]): Set<Exchange> {
+function retriedElsewhere({ relatedFields }: Past, all: readonly Exchange[]): Set<Exchange> {
   const retried = new Set<Exchange>();
-  for (const own of groupBy(all, ({ sent: { from, label } }) => `${from} ${label}`).values()) {
+  // The requests for different shards are sent in parallel.
+  const seriesOf = ({ sent: { from, label, payload } }: Exchange): string =>
+    [from, label, ...relatedFields.map((name) => isComposite(payload) && payload[name])].join();
+  for (const own of groupBy(all, seriesOf).values()) {
     const inOrder = own.toSorted((a, b) => a.sent.event - b.sent.event);
     const isAlone = (i: number): boolean =>
       [i - 1, i + 1].every((other) => inOrder[other]?.sent.timeUs !== inOrder[i]!.sent.timeUs);
@@ -115,6 +136,16 @@ function retriedElsewhere(all: readonly Exchange[]): Set<Exchange> {
     }
   }
   return retried;
+}
+
+/** Returns the requests for one of these files to which their sender never got a reply. */
+function missedFiles(exchanges: Exchanges, files: ReadonlySet<unknown>): Set<Exchange> {
+  const fileOf = ({ sent: { payload } }: Exchange): unknown =>
+    (isComposite(payload) ? Object.values(payload) : [payload]).find((one) => files.has(one));
+  const own = exchanges.all.filter((one) => fileOf(one) !== undefined);
+  const series = [...groupBy(own, (one) => `${one.sent.from} ${String(fileOf(one))}`).values()];
+  const isAnswered = (one: Exchange): boolean => exchanges.isAnsweredBy(one, Infinity);
+  return new Set(series.filter((same) => !same.some(isAnswered)).flat());
 }
 
 function isRepetition(one: Exchange, next: Exchange | undefined): boolean {

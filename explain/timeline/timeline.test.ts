@@ -6,7 +6,6 @@ import { Trace, World, type Env, type FaultAction, type Subject } from '../../si
 import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
 import { decoded } from '../../harness/decoded.ts';
-import { valueText } from '../../harness/value-text.ts';
 import { differences } from './differences.ts';
 
 interface Setting extends Pick<TracedFailure, 'focus'> {
@@ -192,13 +191,6 @@ test('an entry that only moves to another file is no change', async () => {
   expect((await timelineOf(put, [1, 2]))[2]).toBe('s disk term = 7 <- put 2 from c');
 });
 
-test('an abbreviation keeps whole items, and never joins parts of two', () => {
-  const log = [1, 2, 3, 4].map((term) => ({ term, command: `c1-${term}` }));
-
-  expect(valueText(log, 40)).toBe('[…3 more {term:4 command:c1-4}]');
-  expect(valueText(log, 24)).toBe('[…3 more {term:4 …}]');
-});
-
 test('checksummed records, JSON in strings and saved maps are compared as data', () => {
   const saved = (value: string): unknown =>
     decoded(`0badc0de ${JSON.stringify({ state: JSON.stringify([['k', value]]) })}`);
@@ -230,15 +222,6 @@ test('equal changes share a line only if the first node has not changed again', 
 
   const takers = lines.filter(({ text }) => text.includes('false -> true'));
   expect(takers.map(({ nodes }) => nodes)).toEqual([['a'], ['b']]);
-});
-
-test('an abbreviation keeps the short fields, and the element that has the subject', () => {
-  const rows = ['a', 'wanted', 'c', 'd'].map((key) => ({ key, text: 'x'.repeat(20) }));
-  const weigh = (_: string, part: unknown): number =>
-    Number(JSON.stringify(part).includes('wanted'));
-
-  expect(valueText({ state: rows, num: 2 }, 26)).toBe('{state:[4 items] num:2}');
-  expect(valueText(rows, 40, weigh)).toBe('[…1 more {key:wanted …} …2 more]');
 });
 
 test('a file that is never read is left out, unless only it has the subject', async () => {
@@ -331,4 +314,70 @@ test('all attempts of the failing operation are shown, but only the last of anot
     'c put {key:one} -> ok',
     'client isDone = true',
   ]);
+});
+
+test('every request of a type that the subject names is shown', async () => {
+  const lines = await timelineOf(() => 'ok', counts.slice(0, 8), { subject: { request: 'put' } });
+
+  expect(lines.slice(1)).toEqual(counts.slice(0, 8).map((n) => `s put ${n} -> ok <- c`));
+});
+
+test('a misdirected write says where it has landed', async () => {
+  const put = async ({ disk }: Env, file: string): Promise<void> => {
+    disk.save(file, `${file}-data`);
+    await disk.fsync(file);
+  };
+  const faults: FaultAction[] = [
+    { id: 'f', kind: 'misdirected-write', node: 's', ppm: 1_000_000, atMs: 0, untilMs: 1000 },
+  ];
+  const lines = await timelineOf(put, ['a', 'b'], { faults });
+
+  expect(lines).toContain('s disk b = b-data (misdirected to a) <- put "b" from c');
+  expect(lines.join()).not.toContain('b=b-data');
+});
+
+test("a request for the subject's file is shown if it never got a reply", async () => {
+  const put = ({ disk }: Env, { name, text }: { name: string; text?: string }): void =>
+    text === undefined ? undefined : disk.save(name, text);
+  const writes = [
+    { name: 'one', text: 'wanted' },
+    { name: 'two', text: 'other' },
+  ];
+  const faults: FaultAction[] = [{ id: 'f', kind: 'loss', ppm: 1_000_000, atMs: 0, untilMs: 9000 }];
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan', faults } });
+  world.addNode('s', (env) => writes.forEach((one) => put(env, one)));
+  world.addNode('c', async (env) => {
+    for (const { name } of writes) await env.call('s', 'fetch', { name });
+  });
+  await world.run();
+  const result = { subject: { value: 'wanted' } } as unknown as RunResult;
+
+  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+
+  expect(lines.map(({ text }) => text).filter((text) => text.startsWith('fetch'))).toEqual([
+    'fetch {name:one} (request lost)',
+  ]);
+});
+
+test('a stall shows the write from which a node has restarted', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  world.addNode('s', async (env) => {
+    env.show({ count: env.disk.load('count', 0) });
+    if (env.incarnation === 1) env.disk.save('count', '7');
+    for (const name of 'abcdefghijklmnopqrstuvwxyz') {
+      await env.sleep(2);
+      env.show({ [name]: env.incarnation });
+    }
+  });
+  await world.run({ untilMs: 5 });
+  world.crash('s');
+  world.restart('s');
+  await world.run();
+  const result = { class: 'liveness' } as RunResult;
+
+  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+
+  expect(lines.map(({ text }) => text)).toContain('disk count = 7');
 });

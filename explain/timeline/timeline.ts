@@ -153,6 +153,7 @@ function factsOf({ history = [], result }: TracedFailure, past: Past, changes: C
     ...requestFacts(past, exchanges, {
       cited: new Set(cited),
       attempts: operations.attempts,
+      files: changes.filesOfSubject(),
       covered: new Set([...operations.covered, ...covered.map((cause) => exchanges.of(cause))]),
     }),
   ].toSorted(byTime);
@@ -211,22 +212,26 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
   const { relatedFields = [] } = focus;
   const own = distinctiveData(subject.data, relatedFields);
   const data = [...own, ...relatedData(records, own, relatedFields)];
-  const weigh = (name: string, part: unknown): number => mentionsIn(data, part, name).length;
   // An operation that has returned too late, or with too old a value, has not stalled.
   const hasReturned = (line: HistoryLine): boolean => line.event === citedEvent;
   const isStall = result.class === 'liveness' && !history.some(hasReturned);
   const isLower = (name: string): boolean => focus.lowerLayerNames?.test(name) === true;
   const isAboutLower = [...Object.keys(named), ...subject.fields].some(isLower);
+  const isHidden = (name: string): boolean => !isAboutLower && isLower(name);
+  const weigh = (name: string, part: unknown): number =>
+    isHidden(name) ? -1 : mentionsIn(data, part, name).length + Number(name === 'key');
   return {
     records,
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
+    relatedFields,
+    operationNames: focus.operationNames ?? {},
     lastEvent:
       isStall || toldUs >= 0 || subject.events.length === 0
         ? Infinity
         : Math.max(...subject.events),
-    isHidden: (name) => !isAboutLower && isLower(name),
+    isHidden,
     quote: (value, room) => valueText(value, room, weigh),
   };
 }

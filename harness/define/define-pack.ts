@@ -49,6 +49,7 @@ export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
   ...(['checkTitles', 'topic', 'summary', 'requiredParts', 'isConsensusLab', 'stories'] as const),
   ...(['labParts', 'components', 'consensusExports', 'diagnoseStall', 'lowerLayers'] as const),
+  'operationNames',
   ...(['diagnoseViolation', 'lowerLayerNames', 'relatedFields', 'longTests', 'isBuiltIn'] as const),
 ];
 

@@ -189,6 +189,11 @@ export interface Pack {
    * example, `shard` makes the timeline of a key follow the moves of its shard.
    */
   readonly relatedFields?: readonly string[] | undefined;
+  /**
+   * The names under which a timeline shows the operations of the history, if the code under test
+   * knows them by other names than the checker's model does. Default: the recorded names.
+   */
+  readonly operationNames?: Readonly<Record<string, string>> | undefined;
   /** Hints that `grade` prints for failed checks. */
   readonly hints?: readonly Hint[];
   /**

@@ -172,7 +172,7 @@ export interface JobReport {
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
   /** The pack's choice of what the timeline of a failure shows. */
-  readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields'> | undefined;
+  readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields' | 'operationNames'> | undefined;
   /** The steps of the user's code. Set only if the job set `isRecorded`. */
   readonly recording?: Recording | undefined;
   /** With {@link Job.isExplained}, the explanation or the reason why there is none. */

@@ -127,13 +127,13 @@ export class ScenarioTarget {
     warnings.push(...(report.result.warnings ?? []));
     const warned = warnings.length > 0 ? { warnings } : {};
     const untried = kinds && isAsExpected(report.result) && { untried: kinds.untried };
-    const { lowerLayerNames, relatedFields } = this.pack ?? {};
+    const { lowerLayerNames, relatedFields, operationNames } = this.pack ?? {};
     const decoders = job.isTraced || job.isPictured === true ? this.code : [];
     return {
       ...report,
       trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
       result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned, ...untried },
-      focus: job.isTraced ? { lowerLayerNames, relatedFields } : undefined,
+      focus: job.isTraced ? { lowerLayerNames, relatedFields, operationNames } : undefined,
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };
   }

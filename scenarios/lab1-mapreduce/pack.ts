@@ -68,6 +68,7 @@ export const lab1: Pack = definePack({
   ],
   contracts: { makeCoordinator: ['handlers', 'done'] },
   hints,
+  operationNames: { write: 'commit' },
   figures: [figure3],
   lessons: [lastTask],
   views: mapReduceViews,

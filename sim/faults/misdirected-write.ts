@@ -2,6 +2,7 @@ import { emptied, isEqual, type Content } from '../disk/content.ts';
 import type { DiskEffect } from '../disk/disk-effect.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import { apply, type Files, type Operation } from '../disk/operation.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { scale } from '../random/bits.ts';
 import { drawDamage, overDisks, type DamageDecisions, type DiskFault } from './disk-fault.ts';
 import { ppmProblem, type FaultKind } from './fault-kind.ts';
@@ -23,16 +24,22 @@ export const misdirectedWrite: FaultKind<MisdirectedWrite> = {
   problem: ({ ppm }) => ppmProblem('ppm', ppm),
   describe: ({ node, ppm }) => `misdirected-write ${describeTarget(node)}, ${ppm} ppm of writes`,
   start: (site, action) =>
-    overDisks(site, action, (disk) => new Misdirection(disk, drawDamage(site, action, disk))),
+    overDisks(
+      site,
+      action,
+      (disk) => new Misdirection(site.kernel, disk, drawDamage(site, action, disk)),
+    ),
 };
 
 class Misdirection implements DiskEffect {
+  private readonly kernel: Kernel;
   private readonly disk: DiskStore;
   private readonly damage: DamageDecisions;
   /** The files as they appear with every write applied to the file where it actually landed. */
   private readonly files: Files;
 
-  constructor(disk: DiskStore, damage: DamageDecisions) {
+  constructor(kernel: Kernel, disk: DiskStore, damage: DamageDecisions) {
+    this.kernel = kernel;
     this.disk = disk;
     this.damage = damage;
     this.files = new Map(disk.durable);
@@ -54,6 +61,9 @@ class Misdirection implements DiskEffect {
     if (lot === undefined) return op;
     const others = [...this.files.keys()].filter((file) => file !== op.file).toSorted();
     const other = others[scale(lot, others.length)];
-    return other === undefined ? op : op.with({ file: other });
+    if (other === undefined) return op;
+    const payload = { file: op.file, to: other };
+    this.kernel.tell({ kind: 'save', node: this.disk.name, label: 'misdirected', payload });
+    return op.with({ file: other });
   }
 }

@@ -19,7 +19,8 @@ export type Problem =
  * contain these values, and its excerpt is the statement that destroyed or stored one of them. A
  * number counts only under its own name, or as a position in a list if its name is `index`.
  *
- * Three names have a fixed meaning:
+ * Four names have a fixed meaning:
+ * - `request`: the methods or message types that are involved.
  * - `node`: the nodes that are involved.
  * - `field`: the field of a node's state whose change broke the rule, such as `commitIndex`.
  * - `event`: the number of the event that broke the rule, or those of two conflicting events.

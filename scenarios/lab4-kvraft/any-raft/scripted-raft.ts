@@ -54,6 +54,7 @@ export class ScriptedRaft {
         if (!isLeader) return { index: -1, term, isLeader };
         log.push({ term, command: JSON.stringify(command), event: this.t.world.events });
         save(server);
+        this.t.world.show(server.id, { lastIndex: log.length });
         return { index: log.length, term, isLeader };
       },
       snapshot(index, text) {
