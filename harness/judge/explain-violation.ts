@@ -6,6 +6,7 @@ import {
   type Operation,
   type Violation,
 } from '../../porcupine-ts/index.ts';
+import { callText, jsonText, operationName, valueText } from '../value-text.ts';
 
 /**
  * Describes a linearizability violation in terms of what the clients did.
@@ -28,12 +29,18 @@ export function explainViolation<S, I, O>(
     );
   }
   const { clientId, input, output } = operation;
-  const call = model.describeOperation?.(input, output) ?? JSON.stringify({ input, output });
+  const call = operationText(model, input, output);
   const object = (partition ?? '') === '' ? '' : ` of key ${JSON.stringify(partition)}`;
   return (
     `${clientId} saw ${call}, but no order of the operations allows that result. ` +
-    `After the longest valid order, the state${object} is ${attempt.state}`
+    `After the longest valid order, the state${object} is ${jsonText(attempt.state)}`
   );
+}
+
+/** Formats an operation as a timeline does. The model describes one that has no name. */
+export function operationText<S, I, O>(model: Model<S, I, O>, input: I, output?: O): string {
+  const own = operationName(input) ? undefined : model.describeOperation?.(input, output);
+  return own ?? callText(input) + (output === undefined ? '' : ` -> ${valueText(output)}`);
 }
 
 function explainLockViolation(

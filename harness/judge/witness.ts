@@ -4,6 +4,8 @@ import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
 import { subjectOfOperations } from './subject.ts';
 import type { Finding } from './verdict.ts';
+import { valueText } from '../value-text.ts';
+import { operationText } from './explain-violation.ts';
 
 /** The position of one client operation in the order in which the servers applied operations. */
 export interface Witnessed {
@@ -41,6 +43,8 @@ export function witnessed<S, I, O, C>(
   orderOf: (cluster: C) => readonly Witnessed[] | undefined,
 ): Check<C> {
   const text = ({ client, input, output }: HistoryLine): string =>
+    `${client}: ${operationText(model, input as I, output as O)}`;
+  const kindOf = ({ client, input, output }: HistoryLine): string =>
     `${client}: ${model.describeOperation?.(input as I, output as O) ?? JSON.stringify(input)}`;
   return {
     name: NAME,
@@ -65,14 +69,14 @@ export function witnessed<S, I, O, C>(
         }
         if (seen.has(line)) {
           const message = `the servers applied this operation twice: ${text(line)}`;
-          return violation(message, `carried out twice: ${text(line)}`, line);
+          return violation(message, `carried out twice: ${kindOf(line)}`, line);
         }
         seen.add(line);
         if (latest !== undefined && (line.completed ?? Infinity) < latest.invoked) {
           const message =
             `[${text(line)}] returned before [${text(latest)}] was called, ` +
             'but the servers applied them in the opposite order';
-          const kind = `${text(line)} ended before, but comes after ${text(latest)}`;
+          const kind = `${kindOf(line)} ended before, but comes after ${kindOf(latest)}`;
           return violation(message, kind, line);
         }
         if (latest === undefined || line.invoked > latest.invoked) latest = line;
@@ -80,15 +84,16 @@ export function witnessed<S, I, O, C>(
         const next = model.step(state, line.input as I, output);
         if (next === ILLEGAL) {
           const before = JSON.stringify(state);
-          const message = `${text(line)}, but in the servers' order the state was ${before}`;
-          return violation(message, `${text(line)}, but by then there was ${before}`, line);
+          const quoted = valueText(state);
+          const message = `${text(line)}, but in the servers' order the state was ${quoted}`;
+          return violation(message, `${kindOf(line)}, but by then there was ${before}`, line);
         }
         state = next;
       }
       const lost = history.find((line) => line.status === 'ok' && !seen.has(line));
       if (lost === undefined) return undefined;
       const message = `this operation returned, but the servers never applied it: ${text(lost)}`;
-      return violation(message, `answered, but never carried out: ${text(lost)}`, lost);
+      return violation(message, `answered, but never carried out: ${kindOf(lost)}`, lost);
     },
   };
 }

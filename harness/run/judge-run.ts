@@ -17,7 +17,7 @@ export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding |
   const { failure } = tester.world;
   if (failure !== undefined && isInternal(scenario, failure)) return internalError(failure);
   const found = findingOf(tester);
-  const finding = found && withSubject(found, scenario, tester);
+  const finding = found && withConflict(withSubject(found, scenario, tester), scenario, tester);
   if (finding !== undefined && finding.class !== 'liveness') return finding;
   const judged = judge(scenario, tester);
   if (finding !== undefined && judged?.class !== 'safety') return withOwnExit(finding, tester);
@@ -45,9 +45,9 @@ function internalError({ message, stack }: Pick<Finding, 'message' | 'stack'>): 
 }
 
 /**
- * Gives a subject to a violation in a lab or a system: the operations that it implies, or else what
- * its message names. Another scenario may record only some of its operations, so its timeline
- * follows the causes of the failure instead.
+ * Gives a subject to every violation in a lab or a system: the operations that it implies, what its
+ * message names, or else the nodes that are running. Another scenario may record only some of its
+ * operations, so its timeline follows the causes of the failure instead.
  */
 function withSubject(finding: Finding, scenario: Scenario, tester: ScenarioTester): Finding {
   const isLabOrSystem = scenario.isBuiltIn === true || scenario.essentialChecks !== undefined;
@@ -65,7 +65,27 @@ function withSubject(finding: Finding, scenario: Scenario, tester: ScenarioTeste
   // The node on which the check has failed is part of the subject, even if the message omits it.
   const text = `${String(implied?.['node'] ?? '')} ${message}`;
   const named = subjectOfMessage(text, world.targets(), history.lines);
-  return { ...finding, subject: (implied ?? named) && { ...implied, ...named } };
+  if (implied ?? named) return { ...finding, subject: { ...implied, ...named } };
+  return {
+    ...finding,
+    subject: { running: world.targets().filter((id) => world.machine(id).life !== undefined) },
+  };
+}
+
+/**
+ * Adds the conflicting operations to a failed assertion about a key, if that key's history is not
+ * linearizable either. An assertion at the end of a test sees only their late effect.
+ */
+function withConflict(finding: Finding, scenario: Scenario, tester: ScenarioTester): Finding {
+  const { key, event } = finding.subject ?? {};
+  const isLate =
+    finding.class === 'safety' && finding.place?.node === TESTER && event === undefined;
+  if (scenario.isBuiltIn !== true || !isLate || key === undefined) return finding;
+  const story = scenario.checks
+    .filter(({ model }) => model !== undefined)
+    .map((check) => judgeOne(check, finished(tester), tester.cluster, scenario))
+    .find((found) => found?.subject?.['key'] === key)?.story;
+  return story === undefined ? finding : { ...finding, story };
 }
 
 function exitedNode({ world }: ScenarioTester): string | undefined {

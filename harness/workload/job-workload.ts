@@ -5,6 +5,7 @@ import type { Hint } from '../define/pack.ts';
 import type { Check } from '../judge/check.ts';
 import { drawClients, remainingIntents } from './clients.ts';
 import { loadOfClient, type Workload } from './workload.ts';
+import { jsonText } from '../value-text.ts';
 
 /** One execution of a program. */
 export interface Job {
@@ -125,18 +126,14 @@ function sequentialResults(programs: JobPrograms): Check {
         );
         if (actual === expected) continue;
         const message =
-          `job ${job.id} (${job.program}) returned ${abbreviate(actual!)}, but a sequential ` +
-          `run returns ${abbreviate(expected!)}`;
+          `job ${job.id} (${job.program}) returned ${jsonText(actual!)}, but a sequential ` +
+          `run returns ${jsonText(expected!)}`;
         const subject = { client, id: job.id, event: event! };
         return { verdict: 'violation', class: 'safety', message, kind: 'wrong result', subject };
       }
       return undefined;
     },
   };
-}
-
-function abbreviate(text: string): string {
-  return text.length > 200 ? `${text.slice(0, 200)}...` : text;
 }
 
 /** Returns a client that sends each job to `driver` until it gets the outcome. */

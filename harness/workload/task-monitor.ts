@@ -2,6 +2,7 @@
 import { CrashSignal, pack } from '../../sim/index.ts';
 import type { Graph, GraphVertex, Panel } from '../define/panels.ts';
 import type { Tester } from '../define/tester.ts';
+import { jsonText } from '../value-text.ts';
 
 /** One execution of a task. */
 export interface TaskRun {
@@ -53,8 +54,8 @@ export class TaskMonitor {
     t.expect('tasks are deterministic', first === text, () => ({
       kind: 'a task is not deterministic',
       message:
-        `task ${run.name} returned ${first} and later ${text} for the same input. Recovery ` +
-        'runs tasks again, so their functions must be deterministic',
+        `task ${run.name} returned ${jsonText(first)} and later ${jsonText(text)} for the same ` +
+        'input. Recovery runs tasks again, so their functions must be deterministic',
     }));
   }
 }

@@ -2,7 +2,8 @@
 import { defineScenario } from '../../harness/define/scenario.ts';
 import type { Program } from '../../sim/index.ts';
 import { makeRetryingCaller, makeTimedCaller, serveAtMostOnce, type Request } from './solutions.ts';
-import { inputsOf, valueText, type Step } from './step.ts';
+import { inputsOf, type Step } from './step.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 const WORDS = ['ant', 'bee', 'cat', 'dog'];
 

@@ -3,7 +3,8 @@ import { fleet } from '../../harness/define/fleet.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import type { Random } from '../../sim/index.ts';
 import { askAll, crawlSite, winsVote } from './solutions.ts';
-import { inputsOf, valueText, type Step } from './step.ts';
+import { inputsOf, type Step } from './step.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 const IN_ORDER = 'askAll returns the replies in the order of the peers';
 const ASKS_AT_ONCE = 'askAll returns within 200 ms';
@@ -24,15 +25,19 @@ export const asking: Step = {
         t.addNode(id, (env) => env.serve({ name: () => env.sleep(delayMs).then(() => id) }));
       }
       t.addClient('c0', async (env) => {
-        const names = valueText(await t.layers(env).askAll(ids.map((id) => env.peer(id))));
-        t.expect(IN_ORDER, names === valueText(ids), () => ({
+        const names = await t.layers(env).askAll(ids.map((id) => env.peer(id)));
+        t.expect(IN_ORDER, JSON.stringify(names) === JSON.stringify(ids), () => ({
           kind: 'wrong replies',
-          message: `askAll returned ${names} instead of ${valueText(ids)}`,
+          subject: { request: 'name' },
+          message: `askAll returned ${valueText(names)} instead of ${valueText(ids)}`,
         }));
       });
     },
     run: (t) =>
-      t.expectDone(ASKS_AT_ONCE, 200, t.clientsDone(), () => 'askAll took more than 200 ms'),
+      t.expectDone(ASKS_AT_ONCE, 200, t.clientsDone(), () => ({
+        subject: { request: 'name' },
+        message: 'askAll took more than 200 ms',
+      })),
   }),
 };
 

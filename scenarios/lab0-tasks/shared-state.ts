@@ -2,7 +2,8 @@
 import { fleet } from '../../harness/define/fleet.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import { makeBoxOffice, makeStoredCounter, makeWorkQueue } from './solutions.ts';
-import { inputsOf, valueText, type Step } from './step.ts';
+import { inputsOf, type Step } from './step.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 /** The virtual time after which a call counts as stuck, in ms. */
 const STUCK_MS = 10_000;
@@ -114,6 +115,7 @@ export const counter: Step = {
       await t.expectDone(ADD_RETURNS, STUCK_MS, t.clientsDone(), () => 'add never returned');
       t.expect(NO_LOST_UPDATE, state.stored === state.expected, () => ({
         kind: 'lost update',
+        subject: { request: ['read', 'write'] },
         message: `the store holds ${valueText(state.stored)}, but the sum is ${state.expected}`,
       }));
     },

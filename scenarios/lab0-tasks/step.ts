@@ -17,8 +17,3 @@ export interface Step {
 export function inputsOf({ plan }: RunState): Random {
   return new Streams(plan.streamSeed).stream('inputs');
 }
-
-/** Formats a value that the student's code has returned. */
-export function valueText(value: unknown): string {
-  return JSON.stringify(value) ?? String(value);
-}

@@ -86,6 +86,7 @@ function memoryScenario(
         t.count('heap bytes per clerk', Math.round(least));
         const isSmall = least <= t.params.bytesPerClerk;
         t.expectWithin('the server stores no state per client', isSmall, () => ({
+          subject: { node: 'server' },
           kind: `the heap grew by ${least.toFixed(1)} bytes per clerk`,
           message:
             `the heap grew by ${least.toFixed(1)} bytes per clerk, but the limit ` +

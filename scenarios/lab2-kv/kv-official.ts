@@ -6,6 +6,7 @@ import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 import { stricter } from '../stricter.ts';
 import { describeStep } from '../../harness/define/view.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 /** An operation that alternates puts and gets for a given time. */
 const loopIntent: z.ZodType<{ op: 'put-then-get'; key: string; forMs: number }> = z.strictObject({
@@ -46,7 +47,7 @@ export const reliablePut: Scenario = defineScenario({
       t.expect('get returns the result that the contract specifies', isRight, () => ({
         kind: `after one put get answered ${JSON.stringify(got)}`,
         message:
-          `after one put of "6.5840", get returned ${JSON.stringify(got)}; expected that ` +
+          `after one put of "6.5840", get returned ${valueText(got)}; expected that ` +
           'value with version 1',
       }));
       await put('k', 0, 'ErrVersion');

@@ -5,6 +5,7 @@ import type { Random, Problem } from '../../sim/index.ts';
 import { PREMISE } from '../../harness/judge/stored-check-names.ts';
 import type { Also } from './extra-faults.ts';
 import type { Cluster } from './cluster.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 /**
  * The `limitFactor` parameter. It multiplies the time limits of the tests, for a Raft
@@ -193,7 +194,7 @@ export class Official {
     t.expectInTime('a command is committed within 10 s', false, () => ({
       kind: `${text} was not applied by ${servers} servers`,
       subject: subjectOfRecords([{ command }]),
-      message: `command ${text} was not applied by ${servers} servers in time`,
+      message: `command ${valueText(command, 30)} was not applied by ${servers} servers in time`,
     }));
     return -1;
   }

@@ -288,10 +288,20 @@ export class Cluster {
 
   /** Returns the size of the largest persisted state of any server, in bytes. */
   stateSize(): number {
-    if (this.storage === 'persister') {
-      return Math.max(...[...this.up.values()].map(({ persister }) => persister.stateSize()));
-    }
-    return Math.max(0, ...this.ids.map((id, i) => (this.server(i) ? this.sizeOnDisk(id) : 0)));
+    return Math.max(0, ...this.stateSizes());
+  }
+
+  /** Returns the ID of the server that has the state of {@link stateSize}. */
+  largestState(): string {
+    return this.ids[this.stateSizes().indexOf(this.stateSize())]!;
+  }
+
+  private stateSizes(): number[] {
+    return this.ids.map((id, i) => {
+      const server = this.up.get(id);
+      if (this.storage === 'persister') return server?.persister.stateSize() ?? 0;
+      return this.server(i) ? this.sizeOnDisk(id) : 0;
+    });
   }
 
   /** Returns the state size of a server that writes to the disk directly, without the persister. */

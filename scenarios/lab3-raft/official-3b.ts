@@ -1,6 +1,6 @@
 import type { StartResult } from '../../raft/index.ts';
 import type { Official } from './assertions.ts';
-import type { Cluster } from './cluster.ts';
+import { serverIds, type Cluster } from './cluster.ts';
 import { ELECTION_MS, type OfficialTest } from './official.ts';
 
 /** Size of each command in the test that counts the bytes sent in RPCs, in bytes. */
@@ -52,6 +52,7 @@ export const tests3B: readonly OfficialTest[] = [
       const bytes = counters.bytes - before;
       const most = size * sent + 50_000;
       t.expectWithin('replication does not send too many bytes', bytes <= most, () => ({
+        subject: { node: serverIds(size) },
         kind: `${bytes} bytes for ${sent}, at most ${most}`,
         message:
           `the servers sent ${bytes} bytes to replicate ${sent} bytes of commands, but the ` +
@@ -339,6 +340,7 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     'an election does not use too many RPCs',
     forElection >= 1 && forElection <= 30,
     () => ({
+      subject: { node: cluster.ids, field: ['term', 'role'] },
       kind: `${forElection} RPCs to elect the first leader, expected 1 to 30`,
       message: `the servers used ${forElection} RPCs to elect the first leader; expected 1 to 30`,
     }),
@@ -376,6 +378,7 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     const used = counters.calls - before;
     const most = (iterations + 1 + 3) * 3;
     t.expectWithin('committing commands does not use too many RPCs', used <= most, () => ({
+      subject: { node: cluster.ids },
       kind: `${used} RPCs for 10 commands, at most ${most}`,
       message: `the servers used ${used} RPCs to commit 10 commands, but the limit is ${most}`,
     }));
@@ -383,6 +386,7 @@ async function countRpcs(official: Official, cluster: Cluster, t: Cluster['t']):
     await t.sleep(ELECTION_MS);
     const idle = counters.calls - idleFrom;
     t.expectWithin('an idle cluster does not send too many RPCs', idle <= 60, () => ({
+      subject: { node: cluster.ids },
       kind: `${idle} RPCs in an idle second, at most 60`,
       message: `the servers sent ${idle} RPCs in one idle second, but the limit is 60`,
     }));

@@ -132,8 +132,11 @@ async function throughSnapshots(
       'the persisted state stays within its size limit',
       bytes < MAX_STATE_BYTES,
       () => ({
+        subject: { node: cluster.largestState(), field: 'commitIndex' },
         kind: `a server has persisted ${bytes} bytes, at most ${MAX_STATE_BYTES} are allowed`,
-        message: `a server saved ${bytes} bytes of Raft state, but the limit is ${MAX_STATE_BYTES}`,
+        message:
+          `${cluster.largestState()} saved ${bytes} bytes of Raft state, but the limit is ` +
+          `${MAX_STATE_BYTES}`,
       }),
     );
     if (trouble === 'none') continue;

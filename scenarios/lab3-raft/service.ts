@@ -1,6 +1,7 @@
 import type { ApplyMessage, Command } from '../../raft/index.ts';
 import { hashString, type Problem } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { jsonText } from '../../harness/value-text.ts';
 
 export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
@@ -35,8 +36,8 @@ export class Chosen {
         kind: `${server} applies ${shorten(text)} at index ${index}, ${other}`,
         subject: { node: server, index },
         message:
-          `${server} applied ${shorten(text)} at index ${index}, but ` +
-          `${this.firstServers.get(index)} applied ${shorten(chosen)} at that index`,
+          `${server} applied ${quoteCommand(text)} at index ${index}, but ` +
+          `${this.firstServers.get(index)} applied ${quoteCommand(chosen)} at that index`,
       };
     }
     this.firstServers.set(this.commands.length, server);
@@ -45,6 +46,11 @@ export class Chosen {
     this.hashes.push(hashString(`${before}/${text}`).toString(16));
     return undefined;
   }
+}
+
+/** Formats the JSON of a command for a message. */
+export function quoteCommand(json: string): string {
+  return /^[[{]/.test(json) ? jsonText(json, 60) : shorten(json);
 }
 
 /** Serializes a command to JSON for comparison. */

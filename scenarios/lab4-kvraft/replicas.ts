@@ -193,6 +193,20 @@ export class Replicas<B extends Booted> {
     return Math.max(...[...this.up.values()].map(({ persister }) => persister.stateSize()));
   }
 
+  /** Returns the ID of the server that has the state of {@link stateSize}. */
+  largestState(): string {
+    const size = this.stateSize();
+    return [...this.up].find(([, { persister }]) => persister.stateSize() === size)![0];
+  }
+
+  /** Returns the IDs of the servers that have a snapshot of {@link snapshotSize}. */
+  largestSnapshot(): string[] {
+    const size = this.snapshotSize();
+    return this.ids.filter(
+      (id) => (this.up.get(id)?.persister.readSnapshot()?.length ?? 0) === size,
+    );
+  }
+
   /** Returns the size of the largest snapshot, or 0 if there is none. */
   snapshotSize(): number {
     const sizes = [...this.up.values()].map(({ persister }) => persister.readSnapshot()?.length);

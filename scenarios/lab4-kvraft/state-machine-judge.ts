@@ -12,6 +12,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import type { RowChange } from '../../harness/define/view.ts';
 import { MutationObserver, RestoreObserver } from './machine-contract.ts';
 import { brief, excerptsAtDifference } from './quotes.ts';
+import { jsonText, valueText } from '../../harness/value-text.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -150,13 +151,14 @@ export class StateMachineJudge {
     const first = equal.find(({ isReturned }) => isReturned !== true) ?? equal[0];
     this.t.expect('a request returns the result of its own log entry', first !== undefined, () => {
       const done = entry.map(({ request }) => request).join(', ') || 'nothing';
+      const quoted = entry.map(({ request }) => jsonText(request));
       const what = `${node} answers OK to ${brief(asked)} at index ${index}`;
       return {
         kind: `${what}, where ${brief(done)} was carried out`,
         subject: { ...subjectOfRecords([JSON.parse(asked ?? 'null')]), node, index },
         message:
-          `${node} returned OK for ${brief(asked)} with index ${index}, but the request ` +
-          `applied at that index was ${brief(done)}`,
+          `${node} returned OK for ${jsonText(asked)} with index ${index}, but the request ` +
+          `applied at that index was ${quoted.join(', ') || 'nothing'}`,
       };
     });
     if (first === undefined) return;
@@ -216,7 +218,7 @@ export class StateMachineJudge {
               `index ${index} and answers nothing`,
             subject: { node, index },
             message:
-              `${node} applied ${brief(toJsonText(request))} at index ${index}, but its state ` +
+              `${node} applied ${valueText(request)} at index ${index}, but its state ` +
               'machine returned no result',
           }),
         );
@@ -292,6 +294,7 @@ export class StateMachineJudge {
     const { persister, maxRaftState } = host;
     const size = persister.stateSize();
     this.t.expectWithin('snapshots are taken when they are due', isSnapshotDue(host), () => ({
+      subject: { node },
       kind: `${node} takes one at ${size} bytes of Raft state; ${maxRaftState} are allowed`,
       message:
         `${node} took a snapshot when its Raft state had only ${size} bytes, although ` +
@@ -348,14 +351,18 @@ export class StateMachineJudge {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
       const there = `${first.node} did ${brief(first.request)} there`;
       const answers = excerptsAtDifference(mine.answer, first.answer);
+      const results = excerptsAtDifference(
+        jsonText(mine.answer, Infinity),
+        jsonText(first.answer, Infinity),
+      );
       const other = first.node === node ? 'before a restart it' : first.node;
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
         subject: { node: [node, first.node], index },
         message:
-          `replicas differ at index ${index}: ${node} applied ${brief(mine.request)} and ` +
-          `returned ${answers[0]}, but ${other} applied ${brief(first.request)} and ` +
-          `returned ${answers[1]}`,
+          `replicas differ at index ${index}: ${node} applied ${jsonText(mine.request)} and ` +
+          `returned ${results[0]}, but ${other} applied ${jsonText(first.request)} and ` +
+          `returned ${results[1]}`,
       };
     });
   }

@@ -34,7 +34,7 @@ export async function waitForConvergence(
     await readBack(t, keysOf(t.history.lines), (env) => cluster.clerk(env), `reader${round}`);
     for (let poll = 0; poll < POLLS_PER_READ; poll++) {
       const problem =
-        misplaced(cluster, config) ?? leftOver(cluster) ?? (await differences(cluster));
+        misplaced(cluster, config) ?? leftOver(cluster)?.message ?? (await differences(cluster));
       if (problem === undefined) return;
       progress.lacks = problem;
       await t.sleep(POLL_MS);
@@ -77,12 +77,27 @@ export function expectServed(cluster: ShardCluster, config: ShardConfig): void {
  * Describes a shard that has moved but is still stored by its old group. Returns undefined if there
  * is none among the groups that expose their shards.
  */
-export function leftOver({ ownership, shards }: ShardCluster): string | undefined {
+function leftOver({ ownership, shards }: ShardCluster): LeftOver | undefined {
   for (let shard = 0; shard < shards; shard++) {
     const gid = ownership.frozenAt(shard);
-    if (gid !== undefined) return `shard ${shard} has moved, and group ${gid} keeps it, frozen`;
+    if (gid === undefined) continue;
+    return { shard, message: `shard ${shard} has moved, and group ${gid} keeps it, frozen` };
   }
   return undefined;
+}
+
+interface LeftOver {
+  readonly shard: number;
+  readonly message: string;
+}
+
+/** Fails the run if a group still has a frozen copy of a shard. */
+export function expectNoLeftOver(cluster: ShardCluster): void {
+  const rest = leftOver(cluster);
+  cluster.t.expectWithin('moved shards are deleted', rest === undefined, () => ({
+    subject: { shard: rest!.shard },
+    message: rest!.message,
+  }));
 }
 
 async function differences({ groups }: ShardCluster): Promise<string | undefined> {

@@ -137,7 +137,7 @@ export class CtrlerObserver {
     const { num } = config;
     t.expect('the current configuration never goes back', !(num < latest), () => ({
       kind: 'query returns an earlier configuration',
-      subject: { node, num: [num, latest] },
+      subject: { num: [num, latest] },
       message: `query on ${node} returned configuration ${num}, after one had returned ${latest}`,
     }));
     const first = configs.get(num) ?? config;
@@ -170,7 +170,7 @@ export class CtrlerObserver {
       shard < 0,
       () => ({
         kind: 'a shard was not installed',
-        subject: { node, shard },
+        subject: { num, shard },
         message:
           `query on ${node} returned configuration ${num}, which moves shard ${shard} from group ` +
           `${before[shard]} to group ${shards[shard]}, but no controller ` +

@@ -253,7 +253,7 @@ export class Ownership {
     owners.set(name, gid);
     t.expect('each shard has one owner per configuration', owner === gid, () => ({
       kind: `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`,
-      subject: { shard },
+      subject: { shard, num },
       message:
         `groups ${owner} and ${gid} both served shard ${shard} in configuration ${num} (seen ` +
         `at ${node})`,

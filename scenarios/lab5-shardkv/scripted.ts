@@ -26,6 +26,7 @@ import {
   STORES,
 } from './cluster.ts';
 import { speedTestNetwork, stricter } from '../stricter.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
@@ -256,7 +257,7 @@ function describeOutcome(result: Attempt['result']): string {
   // querying the configuration afterwards.
   return 'isUntold' in result && result.isUntold
     ? 'had not taken effect when ChangeConfigTo returned'
-    : `returned ${JSON.stringify(result)}`;
+    : `returned ${valueText(result)}`;
 }
 
 function describe(config: ShardConfig): string {

@@ -32,7 +32,8 @@ describe('the stored regressions', () => {
 
     expect(result).toSatisfy((found: RunResult) => isSameFailure(expected, found));
     // Without a subject, the timeline cannot prefer the data that the headline names.
-    if (result.class === 'safety') expect(result.subject).toBeDefined();
+    if (result.verdict === 'violation') expect(result.subject).toBeDefined();
+    if (result.class === 'safety') expect(result.subject).not.toHaveProperty('running');
     // A saved plan can override what happens to individual messages. If an override matches no
     // message, the plan no longer reproduces the original run.
     expect(unmatchedOverrides).toBe(0);

@@ -5,6 +5,7 @@ import { recoveryCompletesLog } from './invariants.ts';
 import { volumeOf, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';
 import { type AuroraTester, transact } from './smart-storage.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 const CHANGES_CHECK = 'a commit logs its changes, and not the whole database';
 const TRUNCATION_CHECK = 'a new writer truncates the log before it commits';
@@ -55,7 +56,7 @@ export const redoLog: AuroraScenario = {
         kind: 'an annulled range was dropped',
         message:
           `a recovery annulled the LSNs ${above + 1} to ${upTo}, but the next ` +
-          `truncation has only ${JSON.stringify(ranges)}`,
+          `truncation has only ${valueText(ranges)}`,
       }));
     }
 
@@ -64,6 +65,7 @@ export const redoLog: AuroraScenario = {
     const sent = JSON.stringify(commit.messages().map(({ value }) => value));
     const copied = ACCOUNTS.filter((key) => new RegExp(`\\b${key}\\b`).test(sent));
     t.expectWithin(CHANGES_CHECK, copied.length < ACCOUNTS.length, () => ({
+      subject: { node: WRITERS, request: 'store' },
       kind: 'the whole database was sent',
       message: `a deposit into one account sent all ${copied.length} accounts to the storage nodes`,
     }));

@@ -100,6 +100,7 @@ async function expectBoundedTraffic(
       const lagging = laggingNodes(t, volumeOf(t.params.groups));
       const { length } = traffic.messages({ type: 'page', from: WRITERS, to: lagging, sinceMs });
       t.expectWithin(SINGLE_READ_CHECK, length === 0, () => ({
+        subject: { node: lagging, request: 'page' },
         kind: SINGLE_READ_CHECK,
         message: `the new writer sent ${length} page reads to a node that lags`,
       }));

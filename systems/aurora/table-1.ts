@@ -94,6 +94,7 @@ export const writeOnly: Scenario = defineScenario({
     t.count('I/Os per transaction', Math.round((100 * requests) / commits) / 100);
     const isBatched = requests <= maxRequests * commits;
     t.expectWithin('transactions share their requests to storage', isBatched, () => ({
+      subject: { request: 'store' },
       kind: 'transactions are not batched',
       message: `${commits} transactions took ${requests} requests, over ${maxRequests} each`,
     }));

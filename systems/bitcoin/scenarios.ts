@@ -13,6 +13,7 @@ import type { Block } from './contract.ts';
 import { CHEATS } from './dishonest-miner.ts';
 import type { BitcoinLayers } from './reference.ts';
 import { type BitcoinParams, homeWorkload, Wallet } from './workload.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 export type BitcoinScenario = SystemScenario<BitcoinParams, BitcoinLayers, BitcoinObserver>;
 
@@ -87,7 +88,7 @@ async function expectAdopted(
   t.expect('a node accepts every valid block', lagging() < 0, () => ({
     message:
       `m${lagging()} has not adopted a valid chain of ${blocks.length} blocks, whose last block ` +
-      `is ${JSON.stringify(blocks.at(-1))}`,
+      `is ${valueText(blocks.at(-1))}`,
     kind: 'a valid chain was not adopted',
   }));
 }
@@ -268,12 +269,16 @@ export const scenarios: readonly BitcoinScenario[] = [
       const tookMs =
         (chain().at(-1)?.timeMs ?? Infinity) - (chain().at(-1 - MEASURED_BLOCKS)?.timeMs ?? 0);
       const ratio = tookMs / MEASURED_BLOCKS / blockMs;
-      t.expectWithin('the difficulty adjusts to the mining power', ratio > 0.5 && ratio < 2, () => {
-        return (
-          `a block is mined every ${Math.round(ratio * blockMs)} ms on average, but the ` +
-          `intended interval is ${blockMs} ms`
-        );
-      });
+      t.expectWithin(
+        'the difficulty adjusts to the mining power',
+        ratio > 0.5 && ratio < 2,
+        () => ({
+          subject: { height: chain().length - 1 },
+          message:
+            `a block is mined every ${Math.round(ratio * blockMs)} ms on average, but the ` +
+            `intended interval is ${blockMs} ms`,
+        }),
+      );
     },
   },
   {

@@ -36,12 +36,12 @@ const walk = (
     );
     t.count('jumps', fetched - 1);
     if (!('distance' in t.params)) {
-      t.expectWithin('a thin client needs a logarithmic number of requests', fetched <= 11, () => {
-        return (
+      t.expectWithin('a thin client needs a logarithmic number of requests', fetched <= 11, () => ({
+        subject: { height },
+        message:
           `the thin client fetched data for ${fetched} blocks to verify a block that is ` +
-          `${height - 1} blocks old; the limit is 11`
-        );
-      });
+          `${height - 1} blocks old; the limit is 11`,
+      }));
     }
   },
 });

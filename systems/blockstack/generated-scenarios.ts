@@ -265,9 +265,10 @@ const proofsWith = (kinds: readonly LieKind[]): Omit<BlockstackScenario, 'name'>
       t.expectWithin(
         'a thin client needs a logarithmic number of requests',
         fetches <= steps,
-        () => {
-          return `the thin client fetched ${fetches} levels for ${task}; the limit is ${steps}`;
-        },
+        () => ({
+          subject: { height: target },
+          message: `the thin client fetched ${fetches} levels for ${task}; the limit is ${steps}`,
+        }),
       );
     }
   },

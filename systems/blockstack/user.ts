@@ -15,6 +15,7 @@ import {
 import type { Progress } from './nodes.ts';
 import type { BlockstackObserver } from './observer.ts';
 import type { LevelLie } from './relay.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 /** The name of the check on the results of lookups. */
 export const LOOKUP_CHECK = "a lookup returns the zone file that the name's owner has published";
@@ -93,8 +94,8 @@ export class User {
     if (zone !== undefined) this.t.count('zone files found');
     this.t.expect(LOOKUP_CHECK, allowed.includes(zone), () => ({
       message:
-        `${env.id} looked up ${name} and got ${JSON.stringify(zone) ?? 'no zone file'}, but the ` +
-        `record at ${node} stands for ${JSON.stringify(allowed.at(-1)) ?? 'no zone file'}`,
+        `${env.id} looked up ${name} and got ${zoneText(zone)}, but the ` +
+        `record at ${node} stands for ${zoneText(allowed.at(-1))}`,
       kind: 'a lookup returned a wrong zone file',
     }));
   }
@@ -216,4 +217,8 @@ export class User {
       await this.env.sleep(20);
     }
   }
+}
+
+function zoneText(zone: unknown): string {
+  return zone === undefined ? 'no zone file' : valueText(zone);
 }

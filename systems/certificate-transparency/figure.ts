@@ -78,12 +78,12 @@ export const shortProofs: CtScenario = {
       longestProof(t, 'inclusion', 100),
       longestProof(t, 'consistency', 100),
     );
-    t.expectWithin('proofs are logarithmic', longest <= heightOf(100) + 1, () => {
-      return (
+    t.expectWithin('proofs are logarithmic', longest <= heightOf(100) + 1, () => ({
+      subject: { size: 100 },
+      message:
         `a proof for a log of 100 entries has ${longest} hashes, but the limit is ` +
-        `${heightOf(100) + 1}`
-      );
-    });
+        `${heightOf(100) + 1}`,
+    }));
     await t.clientsDone();
   },
 };

@@ -8,6 +8,7 @@ import { type Env, pack, type Random } from '../../sim/index.ts';
 import type { DynamoPartition } from './contract.ts';
 import type { Found, Operation, PartitionRequest, PrepareRequest, Vote } from './messages.ts';
 import type { TableLayers } from './reference.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 export const OLD_TIMESTAMP_CHECK = "a partition rejects a timestamp that is below an item's";
 export const CHECKED_ITEM_CHECK = 'a commit also gives its timestamp to the items that it checked';
@@ -86,7 +87,7 @@ class PartitionProbe {
       const writtenCheck = isPlain ? OLD_TIMESTAMP_CHECK : REPLY_CHECK;
       this.t.expect(ts <= writtenTs ? writtenCheck : CHECKED_ITEM_CHECK, vote !== 'yes', () => ({
         message:
-          `the partition accepted ${JSON.stringify(request)}, although a transaction on ` +
+          `the partition accepted ${valueText(request)}, although a transaction on ` +
           `${first} has committed with the timestamp ${itemTs}`,
         kind: 'an old timestamp was accepted',
       }));
@@ -221,8 +222,8 @@ class PartitionProbe {
   private expectReply(holds: boolean, request: object, actual: unknown, expected: unknown): void {
     this.t.expect(REPLY_CHECK, holds, () => ({
       message:
-        `in step ${this.requests}, ${JSON.stringify(request)} gave ${JSON.stringify(actual)}, ` +
-        `but should give ${JSON.stringify(expected)}`,
+        `in step ${this.requests}, ${valueText(request)} gave ${valueText(actual)}, ` +
+        `but should give ${valueText(expected)}`,
       kind: 'a reply is wrong',
     }));
   }

@@ -67,6 +67,7 @@ async function trafficOfRepeats(
 function expectNone(t: FrangipaniTester, check: string, traffic: Traffic, type: string[]): void {
   const [first, ...others] = traffic.messages({ type });
   t.expectWithin(check, first === undefined, () => ({
+    subject: { node: [first!.from, first!.to], request: first!.type },
     kind: 'unnecessary requests',
     message: `${first!.from} sent "${first!.type}" to ${first!.to}, and ${others.length} more`,
   }));
@@ -112,7 +113,7 @@ const inodes: FrangipaniScenario = {
     const tree = walk(replayed(observer.petal!.blocks, records));
     const inode = tree.find(([path]) => path === '/a/f')?.[1];
     const expectInode = (holds: boolean, message: string): void =>
-      t.expectWithin(INODES_CHECK, holds, () => message);
+      t.expectWithin(INODES_CHECK, holds, () => ({ subject: { path: '/a/f' }, message }));
     expectInode(
       inode !== undefined,
       'the inodes and logs in Petal do not contain the new file /a/f',
@@ -129,6 +130,7 @@ const inodes: FrangipaniScenario = {
     await t.sleep(idleMs);
     const { length } = [...observer.petal!.logs.values()].flat();
     t.expectWithin(TRIM_CHECK, length === 0, () => ({
+      subject: { request: 'log' },
       kind: 'the log is never trimmed',
       message: `${idleMs} ms after the last call, the logs still have ${length} records`,
     }));

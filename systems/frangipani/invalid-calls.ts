@@ -1,6 +1,7 @@
 /** A fixed sequence of file system calls that triggers every error code in `FileReply`. */
 import type { Tester } from '../../harness/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 export const INVALID_CALLS_CHECK = 'invalid calls fail and change nothing';
 
@@ -60,12 +61,11 @@ export async function makeInvalidCalls(
     // state of the file system is then unknown, so skip the remaining calls.
     if (reply === undefined) return;
     const isExpected = reply.error === expected.error && reply.value === expected.value;
-    const [callJson, replyJson, expectedJson] = [call, reply, expected].map((one) =>
-      JSON.stringify(one),
-    );
     t.expect(INVALID_CALLS_CHECK, isExpected, () => ({
       kind: 'wrong result',
-      message: `the call ${callJson} returned ${replyJson} instead of ${expectedJson}`,
+      message:
+        `the call ${valueText(call)} returned ${valueText(reply)} ` +
+        `instead of ${valueText(expected)}`,
     }));
     if (expected.error !== undefined) t.count('invalid calls');
   }

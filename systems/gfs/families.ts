@@ -11,6 +11,7 @@ import type { FaultAction, Random } from '../../sim/index.ts';
 import type { GfsReply } from './contract.ts';
 import type { Location } from './master.ts';
 import { appendsOnly, type GfsScenario } from './scenarios.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 export const REQUESTS_CHECK = 'a chunkserver compares versions as the handout requires';
 
@@ -131,8 +132,8 @@ const requests: GfsScenario = {
       t.expect(REQUESTS_CHECK, JSON.stringify(actual) === JSON.stringify(expected), () => ({
         kind: `wrong reply to ${method}`,
         message:
-          `${server} has version ${own}, and replied to ${method} ${JSON.stringify(request)} ` +
-          `with ${JSON.stringify(reply)} instead of ${JSON.stringify(expected)}`,
+          `${server} has version ${own}, and replied to ${method} ${valueText(request)} ` +
+          `with ${valueText(reply)} instead of ${valueText(expected)}`,
       }));
     }
   },

@@ -140,7 +140,10 @@ export const measurements: readonly Scenario[] = [
       t.expectWithin(
         'write data is pipelined through the chain of replicas',
         rate > minimum,
-        () => `the throughput was ${rate.toFixed(1)} MB/s; expected more than ${minimum} MB/s`,
+        () => ({
+          subject: { request: 'push' },
+          message: `the throughput was ${rate.toFixed(1)} MB/s; expected more than ${minimum} MB/s`,
+        }),
       );
     },
   ),

@@ -80,6 +80,7 @@ const runBurst: LambdaScenario['run'] = async (t, cluster) => {
   t.count('origin requests', traffic.messages().length);
   const check = 'the cache servers absorb a burst of cold starts';
   t.expectWithin(check, late.length <= BASE_CHUNKS, () => ({
+    subject: { name: (late.at(-1)!.value as { name: string }).name },
     kind: 'too many reads reached the origin',
     message:
       `${late.length} requests reached the origin more than ${2 * CACHE_TIMEOUT_MS} ms after the ` +
@@ -134,6 +135,7 @@ export const scenarios: readonly LambdaScenario[] = [
       await cluster.audit();
       const { uploads } = cluster.observer;
       t.expectWithin('equal chunks are uploaded once', uploads <= 7, () => ({
+        subject: { request: 'upload' },
         kind: 'a chunk was uploaded again',
         message: `${uploads} chunks were uploaded, but the images have only 7 distinct chunks`,
       }));
@@ -165,6 +167,7 @@ export const scenarios: readonly LambdaScenario[] = [
         images.flatMap(({ files }) => files.flatMap(({ chunks }) => chunks)),
       );
       t.expectWithin('equal chunks are uploaded once', observer.uploads <= size, () => ({
+        subject: { request: 'upload' },
         kind: 'a chunk was uploaded again',
         message: `${observer.uploads} chunks were uploaded, but only ${size} are distinct`,
       }));
@@ -268,12 +271,14 @@ export const scenarios: readonly LambdaScenario[] = [
       const check = 'chunks are erasure-coded in the zone';
       const misses = traffic.messages({ type: 'getChunk', from: 'w1' }).length;
       t.expectWithin(check, misses === 0, () => ({
+        subject: { node: 'w1', request: 'getChunk' },
         kind: 'one lost cache server causes misses',
         message: `w1 asked the origin for ${misses} chunks, although four cache servers are up`,
       }));
       for (const { value } of traffic.messages({ type: 'putStripe' })) {
         const length = bytesIn((value as { stripe?: Stripe }).stripe);
         t.expectWithin(check, length < SEALED_LENGTH, () => ({
+          subject: { request: 'putStripe' },
           kind: 'a stripe is as large as its chunk',
           message: `a stripe has ${length} bytes, and its whole chunk has ${SEALED_LENGTH}`,
         }));
@@ -289,9 +294,10 @@ export const scenarios: readonly LambdaScenario[] = [
       const traffic = new Traffic(t, { type: ['getChunk', 'getStripe'], sinceMs: 2000 });
       await cluster.audit();
       const { length } = traffic.messages();
-      t.expectWithin('a worker keeps the chunks that it has loaded', length === 0, () => {
-        return `the workers sent ${length} requests for chunks that they had loaded before`;
-      });
+      t.expectWithin('a worker keeps the chunks that it has loaded', length === 0, () => ({
+        subject: { request: ['getChunk', 'getStripe'] },
+        message: `the workers sent ${length} requests for chunks that they had loaded before`,
+      }));
     },
   },
   {
@@ -418,6 +424,7 @@ export const scenarios: readonly LambdaScenario[] = [
       const last = t.history.lines.at(-1);
       const tookMs = last === undefined ? 0 : (last.completedUs! - last.invokedUs) / 1000;
       t.expectWithin('a slow cache server delays no read', tookMs < SLOW_MS, () => ({
+        subject: { client: last!.client, event: last!.event! },
         kind: 'a read waited for a slow cache server',
         message: `a function start from the cache took ${tookMs} ms; the limit is ${SLOW_MS} ms`,
       }));

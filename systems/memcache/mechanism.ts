@@ -42,6 +42,7 @@ function fillOf(
 
 function expectNoSelect(t: AnyTester, check: string, read: ObservedRead, why: string): void {
   t.expectWithin(check, read.databases.length === 0, () => ({
+    subject: { node: [read.client, ...read.databases], key: read.key },
     kind: 'a read reached the database',
     message: `${read.client} read ${read.key} from ${read.databases[0]}, although ${why}`,
   }));
@@ -53,6 +54,7 @@ export function expectHitsOnceCached(t: AnyTester, observer: MemcacheObserver): 
     const fill = fillOf(observer, read, read.cache);
     if (fill === undefined) continue;
     t.expectWithin(HIT_CHECK, read.source === 'cache', () => ({
+      subject: { node: [read.client, fill.client], key: read.key },
       kind: 'a read missed',
       message: `${read.client} missed ${read.key}, although ${fill.client} had read it before`,
     }));
@@ -76,6 +78,7 @@ export function expectHits(t: AnyTester, observer: MemcacheObserver): void {
     const { database } = config.regions[config.region]!;
     const remote = databases.find((one) => one !== database);
     t.expectWithin(LOCAL_CHECK, remote === undefined, () => ({
+      subject: { node: [client, remote!], key },
       kind: 'a read left its region',
       message: `${client} read ${key} from ${remote}, although ${database} had the last write`,
     }));
@@ -97,12 +100,14 @@ export function expectLookAside(t: AnyTester, observer: MemcacheObserver, traffi
       LOOK_ASIDE_CHECK,
       requests.some(({ timeUs }) => timeUs <= 1000 * endMs),
       () => ({
+        subject: { node: [client, cache], key },
         kind: 'the cache server was not asked',
         message: `${client} read ${key} without a request to its cache server, ${cache}`,
       }),
     );
     const isFirst = observer.reads.findIndex((one) => one.key === key && one.cache === cache) === i;
     t.expectWithin(LOOK_ASIDE_CHECK, !isFirst || databases.length > 0, () => ({
+      subject: { node: [client, cache], key },
       kind: 'the cache was not filled on demand',
       message: `${client} was the first in its cluster to read ${key}, but no database was asked`,
     }));

@@ -111,6 +111,7 @@ export const scenarios: readonly MemcacheScenario[] = [
     async run(t, { observer }) {
       await t.clientsDone();
       t.expectWithin(ONE_DATABASE_READ_CHECK, observer.selects.length <= 1, () => ({
+        subject: { request: 'select' },
         message:
           `${HERD_SIZE} web servers read one key, and caused ` +
           `${observer.selects.length} database reads`,

@@ -171,9 +171,11 @@ export const costs: readonly RaftScenario[] = [
       // 11. Double that, because an implementation may send its replies as separate messages.
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
-      t.expectWithin('groups share their heartbeats', sent <= limit, () => {
-        return `idle groups sent ${sent} messages in 10 heartbeat intervals; the limit is ${limit}`;
-      });
+      t.expectWithin('groups share their heartbeats', sent <= limit, () => ({
+        subject: { node: t.world.nodeIds().slice(0, nodes) },
+        message:
+          `idle groups sent ${sent} messages in 10 heartbeat intervals; ` + `the limit is ${limit}`,
+      }));
     },
   },
   {
@@ -184,12 +186,12 @@ export const costs: readonly RaftScenario[] = [
       await joining.run!(t, cluster);
       const { electionMs } = t.params;
       const longestMs = longestOperationMs(t);
-      t.expectWithin('a joining server does not delay writes', longestMs <= electionMs, () => {
-        return (
+      t.expectWithin('a joining server does not delay writes', longestMs <= electionMs, () => ({
+        subject: { node: 's3' },
+        message:
           `a write took ${longestMs} ms while s3 was catching ` +
-          `up; the limit is ${electionMs} ms`
-        );
-      });
+          `up; the limit is ${electionMs} ms`,
+      }));
     },
   },
 ];

@@ -76,6 +76,7 @@ export class RayObserver extends TaskMonitor {
     const isMain = name.endsWith('/main');
     this.started.set(name, node);
     tester.expectWithin('tasks run on the workers', isMain || node !== nodeOf(DRIVER), () => ({
+      subject: { node, task: name },
       kind: 'a task ran on the driver',
       message: `task ${name} ran on the driver, which may run only the main functions`,
     }));

@@ -64,9 +64,10 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       });
       t.inject({ id: 'restart', kind: 'crash', node: fleet('w', workers) });
       await cluster.healAndFinish(t.now() + 10);
-      t.expectWithin('large values stay on the workers', runsOf('map0') > 1, () => {
-        return 'the large result of map0 survived a restart of all workers, so the driver had it';
-      });
+      t.expectWithin('large values stay on the workers', runsOf('map0') > 1, () => ({
+        subject: { node: 'driver', task: 'c0.0/map0' },
+        message: 'the large result of map0 survived a restart of all workers, so the driver had it',
+      }));
     },
   },
   {
@@ -100,9 +101,10 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       const hasStarted = (): boolean => started.has('c0.0/C');
       while (!hasStarted() && t.now() < t.params.convergeMs) await t.sleep(1);
       const hasWaited = hasStarted() && nodesByTask.has('c0.0/B');
-      t.expectWithin('a task does not wait for its shared futures', !hasWaited, () => {
-        return 'C(shared(x)) started only after B had computed x';
-      });
+      t.expectWithin('a task does not wait for its shared futures', !hasWaited, () => ({
+        subject: { task: ['c0.0/B', 'c0.0/C'] },
+        message: 'C(shared(x)) started only after B had computed x',
+      }));
       await cluster.healAndFinish();
     },
   },
@@ -232,9 +234,10 @@ export const scenarios: readonly SystemScenario<RayParams, RayLayers, RayObserve
       t.expectWithin(
         'the workers share the tasks of a job',
         used.size > 1 || t.params.workers === 1,
-        () => {
-          return `all ${calls} tasks of a job ran on ${[...used].join()}`;
-        },
+        () => ({
+          subject: { node: [...used] },
+          message: `all ${calls} tasks of a job ran on ${[...used].join()}`,
+        }),
       );
     },
   },

@@ -39,6 +39,7 @@ async function expectOnlyLostRecomputed(
   for (const [name, nodes] of cluster.observer.nodesByTask) {
     const isRecovery = nodes.slice(0, -1).every((node) => crashed.includes(node));
     t.expectWithin('only lost partitions are computed again', isRecovery, () => ({
+      subject: { node: nodes, partition: name },
       kind: 'a partition was computed again although it was not lost',
       message:
         `partition ${name} was computed ${nodes.length} times (on ${nodes.join(', ')}), but ` +
@@ -106,9 +107,10 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
       t.inject({ id: 'replace', kind: 'crash', wipe: true, node: fleet('w', workers) });
       await cluster.healAndFinish(t.now() + 10);
       const isRebuilt = runsOf('/points').every((nodes) => nodes.length > 1);
-      t.expectWithin(LINEAGE_CHECK, isRebuilt || !isRunning, () => {
-        return 'a persisted partition survived the loss of all workers, so the driver had a copy';
-      });
+      t.expectWithin(LINEAGE_CHECK, isRebuilt || !isRunning, () => ({
+        subject: { node: fleet('w', workers) },
+        message: 'a persisted partition survived the loss of all workers, so the driver had a copy',
+      }));
     },
   },
   {
@@ -123,9 +125,13 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
       const used = new Set(tasks.flatMap(([, nodes]) => nodes));
       const { workers, width, cores } = t.params;
       const isSpread = used.size > 1 || workers === 1 || width <= cores;
-      t.expectWithin(check, isSpread, () => `all tasks ran on ${[...used].join()}`);
+      t.expectWithin(check, isSpread, () => ({
+        subject: { node: [...used] },
+        message: `all tasks ran on ${[...used].join()}`,
+      }));
       for (const [name, nodes] of tasks) {
         t.expectWithin(check, nodes.length === 1, () => ({
+          subject: { node: nodes, partition: name },
           kind: 'a partition was computed again without a fault',
           message: `${name} was computed on ${nodes.join(', ')}, although nothing failed`,
         }));
@@ -156,6 +162,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
         const reads = runsOf(`${id}/points`);
         const least = program === 'regression' ? 3 * width - 2 * workers * capacity : 0;
         t.expectWithin("a worker's memory is limited", reads >= least, () => ({
+          subject: { node: fleet('w', workers), id },
           kind: 'more partitions were kept than fit',
           message:
             `three scans of ${width} partitions read only ${reads} from stable storage, although ` +
@@ -165,6 +172,7 @@ export const scenarios: readonly SystemScenario<SparkParams, SparkLayers, TaskMo
       const workMs = READ_MS * runsOf('/points') + COMPUTE_MS * runsOf('/grad');
       const tookMs = t.now();
       t.expectWithin("a worker's CPU is limited", tookMs * workers * cores >= workMs, () => ({
+        subject: { node: fleet('w', workers) },
         kind: 'tasks finished faster than the cores allow',
         message: `${workers * cores} cores did ${workMs} ms of work in only ${tookMs} ms`,
       }));

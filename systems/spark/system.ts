@@ -39,6 +39,7 @@ import {
 } from './scenarios.ts';
 import { narrowInputs, planTransformation } from './transformations.ts';
 import { views } from './view.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 function configOf({ workers, cores, capacity, timeoutMs, stragglerMs }: SparkParams): SparkConfig {
   const nodes = { driver: 'driver', workers: fleet('w', workers) };
@@ -64,10 +65,11 @@ function checkedPlanner(t: Tester<unknown, unknown>, plan: PlanTransformation): 
     const isMinimal = actual.shuffles.every((isWide, i) => !isWide || needed.shuffles[i] === true);
     const check = 'only records in the wrong partition are shuffled';
     t.expectWithin(check, keepsPartitioner && isMinimal, () => ({
+      subject: { transformation: kind },
       kind: 'a transformation causes a needless shuffle',
       message:
-        `the plan for ${kind} of ${JSON.stringify(parents)} into ${partitions} partitions is ` +
-        `${JSON.stringify(actual)}, which causes a needless shuffle`,
+        `the plan for ${kind} of ${valueText(parents)} into ${partitions} partitions is ` +
+        `${valueText(actual)}, which causes a needless shuffle`,
     }));
     return actual;
   };

@@ -52,9 +52,10 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
     async (id, _, bug) => {
       const caught = await catchBug(pack, bug, MAX_BUG_SEEDS, firstSeeds[id]);
       expect(caught.map(({ scenario }) => scenario)).toEqual(bug.scenarios);
-      // A deadline or a bound on a resource may concern the whole run.
+      // Only a deadline or a growing cost may concern all running nodes.
       const unsafe = bug.class === 'safety' ? caught.map(({ result }) => result) : [];
-      expect(unsafe.filter(({ subject }) => !subject).map(({ reason }) => reason)).toEqual([]);
+      const vague = unsafe.filter(({ subject }) => subject === undefined || 'running' in subject);
+      expect(vague.map(({ reason }) => reason)).toEqual([]);
     },
   );
 

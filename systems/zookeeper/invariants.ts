@@ -4,6 +4,7 @@ import type { Problem } from '../../sim/index.ts';
 import { childrenOf } from './messages.ts';
 import type { AppliedEvent, Replica } from './replica.ts';
 import { childrenIn, type Nodes, parentOf } from './tree.ts';
+import { jsonText } from '../../harness/value-text.ts';
 
 /**
  * Returns the names of the watches that a change to the tree must trigger. It compares the two
@@ -101,8 +102,8 @@ const sameEntries: Invariant = {
       if (firstResult !== undefined) {
         return {
           message:
-            `log entry ${zxid} had the result ${result} on ${node}, but the result ` +
-            `${firstResult} on the first server that applied it`,
+            `log entry ${zxid} had the result ${jsonText(result)} on ${node}, but the result ` +
+            `${jsonText(firstResult)} on the first server that applied it`,
           kind: `entry ${zxid} comes to ${result} on ${node}, not ${firstResult}`,
         };
       }

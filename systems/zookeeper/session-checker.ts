@@ -12,6 +12,7 @@ import {
   type WatchEvent,
 } from './messages.ts';
 import { childrenIn, parentOf } from './tree.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 /** The ZooKeeper-specific parameters of a scenario. */
 export interface EnsembleParams {
@@ -188,7 +189,7 @@ class SessionChecker implements ClientListener {
       () => ({
         message:
           `${client} called ${read.op}(${read.path}), and the reply ` +
-          `does not match the tree at zxid ${zxid}: ${JSON.stringify(reply)}`,
+          `does not match the tree at zxid ${zxid}: ${valueText(reply)}`,
         kind: `after entry ${zxid}, ${client} is told of ${read.path}: ${JSON.stringify(reply)}`,
       }),
     );

@@ -101,6 +101,7 @@ async function lookOn(t: Run, cluster: Cluster, untilMs: number): Promise<Usage>
     for (const resource of Object.keys(usage) as (keyof Usage)[]) {
       most[resource] = Math.max(most[resource], usage[resource]);
       t.expectWithin(`bound on ${resource}`, usage[resource] <= allowed[resource], () => ({
+        subject: { node: cluster.ids },
         kind: `${usage[resource]} ${resource} after ${t.now()} ms; at most ${allowed[resource]}`,
         message:
           `resource usage reached ${usage[resource]} ${resource} after ${t.now()} ms, ` +
@@ -133,6 +134,7 @@ function checkHeap(t: Run, begin: Heap | undefined): void {
     'memory use does not grow with the number of operations',
     perOperation <= HEAP_BYTES_PER_OPERATION,
     () => ({
+      subject: { node: serverIds(t.params.servers) },
       kind: `the heap grew by ${perOperation.toFixed(0)} bytes per operation`,
       message:
         `the heap grew by ${perOperation.toFixed(0)} bytes per operation, but the limit ` +

@@ -1,4 +1,5 @@
 import type { ScriptedTest } from '../scripted.ts';
+import { valueText } from '../../../harness/value-text.ts';
 
 /** The commands to replicate, including falsy values and a duplicate. */
 const COMMANDS = [0, '', false, null, 'a', 'a', [], {}];
@@ -40,7 +41,7 @@ export const anyValue: ScriptedTest = {
         kind: 'a command is not applied as it was given',
         subject: { index },
         message:
-          `start(${JSON.stringify(command)}) on the leader returned index ${index}, but not all ` +
+          `start(${valueText(command)}) on the leader returned index ${index}, but not all ` +
           'servers applied that command as a new entry at that index',
       }));
       t.count('agreements');

@@ -37,6 +37,7 @@ export const failovers: ScriptedTest = {
     voters.expectPatience();
     const terms = (await cluster.state(leader))!.term - first;
     t.expectWithin('electing a new leader takes few terms', terms <= MAX_TERMS * CRASHES, () => ({
+      subject: { node: cluster.ids, field: 'term' },
       kind: `${terms} terms began after ${CRASHES} crashes of leaders`,
       message:
         `${CRASHES} leader crashes caused ${terms} new terms, but the limit ` +

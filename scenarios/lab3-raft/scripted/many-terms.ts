@@ -33,6 +33,7 @@ export const manyTerms: ScriptedTest = {
       'a leader stops its background work when its term ends',
       later <= 1.5 * atFirst,
       () => ({
+        subject: { node: cluster.ids },
         kind: `${atFirst} calls in ${SPAN_MS / 1000} s at first, ${later} after ${TERMS} elections`,
         message:
           `the idle cluster sent ${atFirst} RPCs in ${SPAN_MS / 1000} s at the start, but ` +

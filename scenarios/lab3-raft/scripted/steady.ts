@@ -61,6 +61,7 @@ export const steady: ScriptedTest = {
       t.expectWithin('commands do not get slower over time', now <= 3 * atFirst + 20, () => {
         const [first, later] = [atFirst, now].map(Math.round);
         return {
+          subject: { node: `s${leader}`, field: 'commitIndex' },
           kind: `a command took ${first} ms at first, and ${later} ms ${phaseInKind}`,
           message: `committing a command took ${first} ms at the start, but ${later} ms ${phase}`,
         };
@@ -70,6 +71,7 @@ export const steady: ScriptedTest = {
     await t.sleep(QUIET_MS);
     const callsLater = await callsMade();
     t.expectWithin('the heartbeat rate does not drop over time', 2 * callsLater >= calls, () => ({
+      subject: { node: `s${leader}` },
       kind: `${calls} calls in ${SPAN_S} s at first, and ${callsLater} after a quiet time`,
       message:
         `the idle cluster sent ${calls} RPCs in ${SPAN_S} s at the start, but only ` +
@@ -83,6 +85,7 @@ export const steady: ScriptedTest = {
     const callsToDeadLater = await callsMade();
     const isBounded = callsToDeadLater <= 2 * callsToDead;
     t.expectWithin('the rate of RPCs to a crashed server stays bounded', isBounded, () => ({
+      subject: { node: [`s${leader}`, `s${(leader + 1) % cluster.size}`] },
       kind: `${callsToDead} calls in ${SPAN_S} s after a crash, and ${callsToDeadLater} later`,
       message:
         `after a crash, the number of RPCs per ${SPAN_S} s grew from ${callsToDead} ` +

@@ -47,7 +47,8 @@ export class Voters {
         ({ id, term, afterMs }) =>
           `${id} started an election for term ${term} only ${afterMs} ms after it granted a vote`,
       );
-      return { kind: kinds.join('; '), message: messages.join('; ') };
+      const subject = { node: shown.map(({ id }) => id), term: shown.map(({ term }) => term) };
+      return { kind: kinds.join('; '), message: messages.join('; '), subject };
     });
   }
 

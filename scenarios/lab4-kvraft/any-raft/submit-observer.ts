@@ -1,6 +1,7 @@
 import type { Tester } from '../../../harness/define/tester.ts';
 import type { StateMachine, SubmitResult } from '../../../raft/index.ts';
 import type { ScriptedRaft } from './scripted-raft.ts';
+import { valueText } from '../../../harness/value-text.ts';
 
 /** The time within which a server that is not the leader must return from `submit`, in ms. */
 export const RETURN_MS = 1000;
@@ -69,7 +70,7 @@ export class SubmitObserver {
       message:
         `submit on ${node} returned OK with index ${index}, but ` +
         (isNew
-          ? `its result ${JSON.stringify(result.result)} is not what doOp returned for its request`
+          ? `its result ${valueText(result.result)} is not what doOp returned for its request`
           : 'no entry that was started during this call is committed at that index'),
     }));
   }

@@ -75,6 +75,7 @@ export const snapshotSize4C: ScriptedTest = {
       'a snapshot stays within its size limit',
       bytes > 0 && bytes <= MAX_SNAPSHOT_BYTES,
       () => ({
+        subject: { node: replicas.largestSnapshot() },
         kind: `the largest snapshot has ${bytes} bytes, at most ${MAX_SNAPSHOT_BYTES} are allowed`,
         message: `the largest snapshot has ${bytes} bytes; expected 1 to ${MAX_SNAPSHOT_BYTES}`,
       }),

@@ -5,6 +5,7 @@ import type { Tester } from '../../../harness/define/tester.ts';
 import { viewField, hasCourseRules, rulesField } from '../../../harness/define/params.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { stricter } from '../../stricter.ts';
+import { valueText } from '../../../harness/value-text.ts';
 
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 
@@ -182,8 +183,9 @@ function expectSmallState({ t, replicas }: RsmCluster): void {
     'the persisted state stays within its size limit',
     bytes <= MAX_STATE_BYTES,
     () => ({
+      subject: { node: replicas.largestState(), field: 'lastApplied' },
       kind: `a server has persisted ${bytes} bytes, at most ${MAX_STATE_BYTES} are allowed`,
-      message: `a server persisted ${state}, but the limit is ${MAX_STATE_BYTES}`,
+      message: `${replicas.largestState()} persisted ${state}, but the limit is ${MAX_STATE_BYTES}`,
     }),
   );
 }
@@ -206,7 +208,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
     kind: `s${leader}, alone, answered ${JSON.stringify(answers[0])} to a dec`,
     subject: { node: `s${leader}` },
     message:
-      `s${leader} returned ${JSON.stringify(answers[0])} for a dec request while it was ` +
+      `s${leader} returned ${valueText(answers[0])} for a dec request while it was ` +
       'partitioned from all other servers',
   }));
   const value = await inMajority;
@@ -229,7 +231,7 @@ async function leaderPartition(cluster: RsmCluster, t: Tester<unknown, unknown>)
       kind: `s${leader} answered ${JSON.stringify(wrong)} to a dec`,
       subject: { node: `s${leader}` },
       message:
-        `the deposed leader s${leader} returned ${JSON.stringify(wrong)} for a dec request; ` +
+        `the deposed leader s${leader} returned ${valueText(wrong)} for a dec request; ` +
         'expected ErrWrongLeader',
     }),
   );

@@ -8,7 +8,7 @@ const STATE_FACTOR = 8;
 /** Checks that snapshots bound Raft's state, and that none are taken if they are disabled. */
 export function checkSizes(
   t: Pick<Tester<unknown, ReplicatedKvLayers>, 'expect' | 'expectWithin'>,
-  replicas: Pick<KvReplicas, 'stateSize' | 'snapshotSize'>,
+  replicas: Pick<KvReplicas, 'stateSize' | 'largestState' | 'snapshotSize'>,
   maxRaftState: number,
 ): void {
   if (maxRaftState < 0) {
@@ -24,7 +24,10 @@ export function checkSizes(
   const bytes = replicas.stateSize();
   const most = STATE_FACTOR * maxRaftState;
   t.expectWithin('the persisted state stays within its size limit', bytes <= most, () => ({
+    subject: { node: replicas.largestState(), field: 'lastApplied' },
     kind: `a server has persisted ${bytes} bytes, at most ${most} are allowed`,
-    message: `a server persisted ${bytes} bytes of Raft state, but the limit is ${most}`,
+    message:
+      `${replicas.largestState()} persisted ${bytes} bytes of Raft state, ` +
+      `but the limit is ${most}`,
   }));
 }

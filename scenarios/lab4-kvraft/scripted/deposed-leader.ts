@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
+import { valueText } from '../../../harness/value-text.ts';
 
 const ROUNDS = 4;
 /** Pause that lets all in-flight requests get their replies, in ms. */
@@ -195,7 +196,7 @@ async function goRound(
       kind: `${said}, which is counted`,
       subject: { node: to },
       message:
-        `${to} returned ${JSON.stringify(answer)} for an inc request, which means that it was ` +
+        `${to} returned ${valueText(answer)} for an inc request, which means that it was ` +
         'not applied, but the counter includes it',
     }),
   );

@@ -67,6 +67,7 @@ async function put(t: Tester<unknown, unknown>, clerk: KvClerk, first: number): 
     await clerk.put('k', `${version}`.padEnd(VALUE_BYTES, '.'), version);
     const bytes = storedBytes(t, 's0');
     t.expectWithin(GROWTH_CHECK, bytes <= MAX_STORED_BYTES, () => ({
+      subject: { node: 's0', key: 'k' },
       kind: 'the stored bytes exceed the limit',
       message:
         `s0 stores ${bytes} bytes after ${version + 1} puts of ${VALUE_BYTES} bytes to one key; ` +
@@ -81,6 +82,7 @@ function judge(t: Tester<unknown, ReplicatedKvLayers>, bytes: number): void {
     'memory use does not grow with the number of requests',
     bytes <= MAX_BYTES_PER_PUT,
     () => ({
+      subject: { node: 's0' },
       kind: `the heap grew by ${bytes.toFixed(0)} bytes per put`,
       message:
         `the heap grew by ${bytes.toFixed(0)} bytes per put, ` +

@@ -63,6 +63,7 @@ export const kvSteadyLoad: Scenario = scriptedScenario({
       'the work per request does not grow over time',
       last <= MAX_GROWTH * first,
       () => ({
+        subject: { node: replicas.ids },
         kind: `a put caused ${first.toFixed(1)} events at first, and ${last.toFixed(1)} later`,
         message:
           `a put caused ${first.toFixed(1)} simulator events at the start and ` +

@@ -2,7 +2,7 @@
 import { TESTER } from '../../../harness/run/scenario-tester.ts';
 import { configText, joined, moved, type Gid, type ShardConfig } from '../../../shardkv/index.ts';
 import { FIRST_GID, STORE_SERVER, type Attempt } from '../cluster.ts';
-import { expectServed, leftOver } from '../convergence.ts';
+import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { addGroup, ScriptedClient, ScriptedCtrler } from '../scripted.ts';
 import type { ScriptedTest, ScriptRun } from '../scripted.ts';
 
@@ -132,8 +132,7 @@ export const anyCrash: ScriptedTest = {
         const now = await main.query();
         if (!hasRival) expectResult(hadWork, now.num > num);
         expectServed(cluster, now);
-        const rest = leftOver(cluster);
-        t.expectWithin('moved shards are deleted', rest === undefined, () => rest!);
+        expectNoLeftOver(cluster);
       });
     }
   },

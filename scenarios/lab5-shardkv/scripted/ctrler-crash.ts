@@ -4,7 +4,7 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
-import { expectServed, leftOver } from '../convergence.ts';
+import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from '../cluster.ts';
 import { begin, ScriptedClient, type ScriptRun } from '../scripted.ts';
 
@@ -115,8 +115,7 @@ async function script(t: Run, { cluster, beginChanges }: Stage): Promise<void> {
     }),
   );
   expectServed(cluster, now);
-  const rest = leftOver(cluster);
-  t.expectWithin('moved shards are deleted', rest === undefined, () => rest!);
+  expectNoLeftOver(cluster);
   await t.expectDone('a clerk finds a shard after it has moved', RECOVERY_MS, meanwhile, () => ({
     kind: `what was asked over half a change has no answer, ${RECOVERY_MS} ms after its end`,
     message:

@@ -73,6 +73,7 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
   t.expectWithin('moved shards are deleted', total <= most, () => {
     const each = sizes.map((size, i) => `${size} of group ${gids[i]}`).join(', ');
     return {
+      subject: { node: gids.flatMap((gid) => cluster.group(gid).ids) },
       kind: `${total} bytes on all disks, ${most} are allowed: ${each}`,
       message:
         `the disks store ${total} bytes in total ` +
@@ -86,6 +87,7 @@ async function checkSizes(run: ScriptRun, gids: readonly Gid[], gone?: Gid): Pro
     'a group that owns no shards stores no shard data',
     size <= GROUP_SIZE * OVERHEAD_PER_SERVER,
     () => ({
+      subject: { node: cluster.group(gone).ids },
       kind: `group ${gone} has left, and has ${size} bytes on its disks`,
       message: `group ${gone} has left and owns no shards, but still stores ${size} bytes on disk`,
     }),
