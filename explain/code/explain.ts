@@ -68,6 +68,14 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
   };
 }
 
+/** Returns false if a violation is only about numbered items, which single out no statement. */
+export function mayHaveExcerpt({ class: kind, subject }: RunResult): boolean {
+  if (kind !== 'safety' || subject === undefined || 'event' in subject) return true;
+  return Object.values(subject)
+    .flat()
+    .some((value) => typeof value === 'string');
+}
+
 /**
  * Returns the first event that must be recorded for the excerpts of a failure, without its trail.
  * Returns undefined if the whole run matters, as for a stall or a value that may have been lost.

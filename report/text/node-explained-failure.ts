@@ -1,7 +1,7 @@
 /** Builds the report of a failure: its timeline, and then what a replay with recorded code adds. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { excerptWindow, tryToExplain } from '../../explain/code/explain.ts';
+import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
@@ -30,8 +30,9 @@ const CODE_LINES = 12;
 /** A run that has stopped at a broken rule needs less of a timeline, and more of its statement. */
 const RULE_CODE_LINES = 16;
 
-function codeLinesFor({ rule }: RunResult): number {
-  return rule === undefined ? CODE_LINES : RULE_CODE_LINES;
+function codeLinesFor(result: RunResult): number {
+  if (!mayHaveExcerpt(result)) return 0;
+  return result.rule === undefined ? CODE_LINES : RULE_CODE_LINES;
 }
 
 /** The lines for the empty ones and for the end of a report. */
@@ -135,6 +136,7 @@ async function codeLinesOf(
   if (!isExplainable(runs, run.result)) return [];
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
   if (!isRequested && run.result.class === 'performance') return [];
+  if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return [];
   const { events } = run.result;
   const maxEvents = MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'];
   if (!isRequested && events > maxEvents)
