@@ -28,6 +28,8 @@ export interface Fact {
   readonly crashed?: readonly string[];
   /** True if the fact results from a request about other data, such as another key. */
   readonly isAboutOther?: boolean;
+  /** True for a request that is repeated for each shard, so that one line stands for all. */
+  readonly isOneOfMany?: boolean;
   /** True for a request of a type that the subject names. */
   readonly isNamed?: boolean;
   /** True if the failed check has named the fact itself, or has failed in it. */

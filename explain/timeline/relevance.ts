@@ -48,7 +48,9 @@ export function byRelevance(facts: readonly Fact[], faults: readonly Fact[], pas
     Number(b.isLoss === true) - Number(a.isLoss === true) || nearestFirst(a, b);
   // The earliest fact of a kind about the subject may be the origin of the others.
   const withOrigin = (same: Fact[]): Fact[] =>
-    same.slice(0, -1).toSpliced(REPEATS - 1, 0, same.at(-1)!);
+    same[0]!.isOneOfMany === true
+      ? [same[0]!]
+      : same.slice(0, -1).toSpliced(REPEATS - 1, 0, same.at(-1)!);
   const ownRounds = roundsOf(kindsOf(own, past).map(withOrigin), nearestFirst);
   const contextRounds = roundsOf(kindsOf(context, past), lossesFirst);
   const saves = savesBeforeCrashes(causes, faults);

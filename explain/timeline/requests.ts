@@ -85,6 +85,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
         missed.has(exchange),
       isAboutOther: isOther,
       isNamed,
+      isOneOfMany: !isNamed && !attempts.has(exchange) && hasUnnamedPart(past, sent.payload),
       isCited: cited.has(exchange),
       repliedUs: same.length === 1 ? reply?.timeUs : undefined,
       text: (room) => fitting(room, text),
@@ -146,6 +147,14 @@ function missedFiles(exchanges: Exchanges, files: ReadonlySet<unknown>): Set<Exc
   const series = [...groupBy(own, (one) => `${one.sent.from} ${String(fileOf(one))}`).values()];
   const isAnswered = (one: Exchange): boolean => exchanges.isAnsweredBy(one, Infinity);
   return new Set(series.filter((same) => !same.some(isAnswered)).flat());
+}
+
+/** Returns true if a request is for one part, such as a shard, and the subject names no part. */
+function hasUnnamedPart({ relatedFields, subject }: Past, request: unknown): boolean {
+  return relatedFields.some(
+    (field) =>
+      isComposite(request) && field in request && subject.data.every(([name]) => name !== field),
+  );
 }
 
 function isRepetition(one: Exchange, next: Exchange | undefined): boolean {
