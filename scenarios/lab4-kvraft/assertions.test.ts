@@ -245,7 +245,7 @@ const rsmCases: readonly BrokenCase[] = [
     scenario: 'rsm/leader-partition',
     layers: rsm({ isSame: () => true }),
     check: 'a request returns the result of its own log entry',
-    says: /^s\d returned OK for .*"dec".* with index \d+, but the request applied .*"inc"/,
+    says: /^s\d returned OK for \{op:dec\} with index \d+, but the request applied .*op:inc/,
   },
   {
     broken: 'a deposed leader that returns a nonstandard error',
@@ -596,7 +596,7 @@ describe('a faulty state machine is reported with its node, index and request:',
       wrong: 'a state machine that returns nothing',
       layers: onMachine(() => changed((work, n) => (n === 6 ? void work() : work()))),
       verdict: 'violation',
-      says: /^s\d applied \{"op":.*\} at index 7, but its state machine returned no result$/,
+      says: /^s\d applied \{op:.*\} at index 7, but its state machine returned no result$/,
     },
   ];
 

@@ -258,7 +258,7 @@ const changes: readonly BrokenCase[] = [
     scenario: 'shardkv/join-basic',
     layers: answering(() => ({ err: 'ErrMaybe' })),
     check: 'a change succeeds if no other controller competes with it',
-    says: /change to configuration 2 returned \{"err":"ErrMaybe"\}/,
+    says: /change to configuration 2 returned \{err:ErrMaybe\}/,
   },
   {
     broken: 'a controller that moves other shards',

@@ -1,6 +1,5 @@
 import type { Tester } from '../../harness/define/tester.ts';
 import {
-  configText,
   type ConfigNum,
   type CtrlerRequestListener,
   type DeleteArgs,
@@ -9,6 +8,7 @@ import {
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
+import { valueText } from '../../harness/value-text.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
 
@@ -146,8 +146,8 @@ export class CtrlerObserver {
       kind: 'query returns two configurations with one number',
       subject: { num },
       message:
-        `query on ${node} returned ${configText(config)}, but an earlier one ` +
-        `returned ${configText(first)}`,
+        `query on ${node} returned ${valueText(config)}, but an earlier one ` +
+        `returned ${valueText(first)}`,
     }));
     if (configs.has(num)) return;
     configs.set(num, { ...config, shards: [...config.shards] });

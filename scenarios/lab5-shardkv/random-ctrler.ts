@@ -12,6 +12,7 @@ import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { type Attempt, FIRST_GID, type ShardCluster } from './cluster.ts';
 import { StepsUnderWay } from './ctrler-steps.ts';
+import { jsonText, valueText } from '../../harness/value-text.ts';
 
 /** A configuration change, as stored in a plan. */
 export type Change = {
@@ -108,9 +109,9 @@ export class Changes {
         // A controller in Go returns nothing, so the result is that of a later query.
         result.isUntold === true
           ? `two different configurations with number ${config.num} became current: ` +
-            `${other}, and then ${text}, which ${ctrler} had requested`
-          : `${ctrler}'s change to ${text} returned OK, but so did a different change with the ` +
-            `same number: ${other}`,
+            `${jsonText(other)}, and then ${jsonText(text)}, which ${ctrler} had requested`
+          : `${ctrler}'s change to ${jsonText(text)} returned OK, but so did a different ` +
+            `change with the same number: ${jsonText(other)}`,
     }));
     return attempt;
   }
@@ -130,7 +131,7 @@ export class Changes {
       subject: { num: last },
       message:
         `a change to configuration ${last} succeeded, but it was lost: the final ` +
-        `configuration is ${configText(final)}`,
+        `configuration is ${valueText(final)}`,
     }));
   }
 }

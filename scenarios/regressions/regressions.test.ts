@@ -34,6 +34,8 @@ describe('the stored regressions', () => {
     // Without a subject, the timeline cannot prefer the data that the headline names.
     if (result.verdict === 'violation') expect(result.subject).toBeDefined();
     if (result.class === 'safety') expect(result.subject).not.toHaveProperty('running');
+    // A headline has the notation of its timeline.
+    if (result.verdict === 'violation') expect(result.reason).not.toMatch(/\{"\w+":/);
     // A saved plan can override what happens to individual messages. If an override matches no
     // message, the plan no longer reproduces the original run.
     expect(unmatchedOverrides).toBe(0);

@@ -16,6 +16,7 @@ import { type BlockstackObserver, describeRecord } from './observer.ts';
 import type { BlockstackLayers } from './reference.ts';
 import type { BlockstackScenario } from './scenarios.ts';
 import type { BlockstackParams } from './workload.ts';
+import { jsonText } from '../../harness/value-text.ts';
 
 type BlockstackTester = Tester<BlockstackParams, BlockstackLayers>;
 type Blocks = ReturnType<Miner['chain']>;
@@ -67,9 +68,11 @@ function differenceAt(
   const listed = ({ operations }: Level): string[] => operations.map((one) => JSON.stringify(one));
   const [applied, valid] = [listed(level), listed(expected.level)];
   const extra = applied.find((one, i) => !valid.includes(one) || applied.indexOf(one) < i);
-  if (extra !== undefined) return `it has applied the invalid or replayed operation ${extra}`;
+  if (extra !== undefined)
+    return `it has applied the invalid or replayed operation ${jsonText(extra, Infinity)}`;
   const missing = valid.find((one) => !applied.includes(one));
-  if (missing !== undefined) return `it has ignored the valid operation ${missing}`;
+  if (missing !== undefined)
+    return `it has ignored the valid operation ${jsonText(missing, Infinity)}`;
   for (const name of new Set([...names.keys(), ...expected.names.keys()])) {
     const [actual, wanted] = [names, expected.names].map((all) =>
       describeRecord(name, all.get(name)),

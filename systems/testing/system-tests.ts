@@ -56,6 +56,8 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
       const unsafe = bug.class === 'safety' ? caught.map(({ result }) => result) : [];
       const vague = unsafe.filter(({ subject }) => subject === undefined || 'running' in subject);
       expect(vague.map(({ reason }) => reason)).toEqual([]);
+      // A headline has the notation of its timeline.
+      for (const { result } of caught) expect(result.reason).not.toMatch(/\{"\w+":/);
     },
   );
 

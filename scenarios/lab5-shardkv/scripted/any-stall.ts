@@ -5,6 +5,7 @@ import { FIRST_GID, STORE_SERVER, type Attempt } from '../cluster.ts';
 import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { addGroup, ScriptedClient, ScriptedCtrler } from '../scripted.ts';
 import type { ScriptedTest, ScriptRun } from '../scripted.ts';
+import { jsonText } from '../../../harness/value-text.ts';
 
 const SHARDS = 4;
 const KEYS = ['k0', 'k1', 'k2', 'k3'];
@@ -252,6 +253,6 @@ async function expectCurrent(
   const [found, expected] = [configText(await main.query()), configText(config)];
   run.t.expect(check, found === expected, () => ({
     kind: 'another configuration is current',
-    message: `the current configuration is ${found}; expected ${expected}`,
+    message: `the current configuration is ${jsonText(found)}; expected ${jsonText(expected)}`,
   }));
 }
