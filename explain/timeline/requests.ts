@@ -83,7 +83,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
         isNamed ||
         attempts.has(exchange) ||
         missed.has(exchange),
-      isAboutOther: isOther,
+      // A request for other data can block the subject.
+      isAboutOther: isOther && !past.isStall,
       isNamed,
       isOneOfMany: !isNamed && !attempts.has(exchange) && hasUnnamedPart(past, sent.payload),
       isCited: cited.has(exchange),
