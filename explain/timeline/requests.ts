@@ -49,26 +49,12 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
   const factOf = (exchange: Exchange, same: readonly Exchange[]): Fact => {
     const { request, sent, reply } = exchange;
     const { event, timeUs, from, to = '', label } = request;
-    const [isLost, isReplyLost] = [request.kind === 'lost', exchanges.isReplyLost(exchange)];
     const isOther = isAboutOther(past, sent.payload);
     const isNamed = hasNamedType(exchange);
     const mentions = mentionsIn(past.subject.data, [sent.payload, reply?.payload]);
     const since = timeText(same[0]!.request.timeUs);
     const times = same.length > 1 ? `, ${same.length} times since ${since}` : '';
-    const content = contentOf(isLost ? sent : request) ?? '';
-    const end = attempts.get(exchange) ?? Infinity;
-    const isLate = reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end);
-    const lateness = isLate ? ' (reply after the result)' : '';
-    const loss = exchange.isUnhandled ? ' (no handler)' : ' (request lost)';
-    const text = (room: number): string => {
-      const args = content === '' ? '' : ` ${past.quote(content, room)}`;
-      const result =
-        reply?.payload === undefined
-          ? ''
-          : ` -> ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
-      const fate = isLost ? loss : isReplyLost ? ' (reply lost)' : lateness;
-      return messageName(label) + args + result + fate;
-    };
+    const text = textOf(past, exchanges, exchange, attempts.get(exchange) ?? Infinity);
     const isLoss = hasLoss(exchange);
     // One periodic request stands for those on the other links.
     const isPeriodic = same.length > 1 && !isNamed;
@@ -108,6 +94,33 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       return [factOf(exchange, same)];
     });
   });
+}
+
+/**
+ * Returns a function that describes a request with its reply, given the room for each value.
+ * @param end the event in which the request's operation has returned
+ */
+function textOf(
+  past: Past,
+  exchanges: Exchanges,
+  exchange: Exchange,
+  end: number,
+): (room: number) => string {
+  const { request, sent, reply } = exchange;
+  const [isLost, isReplyLost] = [request.kind === 'lost', exchanges.isReplyLost(exchange)];
+  const content = contentOf(isLost ? sent : request) ?? '';
+  const isLate = reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end);
+  const lateness = isLate ? ' (reply after the result)' : '';
+  const loss = exchange.isUnhandled ? ' (no handler)' : ' (request lost)';
+  return (room: number): string => {
+    const args = content === '' ? '' : ` ${past.quote(content, room)}`;
+    const result =
+      reply?.payload === undefined
+        ? ''
+        : ` -> ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
+    const fate = isLost ? loss : isReplyLost ? ' (reply lost)' : lateness;
+    return messageName(request.label) + args + result + fate;
+  };
 }
 
 /**

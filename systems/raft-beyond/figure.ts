@@ -171,10 +171,10 @@ export const costs: readonly RaftScenario[] = [
       // 11. Double that, because an implementation may send its replies as separate messages.
       const limit = 2 * 11 * nodes * (nodes - 1);
       const sent = counters.messages - before;
+      const allowed = `the limit is ${limit}`;
       t.expectWithin('groups share their heartbeats', sent <= limit, () => ({
         subject: { node: t.world.nodeIds().slice(0, nodes) },
-        message:
-          `idle groups sent ${sent} messages in 10 heartbeat intervals; ` + `the limit is ${limit}`,
+        message: `idle groups sent ${sent} messages in 10 heartbeat intervals; ${allowed}`,
       }));
     },
   },

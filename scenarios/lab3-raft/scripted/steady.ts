@@ -1,3 +1,4 @@
+import type { Cluster } from '../cluster.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 /** Length of the period in which no commands are submitted, in ms. */
@@ -83,14 +84,24 @@ export const steady: ScriptedTest = {
     const callsToDead = await callsMade();
     await t.sleep(QUIET_MS);
     const callsToDeadLater = await callsMade();
-    const isBounded = callsToDeadLater <= 2 * callsToDead;
-    t.expectWithin('the rate of RPCs to a crashed server stays bounded', isBounded, () => ({
-      subject: { node: [`s${leader}`, `s${(leader + 1) % cluster.size}`] },
-      kind: `${callsToDead} calls in ${SPAN_S} s after a crash, and ${callsToDeadLater} later`,
-      message:
-        `after a crash, the number of RPCs per ${SPAN_S} s grew from ${callsToDead} ` +
-        `to ${callsToDeadLater}`,
-    }));
+    expectBoundedRate(t, [leader, (leader + 1) % cluster.size], callsToDead, callsToDeadLater);
     await expectPace('with a server that is down', 'after a follower crashed');
   },
 };
+
+/** @param servers the leader and the crashed server */
+function expectBoundedRate(
+  t: Cluster['t'],
+  servers: readonly number[],
+  callsToDead: number,
+  callsToDeadLater: number,
+): void {
+  const isBounded = callsToDeadLater <= 2 * callsToDead;
+  t.expectWithin('the rate of RPCs to a crashed server stays bounded', isBounded, () => ({
+    subject: { node: servers.map((i) => `s${i}`) },
+    kind: `${callsToDead} calls in ${SPAN_S} s after a crash, and ${callsToDeadLater} later`,
+    message:
+      `after a crash, the number of RPCs per ${SPAN_S} s grew from ${callsToDead} ` +
+      `to ${callsToDeadLater}`,
+  }));
+}
