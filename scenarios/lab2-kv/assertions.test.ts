@@ -144,7 +144,7 @@ const kvCases: readonly BrokenCase<Partial<KvLayers>>[] = [
     scenario: 'kv/reliable-put',
     layers: gets((reply) => ({ ...reply, version: reply.version + 1 })),
     check: GET,
-    says: /"version":2/,
+    says: /version:2/,
   },
   {
     broken: 'a get that returns ErrNoKey for an existing key',
