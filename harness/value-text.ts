@@ -41,7 +41,8 @@ export function valueText(value: unknown, room: number = ROOM, weigh?: Weigh): s
 
 /** Formats a value that is stored as JSON. Any other string is returned unchanged. */
 export function jsonText(json: string, room: number = ROOM): string {
-  return /^[[{]/.test(json) ? valueText(decoded(json), room) : json;
+  const data = /^[[{]/.test(json) ? decoded(json) : json;
+  return isComposite(data) ? valueText(data, room) : json;
 }
 
 /**

@@ -49,7 +49,7 @@ export class Chosen {
 }
 
 /** Formats the JSON of a command for a message. */
-export function quoteCommand(json: string): string {
+function quoteCommand(json: string): string {
   return /^[[{]/.test(json) ? jsonText(json, 60) : shorten(json);
 }
 

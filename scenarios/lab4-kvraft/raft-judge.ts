@@ -5,7 +5,7 @@ import { Watch } from '../lab3-raft/invariants/watch.ts';
 import { hashString } from '../../sim/index.ts';
 import { observerHost } from '../lab3-raft/boundary-observer.ts';
 import { BlackBoxJudge } from '../lab3-raft/black-box.ts';
-import { shorten, commandText, quoteCommand } from '../lab3-raft/service.ts';
+import { shorten, commandText } from '../lab3-raft/service.ts';
 import { watchedRaft, type Watchers } from '../lab3-raft/watched-raft.ts';
 
 type Judge = Pick<
@@ -99,9 +99,9 @@ export class RaftJudge {
           kind: `${mine}, where another server applied ${shorten(first)}`,
           subject: { node: id, index },
           message:
-            `${id} applied ${quoteCommand(commandText(command))} at ` +
+            `${id} applied ${shorten(commandText(command))} at ` +
             `index ${index}, but another server ` +
-            `applied ${quoteCommand(first)} at that index`,
+            `applied ${shorten(first)} at that index`,
         };
       });
       outside.applied(index);
