@@ -62,7 +62,8 @@ export const hints: readonly Hint[] = labHints([
       'release returns without waiting',
       'every client finishes',
     ],
-    guarantee: 'acquire returns once no other client holds the lock, and release always returns',
+    guarantee:
+      'acquire returns once no other client holds the lock; different names are independent',
     source: 'lab 2: the lock',
     part: '2',
     tests: ['TestReliableNested', 'TestOneClientReliable'],
