@@ -1,5 +1,5 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
-import { describeMessages, onMessages } from './message-rule.ts';
+import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /** Limits the bandwidth of links, so messages queue up and large ones take longer. */
@@ -16,7 +16,7 @@ export const bandwidth: FaultKind<Bandwidth> = {
     return { field: 'bytesPerMs', why: `expected a positive integer, got ${bytesPerMs}` };
   },
   describe: (action) =>
-    `limit bandwidth to ${action.bytesPerMs} bytes/ms: ${describeMessages(action)}`,
+    `limit bandwidth to ${action.bytesPerMs} bytes/ms: ${describeShare(action)}`,
   start: (site, action) =>
     onMessages(site, action, () => {
       let freeAt = 0;

@@ -1,7 +1,7 @@
 import type { UnderWay } from '../network/link-rules.ts';
 import { scale } from '../random/bits.ts';
 import type { FaultBase, FaultKind } from './fault-kind.ts';
-import { describeMessages, onMessages } from './message-rule.ts';
+import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /**
@@ -20,8 +20,7 @@ export const capacity: FaultKind<Capacity> = {
     if (Number.isInteger(messages) && messages >= 1) return undefined;
     return { field: 'messages', why: `expected a positive integer, got ${messages}` };
   },
-  describe: (action) =>
-    `limit to ${action.messages} messages in flight: ${describeMessages(action)}`,
+  describe: (action) => `limit to ${action.messages} messages in flight: ${describeShare(action)}`,
   start: (site, action) =>
     onMessages(site, action, (link) => {
       const draws = site.streams.stream(`fault/${action.id}/${link.name}`);

@@ -1,5 +1,5 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
-import { describeMessages, onMessages } from './message-rule.ts';
+import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /** Holds arriving messages while the fault is active, and delivers all of them when it ends. */
@@ -9,7 +9,7 @@ export interface Clog extends FaultBase, Messages {
 
 export const clog: FaultKind<Clog> = {
   isAwaited: () => true,
-  describe: (action) => `hold up ${describeMessages(action)}`,
+  describe: (action) => `hold up ${describeShare(action)}`,
   start(site, action) {
     const held: (() => void)[] = [];
     const holds = (release: () => void): void => void held.push(release);

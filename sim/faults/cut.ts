@@ -1,6 +1,6 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { flapping, flapProblem, type FlapMs } from './flapping.ts';
-import { describeMessages, onMessages } from './message-rule.ts';
+import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /** Drops messages in one direction or both, optionally only those of certain types. */
@@ -13,7 +13,7 @@ export interface Cut extends FaultBase, Messages {
 export const cut: FaultKind<Cut> = {
   isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
-  describe: (action) => `cut ${describeMessages(action)}`,
+  describe: (action) => `cut ${describeShare(action)}`,
   start: (site, action) =>
     flapping(site, action.id, action.flapMs, () =>
       onMessages(site, action, () => ({ isCut: true })),

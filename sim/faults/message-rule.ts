@@ -102,13 +102,6 @@ export function drawUs(draws: Random, [lo, hi]: readonly [number, number]): numb
   return (lo + scale(draws.uint32(), hi - lo + 1)) * 1000;
 }
 
-/** Describes which messages a fault matches, for example `get, put of c0 > server`. */
-export function describeMessages({ from, to, between, types }: Messages): string {
-  const what = types === undefined ? '' : `${types.join(', ')} of `;
-  if (between === undefined) return `${what}${describeTarget(from)} > ${describeTarget(to)}`;
-  return `${what}${between.map(describeTarget).join(' - ')}`;
-}
-
 /** Describes a share of a fault's messages, for example `20 % of the put messages to s0`. */
 export function describeShare(action: Messages, ppm: number = 1_000_000): string {
   const share = ppm === 1_000_000 ? 'all' : `${ppm / 10_000} % of the`;

@@ -1,6 +1,6 @@
 import { scale } from '../random/bits.ts';
 import { rangeProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
-import { describeMessages, onMessages } from './message-rule.ts';
+import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /**
@@ -22,7 +22,7 @@ export interface Priorities extends FaultBase, Messages {
 export const priorities: FaultKind<Priorities> = {
   isAwaited: () => true,
   problem: ({ windowMs }) => rangeProblem('windowMs', [1, windowMs]),
-  describe: (action) => `priorities within ${action.windowMs} ms: ${describeMessages(action)}`,
+  describe: (action) => `priorities within ${action.windowMs} ms: ${describeShare(action)}`,
   start: (site, action) =>
     onMessages(site, action, (link) => {
       const draw = site.streams.stream(`fault/${action.id}/${link.name}`).uint32();

@@ -1,5 +1,5 @@
 import { ppmProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
-import { describeMessages, drawUs, happens, onMessages, shaping } from './message-rule.ts';
+import { describeShare, drawUs, happens, onMessages, shaping } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /**
@@ -20,7 +20,7 @@ export const reorder: FaultKind<Reorder> = {
     if (isWindow) return ppmProblem('ppm', ppm);
     return { field: 'windowMs', why: `expected an integer from 1 to 3600000 ms, got ${windowMs}` };
   },
-  describe: (action) => `reorder ${describeMessages(action)} within ${action.windowMs} ms`,
+  describe: (action) => `reorder ${describeShare(action)} within ${action.windowMs} ms`,
   start(site, action) {
     const { id, windowMs, ppm = 500_000 } = action;
     const shape = shaping(site, id, (fate, draws) => {

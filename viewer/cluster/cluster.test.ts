@@ -23,10 +23,11 @@ import { placeGraph, placeTree } from './panels/graph-layout.ts';
 import { Scene } from './scene.ts';
 import { wallsOf, type Site } from './walls.ts';
 
-function spansOf(fields: object, hasAction: boolean = true): FaultSpan[] {
+/** @param oldText the fault's description in a trace of version 0.4.0, which has no action */
+function spansOf(fields: object, oldText?: string): FaultSpan[] {
   const action = { id: 'f', atMs: 0, ...fields } as FaultAction;
-  const text = describeFault(action);
-  const payload = hasAction ? action : undefined;
+  const text = oldText ?? describeFault(action);
+  const payload = oldText === undefined ? action : undefined;
   return faultSpans([{ event: 1, cause: 0, timeUs: 0, kind: 'fault', label: 'f', text, payload }]);
 }
 
@@ -202,14 +203,17 @@ describe("a pack's cluster view", () => {
   });
 });
 
-test.each<[object, string]>([
-  [{ kind: 'cut', from: ['a', 'b'], types: ['Vote'] }, 'drop Vote from a, b to any node'],
-  [{ kind: 'cut', between: ['a', 'b'] }, 'drop messages between a and b'],
-  [{ kind: 'crash', node: 'a' }, 'crash a'],
-])('the fault %j reads "%s"', (fields, expected) => {
+test.each<[object, string, string]>([
+  [
+    { kind: 'cut', from: ['a', 'b'], types: ['Vote'] },
+    'drop Vote from a, b to any node',
+    'cut Vote of a b > all',
+  ],
+  [{ kind: 'cut', between: ['a', 'b'] }, 'drop messages between a and b', 'cut a - b'],
+  [{ kind: 'crash', node: 'a' }, 'crash a', 'crash a'],
+])('the fault %j reads "%s"', (fields, expected, oldText) => {
   expect(spansOf(fields).map(faultText)).toEqual([expected]);
-  // A trace of version 0.4.0 has only the description.
-  expect(spansOf(fields, false).map(faultText)).toEqual([expected]);
+  expect(spansOf(fields, oldText).map(faultText)).toEqual([expected]);
 });
 
 test('a failure lists the partition, but no message that was only far away', async () => {
