@@ -237,7 +237,9 @@ export class TestRuns {
     if (isNew && result.rule) store.set({ handout: sectionOf(result.rule, state.unit) });
     if (details === undefined || (!isNew && before!.report.details !== undefined)) return;
     const { frames = [], trail = [] } = details;
-    const frame = [...frames, ...trail].find(({ path }) => path !== EXERCISE_SCENARIO);
+    // A trail without an excerpt cites no line, and may start in code that is correct.
+    const cited = frames.length === 0 ? [] : [...frames, ...trail];
+    const frame = cited.find(({ path }) => path !== EXERCISE_SCENARIO);
     if (frame !== undefined) store.set({ path: { run: keyOf(run), visits: [{ frame }] } });
     const { path, line } = frame ?? thrownAt ?? { path: '', line: 0 };
     // Do not move a student who is typing. The next key must reach the same place as before.
