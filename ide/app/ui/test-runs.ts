@@ -237,8 +237,8 @@ export class TestRuns {
     if (isNew && result.rule) store.set({ handout: sectionOf(result.rule, state.unit) });
     if (details === undefined || (!isNew && before!.report.details !== undefined)) return;
     const { frames = [], trail = [] } = details;
-    // A trail without an excerpt cites no line, and may start in code that is correct.
-    const cited = frames.length === 0 ? [] : [...frames, ...trail];
+    // In a lab, a trail without an excerpt may start in correct code. The exercise has few lines.
+    const cited = frames.length === 0 && state.unit.lab !== undefined ? [] : [...frames, ...trail];
     const frame = cited.find(({ path }) => path !== EXERCISE_SCENARIO);
     if (frame !== undefined) store.set({ path: { run: keyOf(run), visits: [{ frame }] } });
     const { path, line } = frame ?? thrownAt ?? { path: '', line: 0 };
