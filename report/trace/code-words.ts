@@ -91,7 +91,7 @@ function namedValueText(named: NamedValue, max: number): string {
   const text = shortenedText(
     value,
     max,
-    kind === 'list' && value.length > LONG_LIST ? Infinity : 0,
+    kind === 'list' && (value.length > LONG_LIST || value.startsWith('[…')) ? Infinity : 0,
   );
   if (old === undefined || (old === 'undefined' && keys !== undefined)) return `${label} = ${text}`;
   // Two objects can have the same short text and still differ.
