@@ -167,6 +167,8 @@ test('the dot, GitHub and file reporters can be combined', async () => {
     /\n::error title=lock\/chaos seed 5%3A failed check%3A "at most .*::c\d acquired lock "l\d"/,
   );
   expect(kept('summary.md')).toContain('| lock/chaos | VIOLATION | 40 |');
+  expect((await on('a', 'report show --reporter gradescope=out/j.xml')).code).toBe(64);
+  expect(kept('a/out/j.xml')).toContain('<testsuite ');
 });
 
 test('a full disk is reported, and does not change the verdict', async () => {

@@ -10,11 +10,12 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { FileError } from '../../../harness/files/file-error.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
-import type { ReporterOptions } from '../../options/reporters.ts';
+import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { GRADE_ONLY, gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */
 export function showReport(paths: readonly string[], options: ReporterOptions): Promise<number> {
-  return withReporter(options, undefined, (reporter) =>
+  return withSweepReporter(options, (reporter) =>
     worstExitCode(storedSweeps(paths).map((one) => reportStoredSweep(one, reporter).exitCode)),
   );
 }
@@ -25,7 +26,7 @@ export interface MergeOptions extends ReporterOptions {
 
 /** `report merge <file...> --out DIR`: combines the shards of sweeps. */
 export function mergeReports(paths: readonly string[], options: MergeOptions): Promise<number> {
-  return withReporter(options, undefined, (reporter) => mergeSweeps(paths, options.out, reporter));
+  return withSweepReporter(options, (reporter) => mergeSweeps(paths, options.out, reporter));
 }
 
 function mergeSweeps(paths: readonly string[], out: string, reporter: Reporter): number {
@@ -43,6 +44,14 @@ function mergeSweeps(paths: readonly string[], out: string, reporter: Reporter):
     throw error;
   }
   return worstExitCode(codes);
+}
+
+async function withSweepReporter(
+  options: ReporterOptions,
+  command: (reporter: Reporter) => number,
+): Promise<number> {
+  if (gradescopeFile(options) !== undefined) throw new UsageError(GRADE_ONLY);
+  return await withReporter(options, undefined, command);
 }
 
 /** Replays a saved sweep to a reporter as if it were running. */
