@@ -13,6 +13,8 @@ export interface Reorder extends FaultBase, Messages {
   readonly ppm?: number | undefined;
 }
 
+const DEFAULT_PPM = 500_000;
+
 export const reorder: FaultKind<Reorder> = {
   isAwaited: () => true,
   problem({ windowMs, ppm }) {
@@ -20,9 +22,10 @@ export const reorder: FaultKind<Reorder> = {
     if (isWindow) return ppmProblem('ppm', ppm);
     return { field: 'windowMs', why: `expected an integer from 1 to 3600000 ms, got ${windowMs}` };
   },
-  describe: (action) => `reorder ${describeShare(action)} within ${action.windowMs} ms`,
+  describe: (action) =>
+    `reorder ${describeShare(action, action.ppm ?? DEFAULT_PPM)} within ${action.windowMs} ms`,
   start(site, action) {
-    const { id, windowMs, ppm = 500_000 } = action;
+    const { id, windowMs, ppm = DEFAULT_PPM } = action;
     const shape = shaping(site, id, (fate, draws) => {
       const waits = happens(draws, ppm);
       const extraUs = drawUs(draws, [1, windowMs]);
