@@ -126,8 +126,8 @@ function sequentialResults(programs: JobPrograms): Check {
         );
         if (actual === expected) continue;
         const message =
-          `job ${job.id} (${job.program}) returned ${jsonText(actual!)}, but a sequential ` +
-          `run returns ${jsonText(expected!)}`;
+          `job ${job.id} (${job.program}) returned ${jsonText(actual!, 200)}, but a sequential ` +
+          `run returns ${jsonText(expected!, 200)}`;
         const subject = { client, id: job.id, event: event! };
         return { verdict: 'violation', class: 'safety', message, kind: 'wrong result', subject };
       }

@@ -54,8 +54,9 @@ export class TaskMonitor {
     t.expect('tasks are deterministic', first === text, () => ({
       kind: 'a task is not deterministic',
       message:
-        `task ${run.name} returned ${jsonText(first)} and later ${jsonText(text)} for the same ` +
-        'input. Recovery runs tasks again, so their functions must be deterministic',
+        `task ${run.name} returned ${jsonText(first, Infinity)} and later ` +
+        `${jsonText(text, Infinity)} for the same input. Recovery runs tasks again, so their ` +
+        'functions must be deterministic',
     }));
   }
 }

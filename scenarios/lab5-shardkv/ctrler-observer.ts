@@ -146,8 +146,8 @@ export class CtrlerObserver {
       kind: 'query returns two configurations with one number',
       subject: { num },
       message:
-        `query on ${node} returned ${valueText(config)}, but an earlier one ` +
-        `returned ${valueText(first)}`,
+        `query on ${node} returned ${valueText(config, 1000)}, but an earlier one ` +
+        `returned ${valueText(first, 1000)}`,
     }));
     if (configs.has(num)) return;
     configs.set(num, { ...config, shards: [...config.shards] });

@@ -109,9 +109,10 @@ export class Changes {
         // A controller in Go returns nothing, so the result is that of a later query.
         result.isUntold === true
           ? `two different configurations with number ${config.num} became current: ` +
-            `${jsonText(other)}, and then ${jsonText(text)}, which ${ctrler} had requested`
-          : `${ctrler}'s change to ${jsonText(text)} returned OK, but so did a different ` +
-            `change with the same number: ${jsonText(other)}`,
+            `${jsonText(other, Infinity)}, and then ${jsonText(text, Infinity)}, which ` +
+            `${ctrler} had requested`
+          : `${ctrler}'s change to ${jsonText(text, Infinity)} returned OK, but so did a ` +
+            `different change with the same number: ${jsonText(other, Infinity)}`,
     }));
     return attempt;
   }

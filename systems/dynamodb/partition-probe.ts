@@ -222,8 +222,8 @@ class PartitionProbe {
   private expectReply(holds: boolean, request: object, actual: unknown, expected: unknown): void {
     this.t.expect(REPLY_CHECK, holds, () => ({
       message:
-        `in step ${this.requests}, ${valueText(request)} gave ${valueText(actual)}, ` +
-        `but should give ${valueText(expected)}`,
+        `in step ${this.requests}, ${valueText(request)} gave ${valueText(actual, 1000)}, ` +
+        `but should give ${valueText(expected, 1000)}`,
       kind: 'a reply is wrong',
     }));
   }

@@ -102,8 +102,8 @@ const sameEntries: Invariant = {
       if (firstResult !== undefined) {
         return {
           message:
-            `log entry ${zxid} had the result ${jsonText(result)} on ${node}, but the result ` +
-            `${jsonText(firstResult)} on the first server that applied it`,
+            `log entry ${zxid} had the result ${jsonText(result, Infinity)} on ${node}, but ` +
+            `the result ${jsonText(firstResult, Infinity)} on the first server that applied it`,
           kind: `entry ${zxid} comes to ${result} on ${node}, not ${firstResult}`,
         };
       }

@@ -253,6 +253,8 @@ async function expectCurrent(
   const [found, expected] = [configText(await main.query()), configText(config)];
   run.t.expect(check, found === expected, () => ({
     kind: 'another configuration is current',
-    message: `the current configuration is ${jsonText(found)}; expected ${jsonText(expected)}`,
+    message:
+      `the current configuration is ${jsonText(found, Infinity)}; ` +
+      `expected ${jsonText(expected, Infinity)}`,
   }));
 }
