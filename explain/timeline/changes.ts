@@ -4,7 +4,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { SubjectEntry } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { fitting, kindOfMentions, type Fact, type Past } from './fact.ts';
+import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
 import { isAboutOther, isForKey, mentionsInChange } from './mentions.ts';
 import { isRecord, NodeState, placeOf, type File } from './known-state.ts';
@@ -16,6 +16,9 @@ const FILE_MAX = 20_000;
 
 /** A change that another node has made within this many changes is shown on the same line. */
 const FOLDED_MAX = 20;
+
+/** A shared line also gives the time of its last change, if that is this much later, in µs. */
+const LATE_US = 50_000;
 
 /** An event is described by at most this many of its differences. */
 const PARTS_MAX = 40;
@@ -87,7 +90,7 @@ export class Changes {
    * @param attempts the requests of the failing operations
    */
   facts(exchanges: Exchanges, attempts: ReadonlyMap<Exchange | undefined, unknown>): Fact[] {
-    const facts: { fact: Fact; parts: Part[]; cause: string }[] = [];
+    const facts: { fact: Fact; parts: Part[]; cause: string; lastUs: number }[] = [];
     let foldsFrom = 0;
     for (const { record, parts } of this.changes) {
       const { node = '', event, kind } = record;
@@ -117,6 +120,7 @@ export class Changes {
         facts.findLast(({ fact }) => fact.nodes.some((id) => nodes.includes(id))) === twin;
       if (twin !== undefined && isNext && !this.past.subject.events.includes(event)) {
         twin.fact.nodes.push(node);
+        twin.lastUs = record.timeUs;
         continue;
       }
       const own = this.factOf(record, distinct);
@@ -130,9 +134,9 @@ export class Changes {
         // The nodes that share a line may have received messages with different content.
         cause: (room) => causeText(own.nodes.length > 1 ? 0 : room),
       };
-      facts.push({ fact, parts: distinct, cause });
+      facts.push({ fact, parts: distinct, cause, lastUs: record.timeUs });
     }
-    return facts.map(({ fact }) => fact);
+    return facts.map(({ fact, lastUs }) => withLastTime(fact, lastUs));
   }
 
   /** Returns the numbers of the events that have changed some state. */
@@ -362,4 +366,10 @@ function partsText(
   let count = parts.length;
   while (count > 1 && describe(count, room / 3).length > room) count--;
   return fitting(room, (valueRoom) => describe(count, valueRoom));
+}
+
+function withLastTime(fact: Fact, lastUs: number): Fact {
+  if (lastUs - fact.timeUs < LATE_US) return fact;
+  const last = `the last at ${timeText(lastUs)}`;
+  return { ...fact, cause: (room) => [fact.cause?.(room), last].filter(Boolean).join(', ') };
 }

@@ -224,6 +224,27 @@ test('equal changes share a line only if the first node has not changed again', 
   expect(takers.map(({ nodes }) => nodes)).toEqual([['a'], ['b']]);
 });
 
+test.each([
+  [11, 'timer'],
+  [200, 'timer, the last at 0.200'],
+])('a change at 10 ms and an equal one at %i ms have the cause "%s"', async (lastMs, cause) => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  for (const [id, atMs] of Object.entries({ a: 10, b: lastMs })) {
+    world.addNode(id, async (env) => {
+      env.show({ isHolder: false });
+      await env.sleep(atMs);
+      env.show({ isHolder: true });
+    });
+  }
+  await world.run();
+  const result = { verdict: 'violation' } as RunResult;
+
+  const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
+
+  expect(lines.at(-1)).toMatchObject({ timeUs: 10_000, nodes: ['a', 'b'], cause });
+});
+
 test('a file that is never read is left out, unless only it has the subject', async () => {
   const setting = { subject: { key: 'one' }, crashMs: 100 };
   const logging = (isStored: boolean) => (env: Env, order: unknown) => {
