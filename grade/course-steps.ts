@@ -107,7 +107,7 @@ export async function runSteps(
     unrunAfter: ({ message }) => ({ kind: 'notCompiled', errors: message }),
   };
   const grader = new GradeRunner(packs);
-  // The last results of a pass can lead to further tasks.
+  // `tasks()` may end while tests are still running, and their results can lead to further tasks.
   while (next() !== undefined) {
     for await (const { task, attempt } of grader.run(hosts, { ...schedule, tasks: tasks() })) {
       if (outdated.aborted) return;

@@ -25,7 +25,8 @@ export function byRelevance(facts: readonly Fact[], faults: readonly Fact[], pas
   const causes = others.filter((fact) => distances.has(fact) && fact.isAboutOther !== true);
   // Other data in the subject's own lists and files says nothing about the subject.
   const ownPlaces = new Set(own.flatMap(({ places = [] }) => places));
-  // A server that has answered differently about a named item has learned something in between.
+  // If the subject is a key or another named item, the other requests to its servers may have
+  // changed their replies about it.
   const isItem = subject.data.some(([, value]) => typeof value === 'string');
   const servers = new Set(
     [...cited, ...own.slice(-1)].flatMap((one) => (one.type === 'request' ? one.nodes : [])),
@@ -54,7 +55,7 @@ export function byRelevance(facts: readonly Fact[], faults: readonly Fact[], pas
   const ownRounds = roundsOf(kindsOf(own, past).map(withOrigin), nearestFirst);
   const contextRounds = roundsOf(kindsOf(context, past), lossesFirst);
   const saves = savesBeforeCrashes(causes, faults);
-  // A node whose state has changed in a restart has started from that write.
+  // A write matters if its node later restarted with other state than it had before.
   const isRestored = ({ event, nodes }: Fact): boolean =>
     causes.some((one) => one.isAtRestart && one.event > event && nodes.includes(one.nodes[0]!));
   const ordered = [
