@@ -324,6 +324,7 @@ export class GoProcess implements LockWatcher {
   private run(resume: () => void): void {
     if (this.hasExited) return;
     this.readClocks();
+    this.program.updateClock();
     this.drawSwitches();
     resume();
     try {

@@ -88,6 +88,8 @@ const MAILBOX = {
   stepsPtr: 44,
   stepsLen: 48,
   skipsSteps: 52,
+  elapsedNs: 56,
+  isTimer: 64,
 };
 
 /** The size of a frame's header in bytes: four 32-bit integers (op, id, n and the part count). */
@@ -212,9 +214,17 @@ export class Instance {
     return EPOCH_S * 1000 + Math.floor(this.host.clockNs / 1e6);
   }
 
+  /** Passes the host's monotonic clock to the program. Call it after each change of that clock. */
+  updateClock(): void {
+    // The package that has the mailbox may be initialized after one that blocks, or exits.
+    if (this.mailbox === 0) return;
+    this.memory().writeDoubleLE(this.host.elapsedNs, this.mailbox + MAILBOX.elapsedNs);
+  }
+
   /** Runs the timers that are due. */
   wake(): void {
     this.wakeAtNs = Infinity;
+    if (this.mailbox !== 0) this.memory().writeUInt32LE(1, this.mailbox + MAILBOX.isTimer);
     this.resume();
   }
 
@@ -418,7 +428,10 @@ export class Instance {
       path: { resolve: (file: string) => files?.resolve(file) ?? file },
       // The remaining functions are called by Faultlab's shims.
       changed: (lock: number) => host.changed(lock),
-      setMailbox: (address: number) => void (this.mailbox = address),
+      setMailbox: (address: number) => {
+        this.mailbox = address;
+        this.updateClock();
+      },
       shareType: (name: string, address: number, descriptor: string) => {
         gobTypes.set(name, address);
         descriptors.set(name, descriptor);

@@ -17,18 +17,43 @@ const HOST_PATCHES: readonly Patch[] = [
     edits: [
       [
         'func handleEvent() bool {\n',
-        'func handleEvent() bool {\n\tif Event != nil && Event() {\n\t\treturn true\n\t}\n',
+        `$&	if Event != nil {
+		if isFrame, isTimer := Event(); isFrame || isTimer {
+			return isFrame
+		}
+	}
+`,
       ],
     ],
     appended: `
-// Event is called first whenever the host enters. It returns true if it has handled the entry.
-var Event func() bool
+// Event is called first whenever the host enters. An entry that is neither a frame nor a timer is
+// a callback from JavaScript.
+var Event func() (isFrame, isTimer bool)
+
+// UseClock makes the runtime read its monotonic clock from a variable, in ns.
+func UseClock(clock *float64)
 
 // Seed resets all random number generators of the runtime.
 func Seed(a, b uint32)
 
 // Heap returns an upper bound of the bytes in use, and the bytes in use after the last collection.
 func Heap() (used, marked uint64)
+`,
+  },
+  {
+    // The scheduler reads the clock several times per entry, which would each time call JavaScript.
+    file: 'runtime/time_nofake.go',
+    edits: [
+      [
+        '\treturn nanotime1()\n',
+        '\tif faultlabClock != nil {\n\t\treturn int64(*faultlabClock)\n\t}\n$&',
+      ],
+    ],
+    appended: `
+var faultlabClock *float64
+
+//go:linkname faultlabUseClock syscall/js.UseClock
+func faultlabUseClock(clock *float64) { faultlabClock = clock }
 `,
   },
   {

@@ -88,6 +88,10 @@ var mailbox struct {
 	stepsPtr, stepsLen uint32
 	// The simulator sets this to 1 while it needs no steps.
 	skipsSteps uint32
+	// elapsedNs is the monotonic clock.
+	elapsedNs float64
+	// isTimer is 1 if the simulator has called into the program because a timer is due.
+	isTimer uint32
 }
 
 var (
@@ -100,6 +104,7 @@ func init() {
 	resize(&out, 1<<14)
 	js.Event = event
 	js.Global().Call("setMailbox", int(address(unsafe.Pointer(&mailbox))))
+	js.UseClock(&mailbox.elapsedNs)
 }
 
 // maxGarbage is the number of bytes that may be allocated, beyond twice the live heap, before a
@@ -162,21 +167,22 @@ func resize(b *[]byte, size int) {
 	}
 }
 
-// event runs whenever the simulator calls into the program. It returns true if the call has
-// delivered a frame, and false if it was for a timer.
-func event() bool {
+// event runs whenever the simulator calls into the program. It reports whether the call has
+// delivered a frame, and whether it was for a timer.
+func event() (isFrame, isTimer bool) {
 	size := int(mailbox.inLen)
 	// Whether these two frames are sent depends on tracing, so they must not affect busy loops.
 	if op := word(in); size == 0 || size > len(in) || op != Collect && op != Stacks {
 		newEntry()
 	}
 	if size == 0 {
-		return false
+		isTimer, mailbox.isTimer = mailbox.isTimer != 0, 0
+		return false, isTimer
 	}
 	mailbox.inLen = 0
 	if size > len(in) {
 		resize(&in, size*2) // The simulator sends the frame once the buffer is large enough.
-		return true
+		return true, false
 	}
 	if used, marked := js.Heap(); used > 2*marked+maxGarbage {
 		mailbox.needsGC = 1
@@ -193,7 +199,7 @@ func event() bool {
 		rest = rest[end:]
 	}
 	take(f)
-	return true
+	return true, false
 }
 
 // sent is the number of frames that have been queued so far.
