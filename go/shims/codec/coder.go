@@ -17,10 +17,6 @@ type coder struct {
 	isOmitted func(p unsafe.Pointer) bool
 	// isInt64 enables a fast path for the most common type of field.
 	isInt64 bool
-	// isFlat is true if a value's encoding depends only on the value's own bytes, and not on
-	// mutable memory that it points to. Such an encoding can be cached. An interface counts as
-	// flat, because its content is checked separately when it is encoded.
-	isFlat bool
 }
 
 var coders = map[reflect.Type]*coder{}
@@ -36,6 +32,7 @@ func coderOf(t reflect.Type) *coder {
 }
 
 var (
+	timeType            = reflect.TypeOf(time.Time{})
 	gobEncoderType      = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
 	binaryMarshalerType = reflect.TypeOf((*encoding.BinaryMarshaler)(nil)).Elem()
 )
@@ -54,7 +51,7 @@ func isScalar(kind reflect.Kind) bool {
 }
 
 func (c *coder) initFor(t reflect.Type) {
-	if t == reflect.TypeOf(time.Time{}) {
+	if t == timeType {
 		c.initTime(t)
 		return
 	}
@@ -62,7 +59,6 @@ func (c *coder) initFor(t reflect.Type) {
 		c.initWithGob(t)
 		return
 	}
-	c.isFlat = isScalar(t.Kind()) || t.Kind() == reflect.Interface
 	switch t.Kind() {
 	case reflect.Bool:
 		c.initBool()
@@ -76,7 +72,7 @@ func (c *coder) initFor(t reflect.Type) {
 		c.initString()
 	case reflect.Slice:
 		if t.Elem().Kind() == reflect.Uint8 {
-			c.initBytes()
+			c.initBytes(t)
 		} else {
 			c.initSlice(t)
 		}

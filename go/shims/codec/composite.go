@@ -14,7 +14,11 @@ func offset(p unsafe.Pointer, by uintptr) unsafe.Pointer {
 
 // initWithGob delegates to encoding/gob, and embeds its message.
 func (c *coder) initWithGob(t reflect.Type) {
+	mayChange := !isSelfContained(t)
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
+		if mayChange {
+			filling = nil
+		}
 		var message bytes.Buffer
 		if err := gob.NewEncoder(&message).EncodeValue(reflect.NewAt(t, v)); err != nil {
 			panic(codecError{err})
@@ -54,9 +58,10 @@ func (c *coder) initTime(t reflect.Type) {
 	}
 }
 
-func (c *coder) initBytes() {
+func (c *coder) initBytes(t reflect.Type) {
 	c.isOmitted = func(v unsafe.Pointer) bool { return len(*(*[]byte)(v)) == 0 }
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
+		noteSliceRead(t, v)
 		content := *(*[]byte)(v)
 		return append(appendUint(b, uint64(len(content))), content...)
 	}
@@ -74,9 +79,10 @@ func (c *coder) initSlice(t reflect.Type) {
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
 		header := (*reflect.SliceHeader)(v)
 		b = appendUint(b, uint64(header.Len))
-		if isCaching && elem.isFlat {
+		if isCaching && !cache.isBusy {
 			return cache.write(b, v)
 		}
+		noteSliceRead(t, v)
 		first := *(*unsafe.Pointer)(v)
 		for i := 0; i < header.Len; i++ {
 			b = elem.write(b, offset(first, uintptr(i)*size))
@@ -104,7 +110,6 @@ func (c *coder) initSlice(t reflect.Type) {
 
 func (c *coder) initArray(t reflect.Type) {
 	elem, size, n := coderOf(t.Elem()), t.Elem().Size(), t.Len()
-	c.isFlat = elem.isFlat
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
 		b = appendUint(b, uint64(n))
 		for i := 0; i < n; i++ {
@@ -129,6 +134,7 @@ func (c *coder) initMap(t reflect.Type) {
 	// As in gob, an empty map is sent and a nil map is omitted.
 	c.isOmitted = func(v unsafe.Pointer) bool { return *(*unsafe.Pointer)(v) == nil }
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
+		filling = nil
 		m := reflect.NewAt(t, v).Elem()
 		b = appendUint(b, uint64(m.Len()))
 		k, e := reflect.New(t.Key()), reflect.New(t.Elem())
@@ -172,13 +178,10 @@ type member struct {
 // between its index and that of the previous encoded field. A 0 ends the struct.
 func (c *coder) initStruct(t reflect.Type) {
 	var members []member
-	c.isFlat = true
 	for i := 0; i < t.NumField(); i++ {
 		f := t.Field(i)
 		if isEncoded(f) {
-			m := member{coderOf(f.Type), f.Offset}
-			members = append(members, m)
-			c.isFlat = c.isFlat && m.isFlat
+			members = append(members, member{coderOf(f.Type), f.Offset})
 		} else if f.PkgPath != "" && f.Name != "_" {
 			println("labgob error: lower-case field " + f.Name + " of " + t.String() + " is not sent or persisted")
 		}
@@ -226,12 +229,17 @@ func (c *coder) initPointer(t reflect.Type) {
 	// Gob follows pointers before it omits zero values, so a pointer to 0 is decoded as nil.
 	c.isOmitted = func(v unsafe.Pointer) bool {
 		target := *(*unsafe.Pointer)(v)
-		return target == nil || elem.isOmitted != nil && elem.isOmitted(target)
+		if target == nil || elem.isOmitted == nil || !elem.isOmitted(target) {
+			return target == nil
+		}
+		noteRead(t.Elem(), target)
+		return true
 	}
 	c.write = func(b []byte, v unsafe.Pointer) []byte {
 		if *(*unsafe.Pointer)(v) == nil {
 			fail("encodeReflectValue: nil element")
 		}
+		noteRead(t.Elem(), *(*unsafe.Pointer)(v))
 		return elem.write(b, *(*unsafe.Pointer)(v))
 	}
 	c.read = func(b []byte, v unsafe.Pointer) []byte {

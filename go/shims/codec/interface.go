@@ -34,9 +34,6 @@ func (c *coder) initInterface(t reflect.Type) {
 		}
 		last = r
 		r.checkEncodable()
-		if !r.isFlat {
-			sawMutable = true
-		}
 		b = append(appendUint(b, uint64(len(r.name))), r.name...)
 		if r.isDirect {
 			return r.write(b, unsafe.Pointer(&value.data))
@@ -77,8 +74,7 @@ func asRegisteredType(value interface{}) interface{} {
 	case v.Kind() == reflect.Ptr && v.IsNil():
 		fail("cannot encode nil pointer of type %v inside interface", v.Type())
 	case v.Kind() == reflect.Ptr:
-		// A pointer's target can change in place, so the encoding of this value must not be cached.
-		sawMutable = true
+		noteRead(v.Type().Elem(), unsafe.Pointer(v.Pointer()))
 		v = v.Elem()
 	default:
 		pointer := reflect.New(v.Type())

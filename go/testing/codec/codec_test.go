@@ -137,6 +137,61 @@ func TestCachedEncodingIsCurrent(t *testing.T) {
 	check("after a failure")
 }
 
+// counted has its own encoding, which counts its calls.
+type counted [2]byte
+
+var marshalled int
+
+func (c counted) MarshalBinary() ([]byte, error) {
+	marshalled++
+	return c[:], nil
+}
+
+// boxed has its own encoding, which depends on memory that it points to.
+type boxed struct{ content *byte }
+
+func (b boxed) MarshalBinary() ([]byte, error) { return []byte{*b.content}, nil }
+
+// The cache notices a change behind each kind of reference, and reuses the entries that follow it.
+func TestCacheFollowsReferences(t *testing.T) {
+	type inner struct{ Text string }
+	type command struct {
+		Bytes  []byte
+		Lists  [][]int
+		Zero   *int
+		Nested *entry
+		Table  map[string]int
+		Own    []boxed
+		Id     []counted
+	}
+	Register(command{})
+	Register(inner{})
+	data, lists, zero, text := []byte("a"), [][]int{{1}}, new(int), &inner{"a"}
+	table, content := map[string]int{"k": 1}, new(byte)
+	var log []*entry
+	for _, c := range []command{
+		{Bytes: data}, {Table: table}, {Lists: lists}, {Own: []boxed{{content}}}, {Zero: zero},
+		{Nested: &entry{1, text}}, {Id: []counted{{1, 2}}},
+	} {
+		log = append(log, &entry{1, c})
+	}
+	for i, change := range []func(){
+		func() {}, func() { data[0]++ }, func() { lists[0][0]++ }, func() { lists[0] = []int{5, 6} },
+		func() { *zero = 1 }, func() { text.Text = "b" }, func() { table["k"] = 1000 },
+		func() { *content = 1 }, func() { log[2].Term++ }, func() { log = log[1:] },
+	} {
+		change()
+		expected, _ := Append(nil, log)
+		if saved, err := appendCached(nil, log); err != nil || !bytes.Equal(saved, expected) {
+			t.Errorf("change %d: saved %q (%v), not %q", i, saved, err, expected)
+		}
+		before := marshalled
+		if saved, _ := appendCached(nil, log); !bytes.Equal(saved, expected) || marshalled != before {
+			t.Errorf("change %d: the unchanged log was encoded differently, or again", i)
+		}
+	}
+}
+
 // Like gob, the codec needs one decoder per encoder.
 func TestStreamsArePaired(t *testing.T) {
 	var stream bytes.Buffer
