@@ -24,6 +24,12 @@ export interface ClientPlan {
 /** The part of a plan that a scenario draws at random: profiles, faults and clients. */
 export interface Decisions extends Omit<WorldPlan, 'streamSeed'> {
   readonly clients: readonly ClientPlan[];
+  /**
+   * If true, the run fails before its time limit if the script waits without a deadline for an
+   * operation that has been retried for 30 s. Use it only if no operation can wait for another
+   * client, as one for a lock does. Default: false.
+   */
+  readonly endsAtStall?: boolean | undefined;
 }
 
 /**

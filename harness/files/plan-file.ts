@@ -66,6 +66,7 @@ const plan = z.strictObject({
   timeoutMs: z.int().min(1).optional(),
   flushOnHeal: z.boolean().optional(),
   endsOnTime: z.boolean().optional(),
+  endsAtStall: z.boolean().optional(),
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
   code: z

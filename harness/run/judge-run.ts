@@ -6,6 +6,7 @@ import { impliedSubject } from '../judge/subject.ts';
 import { subjectOfMessage } from '../judge/subject-of-message.ts';
 import { signatureOf, verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
 import { TESTER, type ScenarioTester } from './scenario-tester.ts';
+import type { Stall } from './stall-watch.ts';
 import { timeLimitMs } from './time-limit.ts';
 import { INTERNAL_ERROR } from '../judge/check-class.ts';
 
@@ -115,6 +116,7 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
   const { failure } = world;
   if (failure !== undefined) return fromFailure(failure, tester);
   if (tester.hasFinished) return undefined;
+  if (tester.stallWatch.stall !== undefined) return fromStall(tester.stallWatch.stall, tester);
   const waiting = tester.history.lines.filter((line) => line.status === 'pending').length;
   const isOverLimit = world.events >= tester.maxEvents;
   const isDeadlock = !isOverLimit && world.now() < timeLimitMs(tester);
@@ -139,6 +141,20 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
     check: isTimeout ? 'the run ends within --timeout' : 'the run finishes',
     message: `${cause}; ${waiting} ${waiting === 1 ? 'operation is' : 'operations are'} pending`,
     kind: `${kind}; ${waiting} operations are pending`,
+    event: world.events,
+  };
+}
+
+function fromStall({ line, replies, quietMs }: Stall, { world }: ScenarioTester): Finding {
+  const pendingS = Math.floor((world.now() - line.invokedUs / 1000) / 1000);
+  return {
+    verdict: 'violation',
+    class: 'liveness',
+    check: 'the run finishes',
+    message:
+      `an operation of ${line.client} has been pending for ${pendingS} s. In the last ` +
+      `${quietMs / 1000} s, the test only waited, and ${line.client} was sent ${replies} replies`,
+    kind: 'an operation is pending although its client gets replies',
     event: world.events,
   };
 }

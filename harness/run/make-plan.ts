@@ -64,6 +64,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     clients: drawn.clients,
     overrides: drawn.overrides,
     ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
+    ...(drawn.endsAtStall === true && { endsAtStall: true }),
     ...(drawn.endsOnTime === true && { endsOnTime: true }),
     ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
   };

@@ -12,6 +12,7 @@ import { tracked } from '../../nodejs/running-node.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import { History } from '../define/history.ts';
 import { eventLimit, type Implementation } from '../define/implementation.ts';
+import { hasCourseRules } from '../define/params.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Description, HealthyNodes, InjectedFault, Tester } from '../define/tester.ts';
@@ -23,6 +24,7 @@ import { ConditionWait, type Condition } from './eventually.ts';
 import { RunChecks } from './run-checks.ts';
 import { RunOutput } from './run-output.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
+import { StallWatch } from './stall-watch.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -50,6 +52,9 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   hasFinished = false;
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
+  readonly stallWatch: StallWatch;
+  /** True if the run ends as soon as {@link stallWatch} has found a stall. */
+  readonly endsAtStall: boolean;
   readonly heapBytes: () => number | undefined;
   readonly retainedBytes: (roots: readonly object[]) => number | undefined;
   readonly readInput: ReadInput;
@@ -86,6 +91,13 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.faults = new ScriptedFaults(world, this.evidence);
     this.history = new History(world.kernel);
     this.implementation = implementation;
+    this.stallWatch = new StallWatch(world, this.history);
+    // A fault that the user has added can delay an operation for any time. The course's own limit
+    // applies with its rules, unless the code is too slow to reach that limit.
+    this.endsAtStall =
+      plan.endsAtStall === true &&
+      plan.faults.length === 0 &&
+      (implementation.isSlow === true || !hasCourseRules(plan.params));
     const ownLimitMs = timeLimit(scenario.maxSimMs, plan.params);
     this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity);
     this.maxEvents = eventLimit(implementation, ownLimitMs);
@@ -192,6 +204,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   }
 
   sleep(ms: number): Promise<void> {
+    this.stallWatch.actsIn(ms);
     return this.own().sleep(ms);
   }
 
@@ -233,8 +246,13 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
 
   inTime(ms: number, work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve, reject) => {
-      work.then(() => resolve(true), reject);
-      void this.sleep(ms).then(() => resolve(false));
+      const resumeWatch = this.stallWatch.suspend();
+      const end = (isInTime: boolean) => (): void => {
+        resumeWatch();
+        resolve(isInTime);
+      };
+      work.then(end(true), reject);
+      void this.own().sleep(ms).then(end(false));
     });
   }
 
@@ -271,7 +289,9 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
       throw new RangeError(`eventually: expected a positive time limit in ms, got ${String(ms)}`);
     }
     this.awaitCheck(check, ms);
+    const resumeWatch = this.stallWatch.suspend();
     const found = await new ConditionWait(this.own(), this.world, problem).within(ms);
+    resumeWatch();
     if (typeof found === 'boolean') {
       throw new TypeError(
         `eventually: the function for "${check}" returned ${String(found)}. Return a ` +

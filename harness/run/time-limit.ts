@@ -6,14 +6,17 @@ import { delayMs } from '../define/combined-faults.ts';
 import { AIMED } from '../define/tolerance.ts';
 import { sum } from '../sum.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
+import { STALL_POLL_MS } from './stall-watch.ts';
 
-/** Runs the world until the scenario ends, or reaches its limit of time or events. */
+/** Runs the world until the scenario ends, stalls, or reaches its limit of time or events. */
 export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Promise<void> {
-  const { world, maxEvents } = tester;
-  for (let untilMs = tester.maxSimMs; ; untilMs = timeLimitMs(tester)) {
+  const { world, maxEvents, endsAtStall, stallWatch } = tester;
+  for (let limitMs = tester.maxSimMs; ; limitMs = timeLimitMs(tester)) {
+    const untilMs = endsAtStall ? Math.min(limitMs, world.now() + STALL_POLL_MS) : limitMs;
     await world.run({ untilMs, maxEvents, yieldEvery });
     const isOver = world.kernel.stopped || world.failure !== undefined;
     if (isOver || world.now() < untilMs || timeLimitMs(tester) <= untilMs) return;
+    if (endsAtStall && stallWatch.poll()) return;
   }
 }
 

@@ -48,6 +48,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     atLeast,
     plan: (_stream, params) => ({
       profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable',
+      endsAtStall: true,
       ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),
     }),
     setup: (t) => addKvServers(t, { ...row, view: t.params.view && !hasCourseRules(t.params) }),

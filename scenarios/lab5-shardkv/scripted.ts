@@ -313,6 +313,7 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     atLeast,
     plan: (_stream, params) => ({
       profile,
+      endsAtStall: true,
       ...(row.network && { network: row.network }),
       ...(row.measuresSpeed === true ? speedTestNetwork(params) : {}),
     }),

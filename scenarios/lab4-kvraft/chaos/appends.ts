@@ -54,6 +54,7 @@ export const kvAppends: Scenario = defineScenario({
   sizes: ['servers'],
   plan: (_stream, { clients, unreliable, thinkMs }) => ({
     profile: unreliable ? 'lab-unreliable' : 'lab-reliable',
+    endsAtStall: true,
     clients: Array.from({ length: clients }, (_, i) => ({
       id: `c${i}`,
       settings: {},

@@ -72,6 +72,7 @@ export function genericScenario(row: GenericTest): Scenario {
     checks: [kvIsLinearizable],
     plan: () => ({
       profile: isUnreliable ? 'lab-unreliable' : 'lab-reliable',
+      endsAtStall: true,
       clients: Array.from({ length: clients }, (_, i) => ({
         id: `c${i}`,
         settings: {},

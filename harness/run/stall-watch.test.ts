@@ -1,0 +1,81 @@
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import type { JsonObject, Plan } from '../define/plan.ts';
+import { rulesField } from '../define/params.ts';
+import { ours } from '../define/implementation.ts';
+import { defineScenario } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
+import type { RunResult } from '../judge/result.ts';
+import { makePlan } from './make-plan.ts';
+import { nodeHost } from './node-host.ts';
+import { runPlan } from './run-plan.ts';
+
+/** The server rejects all requests until this time, in ms. */
+const READY_MS = 90_000;
+
+interface Options {
+  readonly script?: (t: Tester<unknown, unknown>) => Promise<unknown>;
+  readonly retryMs?: number;
+  readonly plan?: Partial<Plan>;
+  readonly params?: JsonObject;
+  readonly isSlow?: boolean;
+}
+
+async function resultOf(options: Options = {}): Promise<RunResult> {
+  const { script = (t) => t.clientsDone(), retryMs = 50, params = {}, isSlow = false } = options;
+  const scenario = defineScenario({
+    name: 'stall',
+    description: 'a client retries until its server is ready',
+    params: z.object({ rules: rulesField }),
+    plan: () => ({ endsAtStall: true }),
+    setup(t) {
+      t.addNode('server', (env) => env.serve({ get: () => t.now() >= READY_MS }));
+      t.addClient('c0', (env) =>
+        t.record(env, 'get', async () => {
+          while ((await env.call('server', 'get', {})) !== true) await env.sleep(retryMs);
+        }),
+      );
+    },
+    run: async (t) => void (await script(t)),
+  });
+  const plan = { ...makePlan(scenario, '1', { params }), ...options.plan };
+  const implementation = { ...ours, isSlow };
+  return (await runPlan(scenario, plan, { host: nodeHost(), implementation })).result;
+}
+
+async function poll(t: Tester<unknown, unknown>): Promise<void> {
+  while (t.history.completed === 0) await t.sleep(5);
+}
+
+test.each<[string, Options]>([
+  ['waits for it', {}],
+  ['polls for it', { script: poll }],
+  ["has the course's rules and slow code", { params: { rules: 'course' }, isSlow: true }],
+])('an operation that is retried for 30 s fails a run that %s', async (_, options) => {
+  const result = await resultOf(options);
+
+  expect(result).toMatchObject({ verdict: 'violation', class: 'liveness', simMs: 30_000 });
+  expect(result.reason).toMatch(/^an operation of c0 has been pending for 30 s\. .* \d+ replies$/);
+});
+
+test('the watch resumes when a deadline of the script is over', async () => {
+  const script: Options['script'] = async (t) => {
+    await t.inTime(42_000, t.clientsDone());
+    await t.clientsDone();
+  };
+
+  expect(await resultOf({ script })).toMatchObject({ verdict: 'violation', simMs: 55_000 });
+});
+
+const pause = { id: 'pause', kind: 'pause', node: 'server', atMs: 1, untilMs: 2 } as const;
+
+test.each<[string, Options]>([
+  ['the script has its own deadline', { script: (t) => t.inTime(100_000, t.clientsDone()) }],
+  ['the script sleeps', { script: (t) => t.sleep(READY_MS - 5000).then(() => t.clientsDone()) }],
+  ['the client gets few replies', { retryMs: 2000 }],
+  ['the plan has a fault', { plan: { faults: [pause] } }],
+  ["the course's rules apply", { params: { rules: 'course' } }],
+  ['the plan was stored without the field', { plan: { endsAtStall: undefined } }],
+])('a slow operation may finish if %s', async (_, options) => {
+  expect(await resultOf(options)).toMatchObject({ verdict: 'pass', operations: 1 });
+});
