@@ -22,6 +22,9 @@ const MISSING_MAX = 10;
 /** The call that an excerpt shows may have started this many events before its statement. */
 const LEAD_EVENTS = 500;
 
+/** A stalled run of more than `whole` events repeats itself, so only its `last` ones are recorded. */
+const STALL_EVENTS = { whole: 10_000, last: 4000 };
+
 /** A failed run. */
 export interface ExplainedRun {
   readonly result: RunResult;
@@ -78,13 +81,16 @@ export function mayHaveExcerpt({ class: kind, subject }: RunResult): boolean {
 
 /**
  * Returns the first event that must be recorded for the excerpts of a failure, without its trail.
- * Returns undefined if the whole run matters, as for a stall or a value that may have been lost.
+ * Returns undefined if the whole run matters, as for a value that may have been lost.
  */
 export function excerptWindow(result: RunResult): number | undefined {
+  if (result.class === 'liveness') {
+    return result.events > STALL_EVENTS.whole ? result.events - STALL_EVENTS.last : undefined;
+  }
   const { node: _, ...subject } = result.subject ?? {};
   const { events, data } = partsOfSubject(subject, new Set());
   const mayBeLost = data.some(([, value]) => typeof value === 'string');
-  if (result.class === 'liveness' || mayBeLost) return undefined;
+  if (mayBeLost) return undefined;
   return Math.min(result.event ?? result.events, ...events) - LEAD_EVENTS;
 }
 

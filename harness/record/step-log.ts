@@ -52,6 +52,8 @@ export class StepLog {
     return {
       record: (record) => {
         if (isEvent(record)) this.begin(record.event, record.node);
+        // An operation that is pending at the end may have been called long before the first event.
+        if (record.kind === 'invocation' && !this.isPaused) this.isOpen = true;
         if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();
         trace.record(record);
       },
