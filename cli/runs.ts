@@ -86,11 +86,15 @@ export class Runs {
 
   /**
    * Runs seeds and yields their results in seed order. Yields undefined if interrupted.
+   * @param mayBeLast see {@link Workers.results}
    * @throws WorkerError when it reaches a seed that could not be run
    */
-  async *results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void> {
+  async *results(
+    seeds: Iterable<string>,
+    mayBeLast?: (result: RunResult) => boolean,
+  ): AsyncGenerator<RunResult | undefined, void, void> {
     try {
-      for await (const result of this.workers.results(seeds)) {
+      for await (const result of this.workers.results(seeds, mayBeLast)) {
         yield result && { ...result, repro: this.reproOf(result.seed) };
       }
     } catch (error) {

@@ -31,6 +31,9 @@ import {
 /** A failed run with more events than this counts as costly, like a run that hangs. */
 const COSTLY_EVENTS = 5_000_000;
 
+/** A run that is stuck after this many events decides its test, because it is slow to repeat. */
+const STUCK_EVENTS = 20_000;
+
 /** A component gets no more runs once this many of them have been costly. */
 const MAX_COSTLY_RUNS = 2;
 
@@ -195,7 +198,8 @@ export class GradeRunner {
       (results.length > 0 && this.hasTooManyCostlyRuns(test)) ||
       results.some((result) => isCostly(result) || unwrittenPart(result) !== undefined) ||
       // A later seed of a system may still fail an essential check, which limits the score.
-      (test.lab !== undefined && hasFailed.filter(Boolean).length >= MAX_FAILURES) ||
+      (test.lab !== undefined &&
+        (hasFailed.filter(Boolean).length >= MAX_FAILURES || results.some(isStuck))) ||
       isHopeless(hasFailed)
     );
   }
@@ -245,6 +249,10 @@ export function outcomeOf(test: GradedTest, attempt: Attempt, range: SeedRange):
 /** Pairs a run with its test, which gets the settings that the run used. */
 export function runOf(test: GradedTest, { set = [] }: TestOptions, result: RunResult): TestRun {
   return { test: { ...test, set }, result };
+}
+
+function isStuck(result: RunResult): boolean {
+  return !isAsExpected(result) && result.class === 'liveness' && result.events > STUCK_EVENTS;
 }
 
 /** Returns true if a failed run hung, crashed its worker or produced events endlessly. */

@@ -1,7 +1,7 @@
 /** Runs one test with a range of seeds, on any platform. */
 import { parseSeedRange, seedsIn, type SeedRange } from '../harness/define/seed-range.ts';
 import type { SweepHeader } from '../harness/files/sweep-file.ts';
-import type { RunResult } from '../harness/judge/result.ts';
+import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import type { Job, JobReport, TargetInfo } from '../harness/run/job.ts';
 import { CHECK_RULES } from '../harness/run/run-checks.ts';
@@ -24,8 +24,14 @@ export interface OpenTest {
   readonly options: TestOptions;
   readonly info: TargetInfo;
   run(job: Job): Promise<JobReport | undefined>;
-  /** Runs seeds, and yields their results in the same order. */
-  results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void>;
+  /**
+   * Runs seeds, and yields their results in the same order.
+   * @param mayBeLast returns true for a result that the caller must see before another seed starts
+   */
+  results(
+    seeds: Iterable<string>,
+    mayBeLast?: (result: RunResult) => boolean,
+  ): AsyncGenerator<RunResult | undefined, void, void>;
 }
 
 /** The workers in which tests run: threads for the command, and web workers for a page. */
@@ -157,7 +163,10 @@ async function runSeeds(
   const results: RunResult[] = [];
   const isDecided = (): boolean => test.isDecided?.(results) === true;
   const hasTime = (): boolean => results.length === 0 || test.hasTime?.(results.length) !== false;
-  const fresh = runs.results(seedsWhere(range, mustRun, () => isDecided() || !hasTime()));
+  const fresh = runs.results(
+    seedsWhere(range, mustRun, () => isDecided() || !hasTime()),
+    (result) => !isAsExpected(result),
+  );
   try {
     for (const seed of seedsIn(range)) {
       const before = earlier.get(seed);

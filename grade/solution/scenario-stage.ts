@@ -48,6 +48,8 @@ export class ScenarioRunner {
   private readonly go: Language;
   private readonly grader = new GradeRunner(packs);
   private readonly policy: ScenarioPolicy;
+  /** The latest progress line about a test, which an explanation replaces for a while. */
+  private step = '';
 
   constructor(host: GradeHost, job: GradeJob, interrupted: AbortSignal, listener: GradeListener) {
     this.job = job;
@@ -146,13 +148,18 @@ export class ScenarioRunner {
     if (this.interrupted.aborted) return { kind: 'skipped', reason: 'interrupted' };
     const allowance = this.policy.allowanceFor(test);
     if ('notRun' in allowance) return { kind: 'skipped', reason: allowance.notRun };
-    this.listener.onStep?.(test.name);
+    this.showStep(test.name);
     return {
       ...allowance,
       options: runOptionsOf(this.job, file, test),
       workers: this.policy.workersPerTest,
       onResult: this.observerOf(file, test),
     };
+  }
+
+  private showStep(step: string): void {
+    this.step = step;
+    this.listener.onStep?.(step);
   }
 
   /** A quick grade has no points to forfeit. */
@@ -165,7 +172,7 @@ export class ScenarioRunner {
     // The result of a measurement, such as the size of the heap, differs from worker to worker.
     const isRepeatable = scenarioNamed(packs, test.scenario)?.once !== true;
     return (result, options, done) => {
-      this.listener.onStep?.(`${test.name}  ${counted(done, 'seed')}`);
+      this.showStep(`${test.name}  ${counted(done, 'seed')}`);
       const maxEvents = Math.max(CHEAP_EVENTS, this.last?.result.events ?? Infinity);
       if (isRepeatable && !isCostly(result) && result.digest !== '' && result.events <= maxEvents)
         this.last = { file, ...runOf(test, options, result) };
@@ -183,7 +190,9 @@ export class ScenarioRunner {
     const withDetails = async (tally: SeedTally, own: SeedResults): Promise<SeedTally> =>
       (await language.withDetails?.(tally, outcome.test, own)) ?? tally;
     const stricter = outcome.stricter && (await withDetails(outcome.stricter, results.stricter!));
-    return { ...outcome, tally: await withDetails(outcome.tally, results), stricter };
+    const tally = await withDetails(outcome.tally, results);
+    if ((stricter ?? tally).failed.length > 0) this.showStep(this.step);
+    return { ...outcome, tally, stricter };
   }
 }
 

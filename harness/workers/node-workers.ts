@@ -125,9 +125,14 @@ export class Workers {
   /**
    * Runs seeds in all workers and yields their results in seed order. If the workers are closed,
    * yields undefined and ends.
+   * @param mayBeLast returns true for a result after which the caller may stop. No further seed
+   *   starts until the caller has handled that result
    * @throws WorkerError when it reaches a seed that could not be run
    */
-  async *results(seeds: Iterable<string>): AsyncGenerator<RunResult | undefined, void, void> {
+  async *results(
+    seeds: Iterable<string>,
+    mayBeLast: (result: RunResult) => boolean = () => false,
+  ): AsyncGenerator<RunResult | undefined, void, void> {
     const chunks = new Chunks(seeds);
     const work = async (at: number, chunk: readonly string[]): Promise<SeedsDone | undefined> => {
       const startedAt = performance.now();
@@ -135,7 +140,9 @@ export class Workers {
       chunks.took(performance.now() - startedAt, chunk.length);
       return done;
     };
-    for await (const done of inOrder([...this.threads.keys()], chunks, work)) {
+    const pausesAt = (done: SeedsDone | undefined): boolean =>
+      done?.results.some(mayBeLast) === true;
+    for await (const done of inOrder([...this.threads.keys()], chunks, work, pausesAt)) {
       if (done === undefined) return yield undefined;
       yield* done.results;
       if (done.error !== undefined) throw done.error;
