@@ -85,6 +85,7 @@ export function together(...reporters: readonly Reporter[]): Hooks {
     onStep: forward('onStep'),
     onFailure: forward('onFailure'),
     onVerdict: forward('onVerdict'),
+    onFirstDetails: forward('onFirstDetails'),
     onRow: forward('onRow'),
     onGradeEnd: forward('onGradeEnd'),
     onTests: forward('onTests'),

@@ -97,16 +97,22 @@ export class GoLanguage implements Language {
     // The reporter prints the innermost frame itself.
     const callers = plainLines(stackLines(failure.stack ?? '')).slice(1, 1 + MAX_CALLERS);
     const room = STORY_LINES - callers.length;
-    const story = plainLines(
-      await explanationOf(runs, report, { maxLines: room, width: STORY_WIDTH }),
-    );
+    const size = { maxLines: room, width: STORY_WIDTH };
     // A scored grade prints hints and saves runs after its last test.
-    if (this.job.isQuick !== true) return [...callers, ...story];
+    if (this.job.isQuick !== true) {
+      return [...callers, ...plainLines(await explanationOf(runs, report, size))];
+    }
     const hint = hintToShow(packs, failure, test.part);
-    const folder = writeRun(runFolder(runs.info.name, seed), report);
-    return [
+    const head = [
       ...callers,
       ...(hint === undefined ? [] : wrapDetail(`Expected: ${hint.guarantee} (${hint.source})`)),
+    ];
+    const onTimeline = (lines: readonly string[]): void =>
+      this.listener.onFirstDetails?.([...head, ...plainLines(lines)]);
+    const story = plainLines(await explanationOf(runs, report, { ...size, onTimeline }));
+    const folder = writeRun(runFolder(runs.info.name, seed), report);
+    return [
+      ...head,
       ...story,
       ...(folder === undefined ? [] : [`Trace: npx faultlab replay ${quoted(folder)}`]),
     ];

@@ -95,6 +95,8 @@ export interface GradeListener {
   onFailure?(test: GradedTest, seed: string, reason: string): void;
   /** Called with the row of a simulated test before its failures are explained. */
   onVerdict?(row: GradeRow): void;
+  /** Called with the first lines of that row's details, while the others are being computed. */
+  onFirstDetails?(lines: readonly string[]): void;
   onRow?(row: GradeRow): void;
   /** Called with a description of each step that starts. */
   onStep?(step: string): void;

@@ -1,6 +1,7 @@
 /** Grades with scenarios of the simulator: ports of the official tests, and additional ones. */
 import { availableParallelism, loadavg } from 'node:os';
 import { isGoCode } from '../../go/wasm/node-loader.ts';
+import { isAsExpected } from '../../harness/judge/result.ts';
 import { counted } from '../../report/text/run.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
 import { essentialFailure } from '../essential-checks.ts';
@@ -189,7 +190,14 @@ export class ScenarioRunner {
     this.listener.onVerdict?.(rowOf(this.job.name, outcome));
     const withDetails = async (tally: SeedTally, own: SeedResults): Promise<SeedTally> =>
       (await language.withDetails?.(tally, outcome.test, own)) ?? tally;
-    const stricter = outcome.stricter && (await withDetails(outcome.stricter, results.stricter!));
+    // A quick grade shows one failure per test, which may be a result of the run with all checks.
+    const own = results.results.find((result) => !isAsExpected(result));
+    const isHidden =
+      this.job.isQuick === true && own !== undefined && !results.stricter?.results.includes(own);
+    const stricter =
+      outcome.stricter && !isHidden
+        ? await withDetails(outcome.stricter, results.stricter!)
+        : outcome.stricter;
     const tally = await withDetails(outcome.tally, results);
     if ((stricter ?? tally).failed.length > 0) this.showStep(this.step);
     return { ...outcome, tally, stricter };

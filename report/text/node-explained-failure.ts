@@ -30,6 +30,9 @@ const CODE_LINES = 12;
 /** A run that has stopped at a broken rule needs less of a timeline, and more of its statement. */
 const RULE_CODE_LINES = 16;
 
+/** The usual number of lines for the stack of a call that has not returned. */
+const STACK_LINES = 4;
+
 function codeLinesFor(result: RunResult): number {
   if (!mayHaveExcerpt(result)) return 0;
   return result.rule === undefined ? CODE_LINES : RULE_CODE_LINES;
@@ -91,6 +94,8 @@ interface ExplanationOptions {
   readonly recordsPackages?: readonly string[] | undefined;
   /** True if the user has asked for the code, so that even a long run is recorded. */
   readonly isRequested?: boolean;
+  /** Receives the timeline before the code is recorded. It then leaves a fixed room to the code. */
+  readonly onTimeline?: (lines: readonly string[]) => void;
   readonly width?: number;
 }
 
@@ -107,22 +112,25 @@ export async function explanationOf(
     maxLines,
     Math.max(codeLinesFor(run.result), maxLines - TIMELINE_LINES - 1),
   );
+  const reserved = run.result.class === 'liveness' ? STACK_LINES : codeLinesFor(run.result);
+  const early = options.onTimeline && timelineOf(traced, reserved, maxLines, width);
+  if (early !== undefined) options.onTimeline?.(early);
   const code = await codeLinesOf(runs, run, { ...options, maxLines: codeRoom, width });
-  return withTimeline(traced, code, maxLines, width);
+  return joined(early ?? timelineOf(traced, code.length, maxLines, width), code);
 }
 
-/** Puts the timeline before the code, in the lines that the code leaves. */
-function withTimeline(
+/** Returns the timeline that fits into the lines which the code leaves. */
+function timelineOf(
   traced: TracedFailure | undefined,
-  code: readonly string[],
+  codeLines: number,
   maxLines: number,
   width: number,
 ): string[] {
-  const room = Math.min(
-    TIMELINE_LINES,
-    maxLines === Infinity ? maxLines : maxLines - code.length - 1,
-  );
-  const timeline = traced === undefined ? [] : failureTimelineLines(traced, width, room);
+  const room = Math.min(TIMELINE_LINES, maxLines - codeLines - 1);
+  return traced === undefined ? [] : failureTimelineLines(traced, width, room);
+}
+
+function joined(timeline: readonly string[], code: readonly string[]): string[] {
   return [...timeline, ...(timeline.length > 0 && code.length > 0 ? [''] : []), ...code];
 }
 
@@ -176,7 +184,8 @@ export function explainedLines(
     CODE_LINES,
     Math.min(RULE_CODE_LINES, maxLines - TIMELINE_LINES_MIN - 1),
   );
-  return withTimeline(run, formatted(explanation, codeRoom, width), maxLines, width);
+  const code = formatted(explanation, codeRoom, width);
+  return joined(timelineOf(run, code.length, maxLines, width), code);
 }
 
 function isFailure(result: RunResult): boolean {
