@@ -109,6 +109,20 @@ describe.skipIf(!hasGo || process.platform === 'win32')('the edit loop', () => {
     expect((await faultlab(...args, module)).code).toBe(0);
   });
 
+  test('a quick grade skips the rest of a part after a stuck test', async () => {
+    const module = path.join(cwd, 'stuck');
+    cpSync(courseTests, module, { recursive: true });
+    const file = path.join(module, 'raft/test_test.go');
+    const sleeping = 'go rf.Snapshot()\n\ttime.Sleep(time.Hour)';
+    writeFileSync(file, readFileSync(file, 'utf8').replace('go rf.Snapshot()', sleeping));
+
+    const { code, out } = await faultlab('grade', module, '--lab', '2D');
+
+    expect(out).toMatch(/1 failed, \d+ not run \(a test of the same part is stuck\)/);
+    expect(out).not.toContain('TestPanic2D');
+    expect(code).toBe(1);
+  });
+
   test('bounds a test in a long path with any letters, and writes nothing there', async () => {
     const module = path.join(cwd, 'лабораторные работы '.repeat(5), '分布式 #1 (copy)');
     cpSync(courseTests, module, { recursive: true });

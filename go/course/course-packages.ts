@@ -77,6 +77,11 @@ export function isTesterFile(file: string): boolean {
   return TESTER_FILES.some((pattern) => pattern.test(file));
 }
 
+/** Returns true if a file has the steps of tests, and no part of their servers or network. */
+export function isScriptFile(file: string): boolean {
+  return isTesterFile(file) && /(_test|\/test)\.go$|^kvtest1\//.test(file);
+}
+
 /**
  * Returns whether a file is part of the solution, the tester or the linearizability model, which
  * determines the scheduler hooks that are inserted into it. Returns undefined for libraries, which

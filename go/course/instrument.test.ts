@@ -45,3 +45,15 @@ test('leaves logging helpers alone, but not the functions of the Raft log', () =
 test('a goto gets the hook of a loop', () => {
   expect(hooksIn('if !ok { goto retry }')).toBe('if !ok { { <Spin> goto retry } }');
 });
+
+test("marks the functions and loops of a test's own code, but not the type of a result", () => {
+  const source = 'package p\nfunc f() {\nfor range x {}\n}\nfunc g() struct{ a int } {\n}';
+
+  expect(instrument(source, 'tester', true).split('\n').slice(1)).toEqual([
+    'func f() {faultlabRuntime.FaultlabScriptRuns();',
+    'for range x {faultlabRuntime.FaultlabScriptRuns();}',
+    '}',
+    'func g() struct{ a int } {',
+    '}',
+  ]);
+});

@@ -28,8 +28,11 @@ const ENDPOINT_NAME = /^[ \t]*[\w.[\]]*names?\b[\w[\]]* :?= [Rr]andstring\(20\)/
 /** The start of the `Step` function of a Porcupine model. */
 const MODEL_STEP = /\bStep:\s*func\b.*\{[ \t\r]*$/gm;
 
-/** Inserts the scheduler hooks that a Go file of this role needs, and returns the new source. */
-export function instrument(source: string, role: SourceRole): string {
+/**
+ * Inserts the scheduler hooks that a Go file of this role needs, and returns the new source.
+ * @param isScript true if the file has steps of the tests, and no part of a server or the network
+ */
+export function instrument(source: string, role: SourceRole, isScript: boolean = false): string {
   const code = maskCommentsAndLiterals(source);
   const candidates =
     role === 'model'
@@ -40,6 +43,7 @@ export function instrument(source: string, role: SourceRole): string {
           ...beforeStatements(code, GOSCHED_STATEMENT, 'FaultlabYield'),
           ...lockStatements(code, role),
           ...(role === 'tester' ? endpointNames(code) : []),
+          ...(isScript ? scriptSteps(source, code) : []),
         ];
   const helpers = functionsIn(source).filter(({ name }) => LOGGING_FUNCTION.test(name));
   const insertions = candidates.filter(
@@ -60,6 +64,19 @@ function modelSteps(code: string): Insertion[] {
     index + text.lastIndexOf('{') + 1,
     call('FaultlabCheckerStep'),
   ]);
+}
+
+/** Finds the start of each function and of each loop's body. */
+function scriptSteps(source: string, code: string): Insertion[] {
+  // The braces that follow the parameters belong to a result's type unless they end their line.
+  const functions = functionsIn(source).filter(({ end }) =>
+    /^[ \t\r]*(\n|$)/.test(code.slice(end + 1)),
+  );
+  const starts = [
+    ...functions.map(({ start }) => start + 1),
+    ...loopsIn(code).map(({ bodyStart }) => bodyStart),
+  ];
+  return starts.map((offset) => [offset, call('FaultlabScriptRuns')]);
 }
 
 function endpointNames(code: string): Insertion[] {

@@ -15,7 +15,7 @@ import { replaceImportPaths } from '../build/imports.ts';
 import { instrumentForRecording, recordingFlags } from '../record/node-instrument.ts';
 import type { RecordedCode } from '../record/code-tables.ts';
 import { trackEdits } from '../build/node-build-inputs.ts';
-import { programFile, roleOf } from './course-packages.ts';
+import { programFile, isScriptFile, roleOf } from './course-packages.ts';
 import { instrument } from './instrument.ts';
 import { deterministicRuntime } from './node-runtime-patches.ts';
 import { withBuildCache } from './node-build-cache.ts';
@@ -180,7 +180,7 @@ function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sourc
   const scheduled = new Map(
     [...sources].map(([file, text]) => {
       const role = roleOf(file);
-      return [file, role === undefined ? text : instrument(text, role)];
+      return [file, role === undefined ? text : instrument(text, role, isScriptFile(file))];
     }),
   );
   const hasTracer = variant !== 'plain' && variant !== 'race';

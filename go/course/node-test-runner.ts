@@ -8,7 +8,7 @@ import { findToolchain } from '../build/node-toolchain.ts';
 import { buildTests, type BuildResult } from './node-build-tests.ts';
 import { rejectTemporaryFolder, runTest, type TestRun } from './node-run-test.ts';
 import type { CourseTest, TestSuite } from './node-test-suite.ts';
-import type { TestOutcome } from './test-output.ts';
+import { isStalled, type TestOutcome } from './test-output.ts';
 
 /** The outcome of a test with one seed. */
 export interface SeedOutcome extends TestOutcome {
@@ -117,7 +117,10 @@ export async function* runCourseTests(
   try {
     let compileErrors: string | undefined;
     const slots = Array.from({ length: jobs });
-    const pausesAt = (one: FinishedRun): boolean => session.pausesAtFailure === true && failed(one);
+    // The caller may skip the tests after a stalled one, and each could take minutes.
+    const pausesAt = (one: FinishedRun): boolean =>
+      (session.pausesAtFailure === true && failed(one)) ||
+      (one.finished !== undefined && isStalled(one.finished.outcome));
     for await (const next of inOrder(slots, plannedRuns(session), run, pausesAt)) {
       const { test, finished } = next;
       const runs = outcomes.get(test)!;

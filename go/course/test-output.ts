@@ -35,6 +35,11 @@ export interface TestOutcome {
   readonly blocked: readonly BlockedGoroutines[];
   /** The virtual time until the end or the failure, in ms. Undefined after a panic. */
   readonly virtualMs?: number;
+  /**
+   * The time from which the test's own code only waited, in ms. It is set only if a limit of time or
+   * CPU time stopped the run at least {@link STUCK_MS} later.
+   */
+  readonly waitingFromMs?: number;
   /** A hash of the run's schedule. Undefined after a panic. */
   readonly digest?: string;
   /** The data races in the student's code. Undefined if the race detector has reported none. */
@@ -57,13 +62,27 @@ type Failure = Pick<
   'status' | 'reason' | 'stop' | 'deadServer' | 'stack' | 'blocked' | 'virtualMs'
 >;
 
+/** The course's tests sleep for at most 20 s, so a pause of this many ms is a wait for the solution. */
+const STALL_MS = 30_000;
+
+/** Returns true if a run was stopped after it had long been waiting for the solution. */
+export function isStalled({ waitingFromMs = Infinity, virtualMs = 0 }: TestOutcome): boolean {
+  return virtualMs - waitingFromMs >= STALL_MS;
+}
+
 /** Decides the outcome of a test from its output. */
 export function parseTestOutput(output: string, context: OutputContext): TestOutcome {
   const ended = /^faultlab: ended after (\d+) ms, \d+ switches, digest 0x(\w+)$/m.exec(output);
   const totals = ended && { virtualMs: Number(ended[1]), digest: ended[2]!.padStart(16, '0') };
   const races = racesIn(output, context.module);
   const failure = firstFailure(output, context);
-  const outcome = { stack: [], blocked: [], ...totals, ...(failure ?? cleanExit(output, context)) };
+  const outcome = {
+    stack: [],
+    blocked: [],
+    ...totals,
+    ...(failure ?? cleanExit(output, context)),
+    ...waitIn(output),
+  };
   // The detector also fails a test for a race within the tester, which is not the student's fault.
   const isOnlyRace = outcome.reason === RACE_MESSAGE;
   if (races.length === 0) {
@@ -76,6 +95,14 @@ export function parseTestOutput(output: string, context: OutputContext): TestOut
 
 /** The message with which package testing fails a test in which the detector has found a race. */
 const RACE_MESSAGE = 'race detected during execution of test';
+
+function waitIn(output: string): Pick<TestOutcome, 'waitingFromMs'> {
+  const fromMs = /^faultlab: the test last ran at (\d+) ms$/m.exec(output)?.[1];
+  const isStopped =
+    /^faultlab: stopped (timeout|work)$/m.test(output) &&
+    !output.includes('\nfaultlab: failed after ');
+  return isStopped && fromMs !== undefined ? { waitingFromMs: Number(fromMs) } : {};
+}
 
 function mayDependOnPacing({ reason = '', stop, blocked }: TestOutcome, output: string): boolean {
   return (

@@ -4,6 +4,7 @@ import { DEFAULT_TIMEOUT_MS } from '../../go/course/node-run-test.ts';
 import { runCourseTests } from '../../go/course/node-test-runner.ts';
 import type { SeedOutcome, TestResult, TestSession } from '../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../go/course/node-test-suite.ts';
+import { isStalled } from '../../go/course/test-output.ts';
 import { seedCount, seedsIn, type SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
 import { availableCores } from '../../harness/workers/node-cores.ts';
@@ -15,6 +16,8 @@ import { keptFolder } from '../class/kept.ts';
 import { gradedTestOf, type CourseStage } from '../solution/stages.ts';
 import { isAboutSolution, type GradeJob, type GradeListener } from '../solution/job.ts';
 import { isHopeless, MAX_FAILURES, TOO_MANY_FAILURES } from '../limits.ts';
+
+const STALLED_PART = 'a test of the same part is stuck';
 
 /**
  * Runs the course's test files, and yields one outcome per test.
@@ -28,8 +31,12 @@ export async function* runCourseStage(
   listener: GradeListener,
 ): AsyncGenerator<Outcome, void, void> {
   const failedTests = new Set<CourseTest>();
-  const hasPartFailed = ({ part }: CourseTest): boolean =>
-    [...failedTests].filter((test) => test.part === part).length >= MAX_FAILURES;
+  const stalledParts = new Set<CourseTest['part']>();
+  const whyPointless = ({ part }: CourseTest): string | undefined => {
+    if (stalledParts.has(part)) return STALLED_PART;
+    const failed = [...failedTests].filter((test) => test.part === part);
+    return failed.length >= MAX_FAILURES ? TOO_MANY_FAILURES : undefined;
+  };
   // Skip the detector for a test that fails without it, because it would only fail again.
   const before = [...earlier];
   const isBlocked = ({ name, folder }: CourseTest): boolean =>
@@ -53,10 +60,11 @@ export async function* runCourseStage(
     isVetted: stage.isRaced !== true,
     isWanted: (test, runs) =>
       !isBlocked(test) &&
-      (job.isQuick === true ? !hasPartFailed(test) : !isHopeless(runs.map(isUnsuccessful))),
+      (job.isQuick === true ? whyPointless(test) === undefined : !isDecided(runs)),
     onProgress: (step) => listener.onStep?.(step),
     async onRun(test, outcome, folder) {
       if (isUnsuccessful(outcome)) failedTests.add(test);
+      if (isStalled(outcome)) stalledParts.add(test.part);
       if (outcome.status === 'failed') {
         listener.onFailure?.(gradedTestOf(test, stage), outcome.seed, shortReason(outcome));
         listener.onStep?.(`explaining the failure of ${test.name}`);
@@ -68,10 +76,11 @@ export async function* runCourseStage(
   try {
     for await (const result of runCourseTests(session, interrupted)) {
       done++;
-      const reason = 'it does not pass without -race';
-      yield isBlocked(result.test)
-        ? { ...plannedTest(result.test, job, stage), kind: 'skipped', reason }
-        : outcomeOf(result, failures.detailsOf(result.test), job, stage);
+      const { test, runs, compileErrors } = result;
+      const reason = isBlocked(test) ? 'it does not pass without -race' : whyPointless(test);
+      yield reason !== undefined && runs.length === 0 && compileErrors === undefined
+        ? { ...plannedTest(test, job, stage), kind: 'skipped', reason }
+        : outcomeOf(result, failures.detailsOf(test), job, stage);
     }
   } catch (error) {
     // If this machine cannot build or run the tests, mark the remaining ones as unsupported and
@@ -83,6 +92,12 @@ export async function* runCourseStage(
   } finally {
     failures.close();
   }
+}
+
+/** A stalled run takes long, so one of them decides its test. */
+function isDecided(runs: readonly SeedOutcome[]): boolean {
+  const hasStalled = runs.some((run) => run.status === 'failed' && isStalled(run));
+  return hasStalled || isHopeless(runs.map(isUnsuccessful));
 }
 
 /** Returns the seeds of a stage. The race detector is slow, so it gets only the first one. */
@@ -120,7 +135,7 @@ function outcomeOf(
       : { ...planned, kind: 'notCompiled', errors: message };
   }
   const [first] = runs;
-  if (first === undefined) return { ...planned, kind: 'skipped', reason: TOO_MANY_FAILURES };
+  if (first === undefined) return { ...planned, kind: 'skipped', reason: 'interrupted' };
   const ran = { kind: 'ran', test: planned.test } as const;
   if (first.status === 'skipped')
     return { ...ran, tally: { ...noRuns(planned.seeds), remark: first.reason } };

@@ -26,13 +26,17 @@ function at(file: string, mark: string): string {
 }
 
 /** Returns the explanation of each test. The tracer throws if a traced run has another digest. */
-async function explain(files: Record<string, string>, only = ''): Promise<Map<string, string>> {
+async function explain(
+  files: Record<string, string>,
+  only = '',
+  timeoutMs = 20_000,
+): Promise<Map<string, string>> {
   const labrpc = { 'labrpc/labrpc.go': read('traced/labrpc/labrpc.go') };
   const folder = withFiles(path.join(testing, 'traced-service'), { ...labrpc, ...files });
   const suite = readTestSuite(findModule(folder));
   const tracer = new RunTracer(suite, watchRaft);
   const { signal } = new AbortController();
-  const settings = { timeoutMs: 20_000, isStress: false };
+  const settings = { timeoutMs, isStress: false };
   const tests = suite.tests.filter(({ name }) => name.includes(only));
   const session = { ...settings, suite, tests, seedsOf: () => ['1'], jobs: 1, isVetted: false };
   const explanations = new Map<string, string>();
@@ -45,7 +49,8 @@ async function explain(files: Record<string, string>, only = ''): Promise<Map<st
       const run = { ...settings, test: result.test, seed: '1' };
       const traced = await tracer.trace(run, result.runs[0], signal);
       const failure = { ...traced!.facts, reason: result.runs[0]!.reason } as unknown as RunResult;
-      explanations.set(result.test.name, explanationText({ ...traced!, result: failure }));
+      const text = explanationText({ ...traced!, result: failure });
+      explanations.set(result.test.name, [text, ...traced!.briefRemarks].join('\n'));
     }
   } finally {
     tracer.close();
@@ -73,6 +78,17 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
       /Clerk\.Get .* has not returned\. Its RPCs: \d+ x Get on g1\.s0: ErrWrongGroup/,
     );
     expect(text).toMatch(/InstallShard .*shard:10 num:3.*\n.*DeleteShard .*shard:10 num:2/);
+  });
+
+  test('traces only the first 10 s of a long stall', async () => {
+    const text = (await explain({}, 'OutdatedDelete', 150_000)).get('TestOutdatedDelete5A')!;
+    const [, since, end] = /only waits from (\S+) s on, so the trace ends at (\S+) s/.exec(text)!;
+    const lastS = Math.max(...[...text.matchAll(/^ +(\d+\.\d{3}) /gm)].map(([, s]) => Number(s)));
+
+    expect(Number(end) - Number(since)).toBeCloseTo(10);
+    expect(lastS).toBeGreaterThan(Number(since));
+    expect(lastS).toBeLessThanOrEqual(Number(end));
+    expect(text).toMatch(/Clerk\.Get .* has not returned\. Its RPCs: \d+ x Get on g1\.s0/);
   });
 
   test('shows the put that a restart has lost', () => {

@@ -11,12 +11,13 @@ import { inferFields } from '../../wasm/node-program.ts';
 import type { WatchInvariants } from '../../wasm/raft-fields/invariant-watch.ts';
 import { readConfig } from '../../wasm/raft-fields/node-config.ts';
 import { withoutFields, type Inference } from '../../wasm/raft-fields/node-infer-fields.ts';
+import { isScriptFile } from '../course-packages.ts';
 import { stuckHolders } from '../explain.ts';
 import { buildTests, type BuildResult, type Variant } from '../node-build-tests.ts';
 import { OUTPUT_FILE, runTest, type RunSettings } from '../node-run-test.ts';
 import { makeWorkFolder } from '../node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../node-test-suite.ts';
-import type { TestOutcome } from '../test-output.ts';
+import { isStalled, type TestOutcome } from '../test-output.ts';
 import {
   endingOf,
   hasTooMuchCode,
@@ -57,6 +58,9 @@ const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 /** The hooks run at every unlock, so a busy loop around a mutex can slow them without bound. */
 const MAX_TRACING_S = 120;
 
+/** A trace covers this many ms of a stall. */
+const TRACED_STALL_MS = 10_000;
+
 class TracingTimeout extends UserCodeError {}
 
 interface TracingSettings extends RunSettings {
@@ -89,6 +93,54 @@ export class RunTracer {
    * @throws UserCodeError whose message is a clause that says why there is no trace
    */
   async trace(
+    settings: RunSettings,
+    untraced: TestOutcome | undefined,
+    interrupted: AbortSignal,
+  ): Promise<TracedRun | undefined> {
+    const isLong = untraced !== undefined && isStalled(untraced);
+    const shortened = isLong ? await this.untilStall(settings, untraced, interrupted) : undefined;
+    if (shortened === undefined) return await this.traceAll(settings, untraced, interrupted);
+    const traced = await this.traceAll(shortened.settings, shortened.outcome, interrupted);
+    const [since, end] = [untraced!.waitingFromMs!, shortened.settings.timeoutMs].map((ms) =>
+      (ms / 1000).toFixed(3),
+    );
+    const remark = `The test only waits from ${since} s on, so the trace ends at ${end} s.`;
+    return (
+      traced && {
+        ...traced,
+        isChecked: false,
+        remarks: [...traced.remarks, remark],
+        briefRemarks: [...traced.briefRemarks, remark],
+      }
+    );
+  }
+
+  /**
+   * Repeats a stalled run without the tracer, and stops it soon after the stall has started. The
+   * rest would take most of the time and memory of a trace. Returns undefined if the test then waits
+   * in another place than at the end.
+   */
+  private async untilStall(
+    settings: RunSettings,
+    stalled: TestOutcome,
+    interrupted: AbortSignal,
+  ): Promise<{ settings: RunSettings; outcome: TestOutcome } | undefined> {
+    const { waitingFromMs, stack } = stalled;
+    const shorter = { ...settings, timeoutMs: waitingFromMs! + TRACED_STALL_MS };
+    const built = await this.build(settings.test, 'plain', interrupted);
+    if (interrupted.aborted || 'compileErrors' in built) return undefined;
+    const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
+    const outcome = await runTest({ ...shorter, ...built, suite: this.suite, folder }, interrupted);
+    const placeOf = (frames: TestOutcome['stack']): string =>
+      JSON.stringify(frames.filter(({ file }) => isScriptFile(file)));
+    const isSame =
+      outcome !== undefined &&
+      outcome.waitingFromMs === waitingFromMs &&
+      placeOf(outcome.stack) === placeOf(stack);
+    return isSame ? { settings: shorter, outcome } : undefined;
+  }
+
+  private async traceAll(
     settings: RunSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,

@@ -13,6 +13,15 @@ func FaultlabTick() {
 	faketime += 20
 }
 
+// The time at which the test's own code last ran, or 0.
+var faultlabScriptRanNs int64
+
+// FaultlabScriptRuns is called at the start of each function and loop iteration of the test's own
+// code. It does not affect the run.
+func FaultlabScriptRuns() {
+	faultlabScriptRanNs = faketime
+}
+
 // FaultlabMaybePreempt is called before the solution takes a lock. It sometimes lets other
 // goroutines run first. In stress mode it does so more often, and occasionally pauses for up to 2
 // ms as a busy machine would.

@@ -113,6 +113,9 @@ func faultlabPrintBlocked(wantsAll bool) {
 // drawn, with the clock, which reflects the delays that were drawn.
 func faultlabPrintTotals() {
 	digest := faultlabStream{faultlabSchedule.state ^ uint64(faketime)}
+	if waitedNs := faketime - faultlabScriptRanNs; faultlabScriptRanNs != 0 && waitedNs >= faultlabLongWaitNs {
+		print("\nfaultlab: the test last ran at ", (faultlabScriptRanNs-faultlab.startNs)/1_000_000, " ms")
+	}
 	if faultlabWork.hasPaced {
 		print("\nfaultlab: the clients were paced")
 	}
