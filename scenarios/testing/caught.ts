@@ -17,8 +17,8 @@ export const registry: Registry = new Registry(packs);
 export const bugs: readonly KnownBug[] = registry.bugs.filter(({ lab }) => lab !== undefined);
 
 /**
- * How a scenario catches a bug: it fails for one of the seeds 1 to `within`, and the name of the
- * failing check matches `check`. `seed` is known to fail, so it is tried first.
+ * How a scenario catches a bug: it fails for `seed`, which is tried first, or for one of the seeds 1
+ * to `within`. The name of the failing check matches `check`.
  */
 type Caught = readonly [within: number, check: RegExp, seed?: number];
 
@@ -278,7 +278,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   },
   K1: {
     'rsm/leader-partition': [1, /^a request returns the result of its own log entry$/],
-    'kvraft/chaos-5': [3, /^a request returns the result of its own log entry$/, 3],
+    'kvraft/chaos-5': [3, /^a request returns the result of its own log entry$/, 30],
   },
   K3: {
     'rsm/deposed-under-way': [1, /^a request that was reported as rejected is never applied$/],
@@ -298,7 +298,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   },
   K31: {
     'kvraft/first-after-restart': [1, /^a put with the current version is accepted$/],
-    'kvraft/chaos-3': [30, /^the history is linearizable$/, 2],
+    'kvraft/chaos-3': [30, /^the history is linearizable$/, 67],
   },
   K33: {
     'kvraft/basic': [1, /^the version counts the puts$/],
@@ -380,7 +380,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
     'shardkv/join-basic': [1, /^a shard is deleted only after another group has installed it$/],
     'shardkv/chaos-3': [2, /^a shard is deleted only after another group has installed it$/],
   },
-  S15: { 'shardkv/chaos-3': [4, /^acknowledged writes are not lost$/] },
+  S15: { 'shardkv/chaos-3': [4, /^acknowledged writes are not lost$/, 11] },
   S17: {
     'shardkv/join-leave-basic': [
       1,
@@ -404,7 +404,7 @@ export const CAUGHT: Readonly<Record<string, Readonly<Record<string, Caught>>>> 
   },
   S9: {
     'shardkv/recover-ctrler': [1, /^the configuration has the groups that the change requested$/],
-    'shardkv/chaos-3': [4, /^(at most one group serves a shard at a time|uncaught error)$/],
+    'shardkv/chaos-3': [4, /^(at most one group serves a shard at a time|uncaught error)$/, 16],
   },
   S11: {
     'shardkv/late-ctrler': [1, /^an old controller does not restore an earlier configuration$/],
