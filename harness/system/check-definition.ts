@@ -24,6 +24,7 @@ const OPTIONAL: Needed = {
   recoveryMs: 'function',
   tolerates: 'function',
   clientsRestart: 'boolean',
+  loadFollowsFaults: 'boolean',
   adversary: 'object',
   parts: 'object',
   invariants: 'object',

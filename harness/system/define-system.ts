@@ -28,8 +28,10 @@ import {
   standardScenarios,
   targetsOf,
   widenPlan,
+  withLoad,
 } from './standard-scenarios.ts';
 import { unknownNameProblem } from '../define/needed.ts';
+import { loadField, type LoadParams } from '../workload/follow-faults.ts';
 
 /**
  * The definition of any system, with its type parameters widened. The parameters need no static
@@ -179,7 +181,10 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: Phases): ScenarioSpec[
 }
 
 function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): Scenario {
-  const params = spec.params === undefined ? common : common.extend(spec.params);
+  const canFollow =
+    shared.loadFollowsFaults === true && spec.name.endsWith('/chaos') && spec.plan === undefined;
+  const own = { ...(canFollow && { load: loadField }), ...spec.params };
+  const params = Object.keys(own).length === 0 ? common : common.extend(own);
   const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
   const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...rest } = spec;
   const { widensWindows = false, ...fields } = rest;
@@ -233,7 +238,8 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
       const drawn = plan?.(stream, phases, turn) ?? planFor?.(system, stream, phases, turn) ?? {};
       // Every third plan stays as it was drawn, because additional faults can also hide a bug.
       const isWidened = widensWindows === 'always' || (widensWindows && turn % 3 !== 0);
-      return isWidened ? widenPlan(system, stream, phases, drawn) : drawn;
+      const widened = isWidened ? widenPlan(system, stream, phases, drawn) : drawn;
+      return canFollow ? withLoad(stream, phases as Phases & LoadParams, turn, widened) : widened;
     },
     setup: (t) => new SystemCluster(t as Tester<never, Layers>, system),
     async run(t, cluster) {

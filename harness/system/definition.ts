@@ -196,6 +196,12 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
    */
   readonly clientsRestart?: boolean | undefined;
   /**
+   * True to move the operations of the clients `c0`, `c1`, ... to the faults, in every second seed
+   * of a scenario whose name ends in `/chaos`. That scenario gets the parameter `load`. A workload
+   * of your own must then wait for the `atMs` of each operation. Default: false.
+   */
+  readonly loadFollowsFaults?: boolean | undefined;
+  /**
    * The nodes that may lie. It adds the standard scenario `derived-lies`. It also adds
    * `malformed-lies`, in an optional part that a solution joins by exporting
    * `validatesMessages = true`. Default: none.

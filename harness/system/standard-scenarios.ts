@@ -7,6 +7,7 @@ import type { ClientPlan, Decisions } from '../define/plan.ts';
 import type { DrawStream, Layers } from '../define/scenario.ts';
 import { chaosProbes } from '../judge/probes.ts';
 import { drawCrashes } from '../workload/crash-table.ts';
+import { busyAround, type LoadParams, momentsOf } from '../workload/follow-faults.ts';
 import type { ClientLoad, ClientNeeds } from '../workload/workload.ts';
 import { drawLies, LIES } from './adversary.ts';
 import { deposeServers, drawDepositions } from './deposed-server.ts';
@@ -269,6 +270,28 @@ export function widenPlan(
   const targets = targetsOf(system, own, params);
   const chaosEndMs = params.warmUpMs + params.chaosMs;
   return widenWindows(own('faults'), drawn, { targets, disks, chaosEndMs });
+}
+
+/**
+ * Moves the clients' operations to the faults of a drawn plan, unless its load is steady. A system's
+ * run has few operations, so none is dropped. Either load finds bugs that the other misses.
+ */
+export function withLoad(
+  stream: DrawStream,
+  params: Phases & LoadParams,
+  turn: number,
+  drawn: Partial<Decisions>,
+): Partial<Decisions> {
+  const { clients = [], faults = [] } = drawn;
+  if (params.load === 'drawn' ? turn % 2 === 0 : params.load === 'steady') return drawn;
+  const endMs = params.warmUpMs + params.chaosMs;
+  const moments = momentsOf(faults).filter((ms) => ms <= endMs);
+  return {
+    ...drawn,
+    clients: clients.flatMap((client) =>
+      /^c\d+$/.test(client.id) ? busyAround(stream, params, [client], moments, true) : client,
+    ),
+  };
 }
 
 /** Draws lies, and in half of the runs also faults, so that the liars take part in recoveries. */

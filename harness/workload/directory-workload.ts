@@ -6,6 +6,7 @@ import type { Tester } from '../define/tester.ts';
 import type { FinishedRun } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { drawClients, remainingIntents } from './clients.ts';
+import { sleepUntil, startField } from './follow-faults.ts';
 import { type DirectoryCall, directoryModel, type DirectoryResult } from './directory-model.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
@@ -29,6 +30,7 @@ const intentSchema = z.strictObject({
   isSynced: z.boolean().optional(),
   server: z.int().min(0).optional(),
   thinkMs: z.number().min(0).max(3_600_000),
+  atMs: startField,
 });
 
 /**
@@ -116,7 +118,8 @@ function addDirectoryClient(
   const intents = t.intentsOf(plan, intentSchema);
   t.addClient(plan.id, async (env) => {
     const client = connect(env);
-    for (const [i, { server, thinkMs, ...planned }] of remainingIntents(intents)) {
+    for (const [i, { server, thinkMs, atMs, ...planned }] of remainingIntents(intents)) {
+      await sleepUntil(env, atMs);
       const call = planned.op === 'write' ? { ...planned, content: `${env.id}.${i}` } : planned;
       const isRead = call.op === 'list' || call.op === 'read';
       const unknown = isRead ? NO_EFFECT : NO_ANSWER;

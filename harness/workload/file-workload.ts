@@ -5,6 +5,7 @@ import type { Hint } from '../define/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import { drawClients, remainingIntents } from './clients.ts';
+import { sleepUntil, startField } from './follow-faults.ts';
 import {
   type FileInput,
   type FileResult,
@@ -59,6 +60,7 @@ const intentSchema = z.strictObject({
   size: z.int().min(1).max(1024).default(1),
   replica: z.int().min(0).optional(),
   thinkMs: z.number().min(0).max(3_600_000),
+  atMs: startField,
 });
 
 const checks = [
@@ -155,9 +157,9 @@ function addFileClient(
   t.addClient(plan.id, async (env) => {
     const client = connect(env);
     const opened = new Set<string>();
-    for (const [i, { op, path, to = path, offset, size, replica, thinkMs }] of remainingIntents(
-      intents,
-    )) {
+    for (const [i, intent] of remainingIntents(intents)) {
+      const { op, path, to = path, offset, size, replica, thinkMs, atMs } = intent;
+      await sleepUntil(env, atMs);
       const record = (input: Partial<FileInput>, work: () => Promise<FileResult>) =>
         t.record(env, { op, path, ...input }, work, (result) =>
           result?.isIncomplete === true ? NO_ANSWER : result,

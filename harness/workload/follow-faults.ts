@@ -3,7 +3,7 @@
  * finds a bug, but costs as much CPU time as any other.
  */
 import { z } from 'zod';
-import type { FaultAction, Random } from '../../sim/index.ts';
+import type { Env, FaultAction, Random } from '../../sim/index.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ClientPlan } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
@@ -36,6 +36,15 @@ const BUSY_PERCENT = 40;
 /** The maximum number of operations in a client's burst. */
 const MAX_BURST = 3;
 
+/** The schema of an operation's `atMs`, which {@link busyAround} sets. */
+export const startField: z.ZodOptional<z.ZodNumber> = z.number().min(0).optional();
+
+/** Waits until the client's monotonic clock has reached an operation's `atMs`, if it has one. */
+export async function sleepUntil(env: Env, atMs: number = 0): Promise<void> {
+  // Reading the clock is a step at which a crash point can fire, so avoid it if possible.
+  if (atMs > 0 && atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
+}
+
 /** Returns the times at which faults start or end, in ms. */
 export function momentsOf(faults: readonly FaultAction[]): number[] {
   const times = faults.flatMap(({ atMs, ...rest }) => [
@@ -55,12 +64,14 @@ export function drawIsSteady(stream: DrawStream, { load }: LoadParams): boolean 
  * outage has blocked then catches up at once, so it is also busy after an election. The times are
  * part of the plan, so removing a fault does not change them.
  * @param moments the times around which clients are busy, in ms
+ * @param keepsAll true to drop no operation, but to lengthen the bursts and remove their pauses
  */
 export function busyAround(
   stream: DrawStream,
   { warmUpMs, chaosMs }: Pick<Phases, 'warmUpMs' | 'chaosMs'>,
   clients: readonly ClientPlan[],
   moments: readonly number[],
+  keepsAll: boolean = false,
 ): ClientPlan[] {
   return clients.map((client) => {
     const random = stream(`load/${client.id}`);
@@ -70,11 +81,15 @@ export function busyAround(
       const isBusy = random.chance(BUSY_PERCENT, 100);
       return Array.from({ length: isBusy ? length : 0 }, () => atMs);
     });
-    const times = [...bursts, ...quietTimes(random, warmUpMs + chaosMs + QUIET_MS)];
+    const drawn = [...bursts, ...quietTimes(random, warmUpMs + chaosMs + QUIET_MS)];
+    const { length } = client.intents;
+    const missing = keepsAll ? Math.max(0, length - drawn.length) : 0;
+    const repeated = Array.from({ length: missing }, () => random.pick(drawn));
+    // A client with few operations must not spend them all on the first faults.
+    const times = random.shuffle([...drawn, ...repeated]).slice(0, length);
     const intents = times
       .toSorted((a, b) => a - b)
-      .slice(0, client.intents.length)
-      .map((atMs, i) => ({ ...client.intents[i]!, atMs }));
+      .map((atMs, i) => ({ ...client.intents[i]!, ...(keepsAll && { thinkMs: 0 }), atMs }));
     return { ...client, intents };
   });
 }

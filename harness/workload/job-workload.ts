@@ -4,6 +4,7 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import type { Hint } from '../define/pack.ts';
 import type { Check } from '../judge/check.ts';
 import { drawClients, remainingIntents } from './clients.ts';
+import { sleepUntil, startField } from './follow-faults.ts';
 import { loadOfClient, type Workload } from './workload.ts';
 import { jsonText } from '../value-text.ts';
 
@@ -67,6 +68,7 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
     op: z.enum(programs.names),
     seed: z.int().min(0).max(1_000_000),
     thinkMs: z.number().min(0),
+    atMs: startField,
   });
   return {
     params: {
@@ -99,8 +101,9 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
       const intents = t.intentsOf(client, intent);
       t.addClient(client.id, async (env) => {
         const submit = connect(env);
-        for (const [i, { op, seed, thinkMs }] of remainingIntents(intents)) {
+        for (const [i, { op, seed, thinkMs, atMs }] of remainingIntents(intents)) {
           await env.sleep(thinkMs);
+          await sleepUntil(env, atMs);
           const job = { id: `${client.id}.${i}`, program: op, seed, width: t.params.width };
           const outcome = await t.record(env, job, () => submit(job));
           if ('error' in outcome) t.count('failed jobs');

@@ -4,6 +4,7 @@ import type { HistoryLine } from '../define/history.ts';
 import { settableMs } from '../define/phases.ts';
 import type { Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
+import { sleepUntil, startField } from './follow-faults.ts';
 
 /** A planned operation on one key, and the pause that follows it. */
 export interface KeyedIntent<Op extends string> {
@@ -20,7 +21,7 @@ export function keyedIntent<Op extends string>(ops: readonly Op[]): z.ZodType<Ke
     op: z.enum(ops),
     key: z.string(),
     thinkMs: z.number().min(0).max(3_600_000),
-    atMs: z.number().min(0).optional(),
+    atMs: startField,
   });
 }
 
@@ -77,8 +78,8 @@ export async function runKeyed<Op extends string>(
   intents: readonly KeyedIntent<Op>[],
   isOver: () => boolean = () => false,
 ): Promise<void> {
-  for (const [i, { op, key, thinkMs, atMs = 0 }] of intents.entries()) {
-    if (atMs > 0 && atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
+  for (const [i, { op, key, thinkMs, atMs }] of intents.entries()) {
+    await sleepUntil(env, atMs);
     if (isOver()) return;
     await operations[op](key, `${env.id}.${i}`);
     await env.sleep(thinkMs);

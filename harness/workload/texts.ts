@@ -6,6 +6,7 @@ import type { Tester } from '../define/tester.ts';
 import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { drawClients, remainingIntents } from './clients.ts';
+import { sleepUntil } from './follow-faults.ts';
 import { drawKeyed, keyedIntent, type KeyedOperations, type KeyedWork } from './keyed.ts';
 
 /** A client of a store that maps keys to strings. Every key starts as the empty string. */
@@ -71,7 +72,8 @@ export function addTextClient(
   const intents = t.intentsOf(client, keyedIntent<Op>(['get', 'put', 'append']));
   t.addClient(client.id, async (env) => {
     const operations = recorded(t, env, makeClerk(env));
-    for (const [i, { op, key, thinkMs }] of remainingIntents(intents)) {
+    for (const [i, { op, key, thinkMs, atMs }] of remainingIntents(intents)) {
+      await sleepUntil(env, atMs);
       await operations[op](key, `${env.id}.${i}`);
       await env.sleep(thinkMs);
     }

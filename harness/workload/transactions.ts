@@ -11,6 +11,7 @@ import { namingAnomalies } from '../judge/name-anomaly.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
 import { bankSteps } from './bank-registers.ts';
 import { remainingIntents } from './clients.ts';
+import { sleepUntil, startField } from './follow-faults.ts';
 
 /** One step of a transaction. It reads an account and may change it. */
 export interface Step {
@@ -128,6 +129,7 @@ const intent = z.strictObject({
     .min(1)
     .max(MAX_STEPS),
   thinkMs: z.number().min(0).max(3_600_000),
+  atMs: startField,
 });
 
 /** The size of one client's transaction workload. */
@@ -213,7 +215,8 @@ export function addTransactionClient(
   t.addClient(client.id, async (env) => {
     const transact = recordedTransact(t, env, connect(env));
     let hasGivenUp = false;
-    for (const [, { op, steps, thinkMs }] of remainingIntents(intents)) {
+    for (const [, { op, steps, thinkMs, atMs }] of remainingIntents(intents)) {
+      await sleepUntil(env, atMs);
       const isCautious: boolean =
         hasGivenUp && unknownWrites(t.history?.lines ?? []) >= MAX_UNKNOWN_WRITES;
       const transaction: Transaction = isCautious

@@ -7,13 +7,20 @@ import type { Intent } from '../../harness/define/plan.ts';
 import type { DrawStream } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { patienceSettings } from '../../harness/workload/clients.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 import { addLock } from './recorded-lock.ts';
 
 /** An operation that acquires nested locks, holds them, and releases them. */
-const holdIntent: z.ZodType<{ op: 'hold'; locks: string[]; holdMs: number }> = z.strictObject({
+const holdIntent: z.ZodType<{
+  op: 'hold';
+  locks: string[];
+  holdMs: number;
+  atMs?: number | undefined;
+}> = z.strictObject({
   op: z.literal('hold'),
   locks: z.array(z.string()).min(1),
   holdMs: z.number().min(0).max(3_600_000),
+  atMs: startField,
 });
 
 /** Draws one client's operations on the given number of locks. */
@@ -59,7 +66,8 @@ async function holdInTurn<P>(
     locks.set(name, lock);
     return lock;
   };
-  for (const { locks: names, holdMs } of intents) {
+  for (const { locks: names, holdMs, atMs } of intents) {
+    await sleepUntil(env, atMs);
     if (isOver()) return;
     const held = names.map(lockOf);
     for (const lock of held) await lock.acquire();

@@ -61,6 +61,7 @@ export const aurora: Pack = defineSystem({
   layers: auroraLayers,
   contract: { makeAuroraWriter: ['transact'] },
   parts: { 'smart-storage': { hasSmartStorage: [] } },
+  loadFollowsFaults: true,
   workload: bankWorkload(),
   observer(t) {
     refuseLong(t, 'leaseMs');

@@ -123,6 +123,7 @@ export const bitcoin: Pack = defineSystem({
   defaults: { clients: 3, operations: 4, thinkMs: 300, chaosMs: 3000, convergeMs: 90_000 },
   layers: bitcoinLayers,
   contract: { makeBitcoinNode: ['candidate', 'onMined', 'submit', 'bestChain', 'isConfirmed'] },
+  loadFollowsFaults: true,
   workload: paymentWorkload,
   observer: (t) => new BitcoinObserver(t),
   roles: {

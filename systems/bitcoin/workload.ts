@@ -17,6 +17,7 @@ import type { BitcoinObserver } from './checks.ts';
 import type { Transaction } from './contract.ts';
 import { CHEATS } from './dishonest-miner.ts';
 import { COIN } from './network.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
 export type BitcoinParams = SystemParams<
   Readonly<
@@ -132,6 +133,7 @@ const intentSchema = z.strictObject({
   op: z.enum([...PAYMENTS, ...CHEATS, 'publish']),
   node: z.string().default('m0'),
   thinkMs: z.number().min(0).max(3_600_000).default(0),
+  atMs: startField,
 });
 
 export const paymentWorkload: Workload<ClientLoad, Wallet> = {
@@ -157,7 +159,8 @@ export const paymentWorkload: Workload<ClientLoad, Wallet> = {
       );
     t.addClient(client.id, async (env) => {
       const wallet = connect(env);
-      for (const [coin, { op, node, thinkMs }] of remainingIntents(intents)) {
+      for (const [coin, { op, node, thinkMs, atMs }] of remainingIntents(intents)) {
+        await sleepUntil(env, atMs);
         const kind = PAYMENTS.find((one) => one === op);
         if (kind !== undefined)
           await t.record(env, { op, node }, () => wallet.pay(kind, coin, node));

@@ -28,6 +28,7 @@ export const blockstack: Pack = defineSystem({
   layers: blockstackLayers,
   contract: { makeNameNode: ['height', 'levelAt', 'namesAt'], makeThinClient: ['operationsAt'] },
   parts: { lookup: { makeResolver: ['lookup'] } },
+  loadFollowsFaults: true,
   workload: nameWorkload,
   observer: (t) => new BlockstackObserver(t),
   roles: {

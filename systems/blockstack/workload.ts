@@ -11,6 +11,7 @@ import {
 import { MINERS, NAME_NODES } from './nodes.ts';
 import { LEVEL_LIES } from './relay.ts';
 import type { User } from './user.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
 export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
 
@@ -50,6 +51,7 @@ const intentSchema = z.strictObject({
   via: z.enum([...MINERS, 'x0']).default('m0'),
   lie: z.enum(LEVEL_LIES).default('none'),
   thinkMs: z.number().min(0).max(3_600_000).default(0),
+  atMs: startField,
 });
 
 function perform(
@@ -104,6 +106,7 @@ export const nameWorkload: Workload<ClientLoad, User> = {
     t.addClient(client.id, async (env) => {
       const user = connect(env);
       for (const [i, intent] of remainingIntents(intents)) {
+        await sleepUntil(env, intent.atMs);
         const { op, name = `${env.id}.id` } = intent;
         await t.record(
           env,

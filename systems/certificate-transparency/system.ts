@@ -131,6 +131,7 @@ export const certificateTransparency: Pack = defineSystem({
   layers: ctLayers,
   contract: { makeCtBrowser: ['accept'], makeCtMonitor: [] },
   parts: { 'rfc-6962': { followsRfc6962: [] } },
+  loadFollowsFaults: true,
   workload: visitWorkload,
   observer: () => new CtObserver(),
   invariants: [noFalseAccusation],

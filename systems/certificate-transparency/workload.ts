@@ -17,6 +17,7 @@ import {
 import type { Env } from '../../sim/index.ts';
 import type { Certificate, Sct } from './contract.ts';
 import { FORGED_KEY, LIES, SPECIAL_LIES } from './lying-log.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
 export type CtParams = SystemParams<
   Readonly<Record<'browsers' | 'mergeMs' | 'gossipMs' | 'skewMs', number>>,
@@ -52,6 +53,7 @@ const intentSchema = z.strictObject({
   op: z.enum([...VISITS, ...LIES, ...SPECIAL_LIES]),
   browser: z.string().default('b0'),
   thinkMs: z.number().min(0).max(3_600_000).default(0),
+  atMs: startField,
 });
 
 async function visit(call: Call, op: Visit, browser: string, serial: string): Promise<boolean> {
@@ -121,7 +123,8 @@ export const visitWorkload: Workload<ClientLoad, Call> = {
       );
     t.addClient(client.id, async (env) => {
       const call = connect(env);
-      for (const [i, { op, browser, thinkMs }] of remainingIntents(intents)) {
+      for (const [i, { op, browser, thinkMs, atMs }] of remainingIntents(intents)) {
+        await sleepUntil(env, atMs);
         const kind = VISITS.find((one) => one === op);
         if (kind === undefined) await call('log', 'lie', { lie: op, victim: browser });
         else

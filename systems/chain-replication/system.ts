@@ -49,6 +49,7 @@ export const chainReplication: Pack = defineSystem({
   sizes: ['servers', 'masters'],
   layers: chainLayers,
   contract: { makeChainServer: ['adopt'] },
+  loadFollowsFaults: true,
   workload: stringWorkload(),
   observer({ world, params: { masters, servers, leaseMs } }) {
     const group = { masters: fleet('m', masters), leaseMs, repeatMs: RETRANSMIT_MS };

@@ -71,6 +71,7 @@ export const chardonnay: Pack = defineSystem({
     makeChardonnayClient: ['transact', 'readSnapshot'],
   },
   parts: { 'dry-run': { hasDryRun: [] }, 'general-transactions': { hasGeneralTransactions: [] } },
+  loadFollowsFaults: true,
   workload: bankWorkload(),
   observer: ({ params }) => new ChardonnayObserver(layoutOf(params)),
   invariants: [] as EventInvariant<ChardonnayEvent, ChardonnayObserver>[],

@@ -70,6 +70,7 @@ export const consistency: Pack = defineSystem({
   layers: registerLayers,
   contract: { makeRegisterReplica: [], makeRegisterClient: ['read', 'write'] },
   parts: { 'strict-quorums': { hasStrictQuorums: [] } },
+  loadFollowsFaults: true,
   workload: causalWorkload({
     sites: () => regionNames.map((region, i) => ({ name: REPLICAS[i]!, region })),
     canMove: true,

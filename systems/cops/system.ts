@@ -54,6 +54,7 @@ export const cops: Pack = defineSystem({
   layers: copsLayers,
   contract: { makeCopsServer: [], makeCopsClient: ['get', 'put', 'getTransaction'] },
   parts: { 'independent-writes': { hasIndependentWrites: [] } },
+  loadFollowsFaults: true,
   workload: causalWorkload<CopsParams>({
     sites: ({ datacenters }) =>
       regionNames.slice(0, datacenters).map((name) => ({ name, region: name })),

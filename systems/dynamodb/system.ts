@@ -57,6 +57,7 @@ export const dynamodb: Pack = defineSystem({
     makeDynamoCoordinator: [],
   },
   parts: { 'timestamp-order': { hasTimestampOrder: [] } },
+  loadFollowsFaults: true,
   workload: tableWorkload,
   observer: (t) => new TableObserver(t, tableOf(t.params)),
   checks: [serialOrder],

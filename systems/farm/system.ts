@@ -62,6 +62,7 @@ export const farm: Pack = defineSystem({
       'unfinished',
     ],
   },
+  loadFollowsFaults: true,
   workload: bankWorkload(),
   observer: ({ world, params }) => new FarmObserver(world, layoutOf(params)),
   invariants: [allOrNothing],

@@ -60,6 +60,7 @@ export const frangipani: Pack = defineSystem({
   layers: frangipaniLayers,
   contract: { makeFrangipaniServer: ['execute', 'revoke', 'recover', 'sync'] },
   parts: { 'log-in-memory': { hasLogInMemory: [] } },
+  loadFollowsFaults: true,
   workload: directoryWorkload(({ activity }, result) =>
     activity.has(
       result?.server === undefined ? 'expired leases' : `expired leases of ${result.server}`,

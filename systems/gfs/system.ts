@@ -48,6 +48,7 @@ export const gfs: Pack = defineSystem({
   layers: gfsLayers,
   contract: { makeGfsChunkserver: [] },
   parts: { hdfs: { makeHdfsDataNode: [] } },
+  loadFollowsFaults: true,
   workload: fileWorkload(),
   observer(t) {
     refuseLong(t, 'leaseMs');

@@ -62,6 +62,7 @@ export const grove: Pack = defineSystem({
   sizes: ['servers'],
   layers: groveLayers,
   contract: { makeGroveReplica: [] },
+  loadFollowsFaults: true,
   workload: groveWorkload,
   observer(t) {
     refuseLong(t, 'leaseMs');

@@ -63,6 +63,7 @@ export const lambda: Pack = defineSystem({
   contract: { makeLambdaPublisher: ['publish'], makeLambdaWorker: ['open'] },
   requiredParts: ['on-demand'],
   parts: { 'on-demand': { loadsOnDemand: [] } },
+  loadFollowsFaults: true,
   workload: imageWorkload,
   observer: (t) => new LambdaObserver(t),
   invariants: [completeImages, alarmsStopDeletion, imagesSurviveCollection],

@@ -16,6 +16,7 @@ import {
 import type { Env } from '../../sim/index.ts';
 import type { Image, LambdaWorker } from './contract.ts';
 import { flatten } from './publisher.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
 export interface ImageLoad {
   readonly clients: number;
@@ -170,6 +171,7 @@ const intent = z.strictObject({
   image: z.int().min(0),
   worker: z.int().min(0),
   thinkMs: z.number().min(0),
+  atMs: startField,
 });
 
 /**
@@ -213,8 +215,9 @@ export const imageWorkload: Workload<ImageLoad, undefined> = {
   addClient(t, client) {
     const intents = t.intentsOf(client, intent);
     t.addClient(client.id, async (env) => {
-      for (const [i, { op, image, worker, thinkMs }] of remainingIntents(intents)) {
+      for (const [i, { op, image, worker, thinkMs, atMs }] of remainingIntents(intents)) {
         await env.sleep(thinkMs);
+        await sleepUntil(env, atMs);
         // Wrap the index, because shrinking a failing run may have removed the planned worker.
         const node = op === 'publish' ? 'publisher' : `w${worker % t.params.workers}`;
         const { handler, dataChunks, reads } = t.params;

@@ -78,6 +78,7 @@ export const memcache: Pack = defineSystem({
   layers: memcacheLayers,
   contract: { makeCacheServer: [], makeWebServer: ['read', 'write'], makeInvalidationDaemon: [] },
   parts: { 'buffered-deletes': { hasBufferedDeletes: [] }, 'stale-values': { hasStaleValues: [] } },
+  loadFollowsFaults: true,
   workload: causalWorkload<MemcacheParams>({ sites: sitesOf, checks: [] }),
   observer(t) {
     const { coldCluster, clusters, tokenIntervalMs } = t.params;

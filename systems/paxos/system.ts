@@ -51,6 +51,7 @@ export const paxos: Pack = defineSystem({
   sizes: ['servers'],
   layers: paxosLayers,
   contract: { makePaxosPeer: ['start', 'status', 'done'] },
+  loadFollowsFaults: true,
   workload: stringWorkload(),
   observer: (t) => new PaxosObserver(t, fleet('s', t.params.servers)),
   invariants: [...choiceInvariants, ...promiseInvariants, ...storeInvariants],

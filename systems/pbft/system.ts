@@ -50,6 +50,7 @@ export const pbft: Pack = defineSystem({
   defaults: { operations: 20 },
   layers: pbftLayers,
   contract: { makePbftReplica: [] },
+  loadFollowsFaults: true,
   workload: stringWorkload(),
   observer(t) {
     const observer = new PbftObserver(t);

@@ -85,6 +85,7 @@ export const raftBeyond: Pack = defineSystem({
   layers: raftNodeLayers,
   contract: { makeRaftNode: ['status'] },
   parts: { 'joint-consensus': { hasJointConsensus: [] } },
+  loadFollowsFaults: true,
   workload: raftWorkload,
   observer(t) {
     const { nodes, replicas, electionMs, heartbeatMs } = t.params;

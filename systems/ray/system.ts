@@ -45,6 +45,7 @@ export const ray: Pack = defineSystem({
   layers: rayLayers,
   contract: { makeRayWorker: ['runMain', 'countValues'] },
   parts: { 'shared-futures': { hasSharedFutures: [] } },
+  loadFollowsFaults: true,
   workload: jobWorkload(rayPrograms),
   observer: (t) => new RayObserver(t),
   roles: {

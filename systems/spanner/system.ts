@@ -51,6 +51,7 @@ export const spanner: Pack = defineSystem({
   layers: spannerLayers,
   contract: { makeSpannerReplica: ['leaseEnd', 'lockedKeys'] },
   parts: { 'follower-reads': { hasFollowerReads: [] } },
+  loadFollowsFaults: true,
   workload: spannerWorkload,
   world: { clocks: 'truetime' },
   observer(t) {

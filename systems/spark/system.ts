@@ -127,6 +127,7 @@ export const spark: Pack = defineSystem({
   layers: sparkLayers,
   contract: { makeSparkDriver: ['collect'], makeSparkWorker: [] },
   parts: { transformations: { planTransformation: [] } },
+  loadFollowsFaults: true,
   workload: jobWorkload(sparkPrograms),
   observer: (t) => new TaskMonitor(t),
   roles: {

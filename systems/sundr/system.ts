@@ -39,6 +39,7 @@ export const sundr: Pack = defineSystem({
   layers: sundrLayers,
   contract: { makeSundrClient: ['fetch', 'modify'] },
   parts: { 'time-stamp-box': { hasTimeStampBox: [] } },
+  loadFollowsFaults: true,
   workload: fileWorkload,
   observer(t) {
     refuseLong(t, 'lockMs');

@@ -15,6 +15,7 @@ import {
 import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
 import { ALL_LIES, type Lie } from './lying-server.ts';
 import type { FileRequest, FileResult } from './user-machine.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
 export type SundrParams = SystemParams<
   Readonly<Record<'users' | 'lockMs' | 'boxMs', number>>,
@@ -67,6 +68,7 @@ const intentSchema = z.strictObject({
   owner: z.string().default('u0'),
   file: z.string().default(FIRST_FILE),
   thinkMs: z.number().min(0).max(3_600_000).default(0),
+  atMs: startField,
 });
 
 /** Generates a random operation: a fetch or a modification by a random user. */
@@ -105,7 +107,8 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
     }
     t.addClient(client.id, async (env) => {
       const application = connect(env);
-      for (const [i, { op, user, owner, file, thinkMs }] of remainingIntents(intents)) {
+      for (const [i, { op, user, owner, file, thinkMs, atMs }] of remainingIntents(intents)) {
+        await sleepUntil(env, atMs);
         const value = `${env.id}.${i}`;
         if (op === 'fetch') {
           const input = { op: 'get', key: keyOf(owner, file), user };

@@ -48,6 +48,7 @@ export const twoPhaseCommit: Pack = defineSystem({
   sizes: ['workers', 'coordinators', 'replicas'],
   layers: commitLayers,
   contract: { makeCommitWorker: ['lockedKeys'], makeCommitCoordinator: [] },
+  loadFollowsFaults: true,
   workload: bankWorkload(),
   observer: (t) => new CommitObserver(t, coordinatorGroups(t.params).flat()),
   invariants: [allOrNothing],

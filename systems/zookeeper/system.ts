@@ -50,6 +50,7 @@ export const zookeeper: Pack = defineSystem({
   contract: {
     makeZooKeeperServer: ['onRequest', 'onClosed', 'onApplied', 'onRestored', 'checkConnections'],
   },
+  loadFollowsFaults: true,
   workload: stringWorkload(),
   observer(t) {
     const observer = new ZooKeeperObserver(t);

@@ -3,6 +3,12 @@ import { lockRules, type ClerkOptions, type KvClerk } from '../../../kvsrv/index
 import type { Env } from '../../../sim/index.ts';
 import { settableMs } from '../../../harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import {
+  busyAround,
+  drawIsSteady,
+  loadField,
+  momentsOf,
+} from '../../../harness/workload/follow-faults.ts';
 import { countedClerk } from '../../../harness/workload/versioned-kv.ts';
 import { oneRunIn } from '../../../harness/judge/probes.ts';
 import { lockIsExclusive } from '../../lab2-kv/checks.ts';
@@ -37,9 +43,11 @@ export const replicatedLockChaos: Scenario = defineScenario({
       .default(100)
       .describe('maximum number of times that each client acquires and releases locks'),
     holdMs: settableMs(0, 20, 'maximum time in the critical section'),
+    load: loadField,
     ...chaosFields,
     convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
   }),
+  formerDefaults: { load: 'steady' },
   layers: replicatedKvLayers,
   checks: [lockIsExclusive],
   atLeast: { operations: 80, 'under faults': 40, crashes: 2, leaders: 3, acquired: 40 },
@@ -52,7 +60,13 @@ export const replicatedLockChaos: Scenario = defineScenario({
   selectors: { leader, holder },
   plan(stream, params) {
     const drawn = drawReplicatedChaos(stream, params, (random) => drawHolds(random, params));
-    return { ...drawn, faults: [...(drawn.faults ?? []), ...drawHolderPauses(stream, params)] };
+    const faults = [...drawn.faults!, ...drawHolderPauses(stream, params)];
+    if (drawIsSteady(stream, params)) return { ...drawn, faults };
+    return {
+      ...drawn,
+      faults,
+      clients: busyAround(stream, params, drawn.clients!, momentsOf(faults)),
+    };
   },
   setup(t) {
     const replicas = addServers(t);
