@@ -20,13 +20,14 @@ interface Options {
   readonly impl?: string;
 }
 
-async function sample(
-  scenario: string,
-  load: string,
-  count: number,
-  code: { bug?: string; impl?: string },
-): Promise<Sample[]> {
-  const spec = { scenario, ...code, overrides: { params: { load } } };
+interface Subject {
+  readonly scenario: string;
+  readonly bug?: string;
+  readonly impl?: string;
+}
+
+async function sample(subject: Subject, load: string, count: number): Promise<Sample[]> {
+  const spec = { ...subject, overrides: { params: { load } } };
   const target = await Target.open(registry, spec, userModules, loaders);
   const samples: Sample[] = [];
   for (let seed = 1; seed <= count; seed++) {
@@ -49,15 +50,19 @@ function untilFailure(runs: readonly Sample[]): readonly Sample[] {
   return runs.slice(0, runs.findIndex(({ hasFailed }) => hasFailed) + 1 || runs.length);
 }
 
-export async function run(scenario: string, { count, impl }: Options): Promise<Table[]> {
-  const bugs = registry.bugs.filter(({ scenarios }) => scenarios.includes(scenario));
-  const subjects = impl === undefined ? bugs.map(({ id }) => ({ bug: id })) : [{ impl }];
+export async function run(scenarios: string[], { count, impl }: Options): Promise<Table[]> {
+  const subjects = scenarios.flatMap((scenario): Subject[] => {
+    if (impl !== undefined) return [{ scenario, impl }];
+    const bugs = registry.bugs.filter((bug) => bug.scenarios.includes(scenario));
+    return bugs.map(({ id }) => ({ scenario, bug: id }));
+  });
+  if (subjects.length === 0) throw new Error('no known bug lists these scenarios; pass --impl');
   // Without a warm-up, the first kind of load would also pay for compiling the code.
-  await sample(scenario, 'steady', 1, subjects[0]!);
+  for (const subject of subjects) await sample(subject, 'steady', 1);
   const rows = [];
   for (const load of ['steady', 'drawn']) {
     const bySubject: Sample[][] = [];
-    for (const code of subjects) bySubject.push(await sample(scenario, load, count, code));
+    for (const subject of subjects) bySubject.push(await sample(subject, load, count));
     const all = bySubject.flat();
     const cpuS = sum(all, (one) => one.cpuS);
     rows.push([
@@ -73,7 +78,7 @@ export async function run(scenario: string, { count, impl }: Options): Promise<T
   const columns = ['load', 'bugs found', 'failing runs', 'events', 'CPU s'];
   return [
     {
-      title: `${scenario} with ${impl ?? `${bugs.length} known bugs`}, ${count} seeds each`,
+      title: `${scenarios.join(', ')} with ${impl ?? `${subjects.length} known bugs`}, ${count} seeds each`,
       columns: [...columns, 'CPU s to the first failures', 'planned faults per CPU s'],
       rows,
     },

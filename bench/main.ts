@@ -73,14 +73,14 @@ addBenchmark(
   'compare steady load with load that follows the faults',
   () => import('./load.ts'),
 )
-  .argument('<scenario>', 'a chaos scenario of lab 4 or 5')
+  .argument('<scenarios...>', 'chaos scenarios with the parameter load')
   .option('--count <n>', 'the number of seeds', parsePositiveInteger, 12)
   .option('--impl <path>', 'run this solution instead of the known bugs');
 addBenchmark(
-  'density',
-  'count the events per fault of each chaos scenario',
-  () => import('./density.ts'),
-).option('--count <n>', 'the number of seeds', parsePositiveInteger, 3);
+  'first-failures',
+  'time the search for the known bugs of labs 3 to 5',
+  () => import('./first-failures.ts'),
+).argument('<folder>', 'a built checkout of the version to compare with');
 addBenchmark(
   'course',
   'time `grade --watch` from a save to the explained failure',
