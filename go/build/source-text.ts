@@ -40,7 +40,7 @@ export interface GoFunction {
   readonly end: number;
 }
 
-const FUNCTION_HEADER = /^[ \t]*func\s*(\([^)]*\))?\s*(\w+)\s*\(/gm;
+const FUNCTION_HEADER = /^[ \t]*func\b\s*(\([^)]*\))?\s*(\w+)\s*\(/gm;
 
 /** Lists the named functions and methods of a Go file, in source order. */
 export function functionsIn(source: string): GoFunction[] {

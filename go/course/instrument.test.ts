@@ -46,14 +46,16 @@ test('a goto gets the hook of a loop', () => {
   expect(hooksIn('if !ok { goto retry }')).toBe('if !ok { { <Spin> goto retry } }');
 });
 
-test("marks the functions and loops of a test's own code, but not the type of a result", () => {
-  const source = 'package p\nfunc f() {\nfor range x {}\n}\nfunc g() struct{ a int } {\n}';
+test.each([
+  'func f() {<>\nfor range x {<>}\n}',
+  'func g() struct{ a int } {\n}',
+  'func f() {<>\nfor _, x := range []struct {\na int\n}{\n{1},\n} {<>\n}\n}',
+  'func f() {<>\nfor _, c := range []chan int{a, b} {<>\n}\n}',
+  'func f() {<>\nfor _, n := range []int{1, 2} {<>\n}\nswitch {\n}\n}',
+  'func f() {<>\nfunction(1)\nselect {\n}\n}',
+])("marks the functions and loops of a test's own code as %j", (expected) => {
+  const result = instrument(`package p\n${expected.replaceAll('<>', '')}`, 'tester', true);
+  const marked = result.replaceAll('faultlabRuntime.FaultlabScriptRuns();', '<>');
 
-  expect(instrument(source, 'tester', true).split('\n').slice(1)).toEqual([
-    'func f() {faultlabRuntime.FaultlabScriptRuns();',
-    'for range x {faultlabRuntime.FaultlabScriptRuns();}',
-    '}',
-    'func g() struct{ a int } {',
-    '}',
-  ]);
+  expect(marked.slice(marked.indexOf('\n') + 1)).toBe(expected);
 });

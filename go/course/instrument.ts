@@ -1,6 +1,6 @@
 /** Inserts calls to the hooks of runtime/hooks.go into Go source, without moving any line. */
 import { beforeEachJump, loopsIn, withInsertions, type Insertion } from '../build/loops.ts';
-import { LOGGING_FUNCTION } from '../build/source-text.ts';
+import { closingBracket, LOGGING_FUNCTION } from '../build/source-text.ts';
 import { functionsIn, maskCommentsAndLiterals, statementsIn } from '../build/source-text.ts';
 
 /** A file belongs to the student's solution, the course's tester, or its linearizability model. */
@@ -68,15 +68,14 @@ function modelSteps(code: string): Insertion[] {
 
 /** Finds the start of each function and of each loop's body. */
 function scriptSteps(source: string, code: string): Insertion[] {
-  // The braces that follow the parameters belong to a result's type unless they end their line.
-  const functions = functionsIn(source).filter(({ end }) =>
-    /^[ \t\r]*(\n|$)/.test(code.slice(end + 1)),
-  );
   const starts = [
-    ...functions.map(({ start }) => start + 1),
+    ...functionsIn(source).map(({ start }) => start + 1),
     ...loopsIn(code).map(({ bodyStart }) => bodyStart),
   ];
-  return starts.map((offset) => [offset, call('FaultlabScriptRuns')]);
+  // A brace that is closed in the middle of a line may belong to a type or a literal instead.
+  const isBlock = (start: number): boolean =>
+    /^[ \t\r]*(\n|$)/.test(code.slice(closingBracket(code, start - 1) + 1));
+  return starts.filter(isBlock).map((offset) => [offset, call('FaultlabScriptRuns')]);
 }
 
 function endpointNames(code: string): Insertion[] {
