@@ -26,8 +26,8 @@ export interface Decisions extends Omit<WorldPlan, 'streamSeed'> {
   readonly clients: readonly ClientPlan[];
   /**
    * If true, the run fails before its time limit if the script waits without a deadline for an
-   * operation that has been retried for 30 s. Use it only if no operation can wait for another
-   * client, as one for a lock does. Default: false.
+   * operation that has been retried for 30 s. It has no effect if the plan has faults. Use it only
+   * if no operation can wait for another client, as one for a lock does. Default: false.
    */
   readonly endsAtStall?: boolean | undefined;
 }

@@ -42,7 +42,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
   const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
   const drawn = guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
   const schedule = scheduleOf(overrides.schedule, stream);
-  const faults = overrides.faults ?? drawn.faults;
+  const faults = [...(overrides.faults ?? drawn.faults), ...schedule.faults];
   return {
     format: 1,
     kind: 'plan',
@@ -60,11 +60,11 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     hardware: hardware ?? drawn.hardware,
     ...(hardware === undefined && drawn.machines !== undefined && { machines: drawn.machines }),
     ties: schedule.ties ?? drawn.ties,
-    faults: [...faults, ...schedule.faults],
+    faults,
     clients: drawn.clients,
     overrides: drawn.overrides,
     ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
-    ...(drawn.endsAtStall === true && { endsAtStall: true }),
+    ...(drawn.endsAtStall === true && faults.length === 0 && { endsAtStall: true }),
     ...(drawn.endsOnTime === true && { endsOnTime: true }),
     ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
   };

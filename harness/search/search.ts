@@ -127,7 +127,9 @@ export async function startRound(first: Plan, runner: Runner): Promise<Round> {
   const hasPassed = isAsExpected(observed.run.result);
   if (hasPassed) checkAutoFaults(autoFaults, nodes);
   const kinds = hasPassed ? searchedKinds(observed, runner.keepsDisk?.(first) ?? false) : undefined;
-  const plan = autoFaults.maxMs === undefined ? first : { ...first, endsOnTime: true };
+  // The faults of a search can delay an operation for any time, which is not a stall.
+  const { endsAtStall: _, ...unwatched } = first;
+  const plan = autoFaults.maxMs === undefined ? unwatched : { ...unwatched, endsOnTime: true };
   return async function* (part) {
     if (part === 0) yield { ...observed, kinds };
     if (!hasPassed) return;

@@ -40,7 +40,7 @@ export const kvMemory: Scenario = defineScenario({
   once: true,
   maxSimMs: (ROUNDS + 1) * PUTS * MAX_MS_PER_PUT,
   probes: [{ name: 'the heap was measured', within: 1 }],
-  plan: () => ({ profile: 'lab-reliable', endsAtStall: true }),
+  plan: () => ({ profile: 'lab-reliable' }),
   setup(t) {
     const replicas = addKvServers(t, { servers: 3, maxRaftState: 10 * VALUE_BYTES, view: false });
     t.addClient('c0', async (env) => {
