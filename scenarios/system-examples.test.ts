@@ -47,7 +47,7 @@ const planted: readonly Planted[] = [
     system: 'paxos',
     find: '{ promised: n, accepted:',
     replace: "{ promised: phase === 'accept' ? old.promised : n, accepted:",
-    shows: ['paxos/chaos', 6, 'acceptors accept nothing below their promises'],
+    shows: ['paxos/chaos', 9, 'acceptors accept nothing below their promises'],
   },
   {
     bug: 'half of the servers count as a majority',
@@ -107,7 +107,7 @@ const planted: readonly Planted[] = [
     shows: [
       'chain/chaos',
       4,
-      "a server's updates are a prefix of its predecessor's (Update Propagation)",
+      'a server keeps each forwarded update until the tail has it (Inprocess Requests)',
     ],
   },
   {
