@@ -76,9 +76,10 @@ export async function run(scenarios: string[], { count, impl }: Options): Promis
     ]);
   }
   const columns = ['load', 'bugs found', 'failing runs', 'events', 'CPU s'];
+  const code = impl ?? `${subjects.length} known bugs`;
   return [
     {
-      title: `${scenarios.join(', ')} with ${impl ?? `${subjects.length} known bugs`}, ${count} seeds each`,
+      title: `${scenarios.join(', ')} with ${code}, ${count} seeds each`,
       columns: [...columns, 'CPU s to the first failures', 'planned faults per CPU s'],
       rows,
     },
