@@ -31,8 +31,8 @@ import {
 /** A failed run with more events than this counts as costly, like a run that hangs. */
 const COSTLY_EVENTS = 5_000_000;
 
-/** A run that is stuck after this many events decides its test, because it is slow to repeat. */
-const STUCK_EVENTS = 20_000;
+/** A run that misses a deadline after this many events decides its test, because it is slow. */
+const LATE_EVENTS = 20_000;
 
 /** A component gets no more runs once this many of them have been costly. */
 const MAX_COSTLY_RUNS = 2;
@@ -199,7 +199,7 @@ export class GradeRunner {
       results.some((result) => isCostly(result) || unwrittenPart(result) !== undefined) ||
       // A later seed of a system may still fail an essential check, which limits the score.
       (test.lab !== undefined &&
-        (hasFailed.filter(Boolean).length >= MAX_FAILURES || results.some(isStuck))) ||
+        (hasFailed.filter(Boolean).length >= MAX_FAILURES || results.some(isLongAndLate))) ||
       isHopeless(hasFailed)
     );
   }
@@ -251,8 +251,8 @@ export function runOf(test: GradedTest, { set = [] }: TestOptions, result: RunRe
   return { test: { ...test, set }, result };
 }
 
-function isStuck(result: RunResult): boolean {
-  return !isAsExpected(result) && result.class === 'liveness' && result.events > STUCK_EVENTS;
+function isLongAndLate(result: RunResult): boolean {
+  return !isAsExpected(result) && result.class === 'liveness' && result.events > LATE_EVENTS;
 }
 
 /** Returns true if a failed run hung, crashed its worker or produced events endlessly. */

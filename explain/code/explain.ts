@@ -22,7 +22,10 @@ const MISSING_MAX = 10;
 /** The call that an excerpt shows may have started this many events before its statement. */
 const LEAD_EVENTS = 500;
 
-/** A stalled run of more than `whole` events repeats itself, so only its `last` ones are recorded. */
+/**
+ * If a run of more than `whole` events misses a deadline, only its `last` events are recorded. They
+ * show where its pending calls wait.
+ */
 const STALL_EVENTS = { whole: 10_000, last: 4000 };
 
 /** A failed run. */

@@ -36,8 +36,8 @@ export interface TestOutcome {
   /** The virtual time until the end or the failure, in ms. Undefined after a panic. */
   readonly virtualMs?: number;
   /**
-   * The time from which the test's own code only waited, in ms. It is set only if a limit of time or
-   * CPU time stopped the run at least {@link STUCK_MS} later.
+   * The time from which the test's own code only waited, in ms. It is set only if a limit of time
+   * or CPU time stopped the run at least {@link STUCK_MS} later.
    */
   readonly waitingFromMs?: number;
   /** A hash of the run's schedule. Undefined after a panic. */
@@ -62,7 +62,7 @@ type Failure = Pick<
   'status' | 'reason' | 'stop' | 'deadServer' | 'stack' | 'blocked' | 'virtualMs'
 >;
 
-/** The course's tests sleep for at most 20 s, so a pause of this many ms is a wait for the solution. */
+/** The course's tests sleep for at most 20 s, so one that waits this many ms is stuck. */
 const STALL_MS = 30_000;
 
 /** Returns true if a run was stopped after it had long been waiting for the solution. */

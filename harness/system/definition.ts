@@ -197,8 +197,9 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   readonly clientsRestart?: boolean | undefined;
   /**
    * True to move the operations of the clients `c0`, `c1`, ... to the faults, in every second seed
-   * of a scenario whose name ends in `/chaos`. That scenario gets the parameter `load`. A workload
-   * of your own must then wait for the `atMs` of each operation. Default: false.
+   * of a scenario whose name ends in `/chaos` and that has no `plan` of its own. That scenario gets
+   * the parameter `load`. A workload of your own must then wait for the `atMs` of each operation.
+   * Default: false.
    */
   readonly loadFollowsFaults?: boolean | undefined;
   /**

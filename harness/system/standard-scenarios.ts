@@ -273,8 +273,8 @@ export function widenPlan(
 }
 
 /**
- * Moves the clients' operations to the faults of a drawn plan, unless its load is steady. A system's
- * run has few operations, so none is dropped. Either load finds bugs that the other misses.
+ * Moves the clients' operations to the faults of a drawn plan, unless its load is steady. A
+ * system's run has few operations, so none is dropped.
  */
 export function withLoad(
   stream: DrawStream,

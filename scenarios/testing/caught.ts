@@ -17,8 +17,8 @@ export const registry: Registry = new Registry(packs);
 export const bugs: readonly KnownBug[] = registry.bugs.filter(({ lab }) => lab !== undefined);
 
 /**
- * How a scenario catches a bug: it fails for `seed`, which is tried first, or for one of the seeds 1
- * to `within`. The name of the failing check matches `check`.
+ * How a scenario catches a bug: it fails for `seed`, which is tried first, or for one of the seeds
+ * 1 to `within`. The name of the failing check matches `check`.
  */
 type Caught = readonly [within: number, check: RegExp, seed?: number];
 

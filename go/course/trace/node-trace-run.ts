@@ -117,8 +117,8 @@ export class RunTracer {
 
   /**
    * Repeats a stalled run without the tracer, and stops it soon after the stall has started. The
-   * rest would take most of the time and memory of a trace. Returns undefined if the test then waits
-   * in another place than at the end.
+   * rest would take most of the time and memory of a trace. Returns undefined if the test then
+   * waits in another place than at the end.
    */
   private async untilStall(
     settings: RunSettings,

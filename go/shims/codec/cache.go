@@ -18,8 +18,8 @@ func appendCached(b []byte, value interface{}) ([]byte, error) {
 var (
 	// isCaching is true while appendCached runs, except inside the elements of a cached slice.
 	isCaching bool
-	// filling is the cache whose new element is being encoded, or nil. A coder resets it if the cache
-	// cannot detect the changes of its value, as for a map. That element is then volatile.
+	// filling is the cache whose new element is being encoded, or nil. A coder resets it if the
+	// cache cannot detect the changes of its value, as for a map. That element is then volatile.
 	filling *sliceCache
 )
 

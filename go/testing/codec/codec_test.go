@@ -187,7 +187,7 @@ func TestCacheFollowsReferences(t *testing.T) {
 		}
 		before := marshalled
 		if saved, _ := appendCached(nil, log); !bytes.Equal(saved, expected) || marshalled != before {
-			t.Errorf("change %d: the unchanged log was encoded differently, or again", i)
+			t.Errorf("change %d: the unchanged log was not reused", i)
 		}
 	}
 }

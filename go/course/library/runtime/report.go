@@ -113,8 +113,8 @@ func faultlabPrintBlocked(wantsAll bool) {
 // drawn, with the clock, which reflects the delays that were drawn.
 func faultlabPrintTotals() {
 	digest := faultlabStream{faultlabSchedule.state ^ uint64(faketime)}
-	if waitedNs := faketime - faultlabScriptRanNs; faultlabScriptRanNs != 0 && waitedNs >= faultlabLongWaitNs {
-		print("\nfaultlab: the test last ran at ", (faultlabScriptRanNs-faultlab.startNs)/1_000_000, " ms")
+	if ranNs := faultlabScriptRanNs; ranNs != 0 && faketime-ranNs >= faultlabLongWaitNs {
+		print("\nfaultlab: the test last ran at ", (ranNs-faultlab.startNs)/1_000_000, " ms")
 	}
 	if faultlabWork.hasPaced {
 		print("\nfaultlab: the clients were paced")
