@@ -57,3 +57,16 @@ test('depositions that would outlast the fault phase are skipped and counted', a
 
   expect(result.activity).toMatchObject({ lost: 0, 'depositions skipped for lack of time': 3 });
 });
+
+test("a system's chaos moves all its operations to the faults in even seeds only", () => {
+  const timesOf = (seed: string, load: string = 'drawn'): unknown[] =>
+    makePlan(registry.scenario('chain/chaos'), seed, { params: { load } }).clients.flatMap(
+      ({ intents }) => intents.map(({ atMs }) => atMs),
+    );
+  const steady = timesOf('2', 'steady');
+
+  expect(new Set([...steady, ...timesOf('1'), ...timesOf('3')])).toEqual(new Set([undefined]));
+  for (const times of [timesOf('2'), timesOf('1', 'faults')]) {
+    expect(times.filter((atMs) => typeof atMs === 'number')).toHaveLength(steady.length);
+  }
+});

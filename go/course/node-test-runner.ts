@@ -117,10 +117,7 @@ export async function* runCourseTests(
   try {
     let compileErrors: string | undefined;
     const slots = Array.from({ length: jobs });
-    // The caller may skip the tests after a stalled one, and each could take minutes.
-    const pausesAt = (one: FinishedRun): boolean =>
-      (session.pausesAtFailure === true && failed(one)) ||
-      (one.finished !== undefined && isStalled(one.finished.outcome));
+    const pausesAt = (one: FinishedRun): boolean => mustPauseAt(one, session);
     for await (const next of inOrder(slots, plannedRuns(session), run, pausesAt)) {
       const { test, finished } = next;
       const runs = outcomes.get(test)!;
@@ -146,8 +143,11 @@ export async function* runCourseTests(
   }
 }
 
-function failed({ finished }: FinishedRun): boolean {
-  return finished?.outcome.status === 'failed';
+/** The caller may also skip the tests after a stalled one, and each of them could take minutes. */
+function mustPauseAt({ finished }: FinishedRun, { pausesAtFailure }: TestSession): boolean {
+  if (finished === undefined) return false;
+  const { outcome } = finished;
+  return isStalled(outcome) || (pausesAtFailure === true && outcome.status === 'failed');
 }
 
 function progressText({ test, seed }: PlannedRun, ms: number, timeoutMs: number): string {

@@ -181,10 +181,7 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: Phases): ScenarioSpec[
 }
 
 function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): Scenario {
-  const canFollow =
-    shared.loadFollowsFaults === true && spec.name.endsWith('/chaos') && spec.plan === undefined;
-  const own = { ...(canFollow && { load: loadField }), ...spec.params };
-  const params = Object.keys(own).length === 0 ? common : common.extend(own);
+  const params = paramsOf(shared, common, spec);
   const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
   const { basedOn: _, clientSide, invariants, layers, planFor, plan, run, ...rest } = spec;
   const { widensWindows = false, ...fields } = rest;
@@ -234,12 +231,12 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
     world: { profile: 'lan', ...system.world },
     clients: (stream, drawn) => system.workload.drawClients(stream, drawn),
     plan(stream, values, turn = 0) {
-      const phases = values as unknown as Phases;
+      const phases = values as unknown as Phases & LoadParams;
       const drawn = plan?.(stream, phases, turn) ?? planFor?.(system, stream, phases, turn) ?? {};
       // Every third plan stays as it was drawn, because additional faults can also hide a bug.
       const isWidened = widensWindows === 'always' || (widensWindows && turn % 3 !== 0);
       const widened = isWidened ? widenPlan(system, stream, phases, drawn) : drawn;
-      return canFollow ? withLoad(stream, phases as Phases & LoadParams, turn, widened) : widened;
+      return followsFaults(shared, spec) ? withLoad(stream, phases, turn, widened) : widened;
     },
     setup: (t) => new SystemCluster(t as Tester<never, Layers>, system),
     async run(t, cluster) {
@@ -252,6 +249,18 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
         ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
       ].filter((text) => !isAdvice(text)),
   });
+}
+
+function followsFaults(
+  { loadFollowsFaults }: AnyDefinition,
+  { name, plan }: ScenarioSpec,
+): boolean {
+  return loadFollowsFaults === true && name.endsWith('/chaos') && plan === undefined;
+}
+
+function paramsOf(system: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): ParamsSchema {
+  const params = followsFaults(system, spec) ? common.extend({ load: loadField }) : common;
+  return spec.params === undefined ? params : params.extend(spec.params);
 }
 
 function eventChecksOf(

@@ -37,6 +37,21 @@ test('operations are dense just before a fault starts or ends, and rare elsewher
   expect(Math.max(...times)).toBeGreaterThan(2000);
 });
 
+test('a client with few operations keeps them all if asked, and still meets the last fault', () => {
+  const timesOf = (length: number, seed: number): number[] => {
+    const client = { ...clients[0]!, intents: clients[0]!.intents.slice(0, length) };
+    const phases = { warmUpMs: 500, chaosMs: 1500 };
+    const [{ intents }] = busyAround(streamOf(seed), phases, [client], moments, true) as [
+      ClientPlan,
+    ];
+    return intents.map(({ atMs }) => Number(atMs));
+  };
+  const isAtLastFault = (atMs: number): boolean => atMs >= 1300 - LEAD_MS && atMs <= 1300;
+
+  expect(seeds.filter((seed) => timesOf(40, seed).length !== 40)).toEqual([]);
+  expect(seeds.filter((seed) => timesOf(2, seed).some(isAtLastFault)).length).toBeGreaterThan(10);
+});
+
 test('some seeds keep the steady load', () => {
   const steady = seeds.filter((seed) => drawIsSteady(streamOf(seed), { load: 'drawn' }));
 
