@@ -18,8 +18,10 @@ export type Insertion = readonly [offset: number, text: string];
  * Matches text that ends with a slice, map, struct or interface type, so that a following brace
  * starts a literal. {@link loopAt} shortens `[...]` to `[` and `{...}` to `{` before it applies it.
  */
-const COMPOSITE_TYPE =
-  /((?:\bmap|[^\w[(])\[(?:[\w.*[]|(?<=chan) )+(?:(?<=struct|interface) ?\{)?|\bstruct|\binterface)\s*$/;
+const COMPOSITE_TYPE = new RegExp(
+  String.raw`((?:\bmap|[^\w[(])\[(?:[\w.*[]|(?<=chan) )+(?:(?<=struct|interface) ?\{)?` +
+    String.raw`|\bstruct|\binterface)\s*$`,
+);
 
 /**
  * Lists the loops of a file. A loop whose header starts a function literal is left out.
