@@ -57,6 +57,9 @@ const testTimeout = 600_000;
  */
 const isolate = false;
 
+/** The options of all projects. With 0 workers, a project follows the run's `--maxWorkers`. */
+const common = { testTimeout, maxWorkers: 0 };
+
 /**
  * The files that Node loads without Vite (see vitest.native.mjs). Examples need Vite's alias, and a
  * global setup runs in the main thread, which cannot load TypeScript by itself.
@@ -84,12 +87,12 @@ export default defineConfig({
   },
   test: {
     pool: 'threads',
-    reporters: ['default', './vitest.times.ts', ...(isGitHub ? ['github-actions'] : [])],
+    reporters: ['default', './vitest.reporter.ts', ...(isGitHub ? ['github-actions'] : [])],
     // By default vitest leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
     // Hooks start processes and run simulations too, so the default of 10 s is too short.
     hookTimeout: testTimeout,
-    setupFiles: ['./vitest.setup.ts'],
+    setupFiles: ['./vitest.setup.ts', './vitest.costs.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
@@ -111,7 +114,7 @@ export default defineConfig({
           // The examples have their own project. Skeletons fail until a user completes them.
           exclude: [...special, ...slow, ...go, 'examples/**'],
           isolate,
-          testTimeout,
+          ...common,
         },
       },
       {
@@ -121,7 +124,7 @@ export default defineConfig({
           include: ['examples/*.test.ts'],
           exclude: [...slow, ...go],
           isolate,
-          testTimeout,
+          ...common,
         },
       },
       {
@@ -131,7 +134,7 @@ export default defineConfig({
           include: named('.e2e.test.ts'),
           exclude: [...slow, ...go],
           isolate,
-          testTimeout,
+          ...common,
           // These tests run the built command: dist/ is brought up to date once, before the first.
           globalSetup: ['./cli/bootstrap.mjs'],
         },
@@ -143,7 +146,7 @@ export default defineConfig({
           include,
           exclude: ['**/*.{deep,browser}.test.ts', ...(name === 'slow' ? go : [])],
           isolate,
-          testTimeout,
+          ...common,
           globalSetup: buildAndCleanUp,
         },
       })),
@@ -153,7 +156,7 @@ export default defineConfig({
           name: 'browser',
           include: named('.browser.test.ts'),
           isolate,
-          testTimeout,
+          ...common,
           expect: { poll: { timeout: 60_000 } },
           // Build the viewer, and start one browser that all tests share.
           globalSetup: ['./cli/bootstrap.mjs', './viewer/testing/browser-setup.ts'],
@@ -164,7 +167,7 @@ export default defineConfig({
         test: {
           name: 'deep',
           include: deep ? [...named('.deep.test.ts'), ...named('.prop.test.ts')] : [],
-          testTimeout,
+          ...common,
           globalSetup: buildAndCleanUp,
         },
       },

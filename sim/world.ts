@@ -424,6 +424,7 @@ export class World implements FaultWorld {
     }
     this.kernel.stopped = this.failure !== undefined;
     await this.host.runStarts((reason) => this.strayRejection(reason));
+    const firstEvent = this.kernel.event;
     try {
       const maxEvents = limits.maxEvents ?? Infinity;
       const { yieldEvery = YIELD_EVERY } = limits;
@@ -435,6 +436,7 @@ export class World implements FaultWorld {
       this.kernel.meter?.reached(this.kernel.now);
     } finally {
       this.host.runEnds();
+      this.host.countEvents?.(this.kernel.event - firstEvent);
     }
   }
 

@@ -57,8 +57,8 @@ jobs:
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
-          name: test-times-${{ matrix.suite }}
-          path: .faultlab/test-times.json
+          name: test-costs-${{ matrix.suite }}
+          path: .faultlab/test-costs.jsonl
           include-hidden-files: true
 
   # The other jobs use fast-check 4 and Vitest 4, which also run on Node 20.

@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { promiseHooks } from 'node:v8';
 import { retainedBytes } from './node-retained-bytes.ts';
 import type { RunOptions } from './run-plan.ts';
@@ -9,6 +10,12 @@ const macrotask = setImmediate;
 const settled = Promise.resolve();
 // Bound now, in case user code replaces Promise.prototype.then.
 const afterMicrotasks = settled.then.bind(settled);
+
+/**
+ * A file to which each run appends its number of events. Faultlab's own tests name one to measure
+ * their cost, because a file also collects the runs of workers and child processes.
+ */
+const eventLog = process.env['FAULTLAB_EVENT_LOG'];
 
 type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
 
@@ -53,6 +60,10 @@ export function nodeHost(): RunOptions['host'] {
       process.off('unhandledRejection', own);
       for (const listener of others) process.on('unhandledRejection', listener);
       release();
+    },
+
+    countEvents(events) {
+      if (eventLog) appendFileSync(eventLog, `${events}\n`);
     },
 
     countPromises() {

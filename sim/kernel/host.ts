@@ -20,6 +20,8 @@ export interface Host {
   runStarts(onStrayRejection: (reason: unknown) => void): Promise<void>;
   /** Signals that the run has ended, so that the next one may start. */
   runEnds(): void;
+  /** Receives the number of events that a call of `World.run` has simulated. */
+  countEvents?(events: number): void;
   /**
    * Starts counting all promises that are created, for strict mode. If a host lacks this method,
    * strict mode cannot detect promises created by synchronous nodes.
