@@ -33,22 +33,9 @@ export function isKnownToBePending(promise: object): boolean {
   return /^Promise \{\s+<pending>/.test(text ?? '');
 }
 
-/** Formats the arguments of `console.log` as one line. */
-export function formatLogLine(values: readonly unknown[]): string {
-  return (
-    util?.formatWithOptions({ breakLength: Infinity }, ...values) ?? values.map(textOf).join(' ')
-  );
-}
-
-function textOf(value: unknown): string {
-  if (typeof value === 'string' || value instanceof Error) return String(value);
-  const plain = (_key: string, one: unknown): unknown =>
-    one instanceof Map || one instanceof Set ? [...one] : one;
-  try {
-    return JSON.stringify(value, plain) ?? String(value);
-  } catch {
-    return Object.prototype.toString.call(value);
-  }
+/** Formats the arguments of `console.log` as Node.js does, in one line. Undefined in a browser. */
+export function nodeLogLine(values: readonly unknown[]): string | undefined {
+  return util?.formatWithOptions({ breakLength: Infinity }, ...values);
 }
 
 /** Stands for a value that cannot be read without running the user's code. */

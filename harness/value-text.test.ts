@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { capturedText, captureValue, fieldsText, jsonText, valueText } from './value-text.ts';
 
@@ -36,4 +38,41 @@ test('an abbreviation keeps the short fields, and the element that has the subje
 
   expect(valueText({ state: rows, num: 2 }, 26)).toBe('{state:[4 items] num:2}');
   expect(valueText(rows, 40, weigh)).toBe('[…1 more {key:wanted …} …2 more]');
+});
+
+test.each([
+  [undefined, 'undefined'],
+  [[NaN, -0, 1n, null], '[NaN -0 1n null]'],
+  [{ value: undefined, run: () => 1 }, '{value:undefined run:function}'],
+  [new Map([['a b', 1]]), 'Map {"a b":1}'],
+  [new RangeError('too far'), 'RangeError "too far"'],
+  [{ 'a b': 1, '': 2 }, '{"a b":1 "":2}'],
+  [
+    [Promise.resolve(1), 'Promise'],
+    '[Promise "Promise"] (a Promise needs await to give its value)',
+  ],
+])('%o is recognizable', (value, text) => {
+  expect(valueText(value)).toBe(text);
+});
+
+test('different values have different texts, if there is room', () => {
+  const word = fc.constantFrom('a', '1', 'a b', 'a:1', '', '"', 'NaN', 'undefined', 'constructor');
+  const { value } = fc.letrec<{ value: unknown }>((tie) => ({
+    value: fc.oneof(
+      { maxDepth: 2 },
+      fc.constantFrom(undefined, null, NaN, 0, -0, 1, 1n, true),
+      word,
+      fc.array(tie('value'), { maxLength: 2 }),
+      fc.dictionary(word, tie('value'), { maxKeys: 2, noNullPrototype: true }),
+      fc.array(fc.tuple(word, tie('value')), { maxLength: 2 }).map((pairs) => new Map(pairs)),
+    ),
+  }));
+  const seen = new Map<string, unknown>();
+
+  for (const one of fc.sample(value, 3000)) {
+    const text = valueText(one, Infinity);
+    if (seen.has(text)) expect(isDeepStrictEqual(one, seen.get(text))).toBe(true);
+    seen.set(text, one);
+  }
+  expect(seen.size).toBeGreaterThan(1000);
 });

@@ -10,7 +10,8 @@ import { classOf, types, UNREADABLE } from './introspection.ts';
 type Weigh = (name: string, value: unknown) => number;
 
 /** Matches a string that can be printed without quotes. */
-const WORD = /^(?!(true|false|null|none|nil|undefined|function|NaN|Infinity)$)[a-z/][\w./:@#+-]*$/i;
+const WORD =
+  /^(?!(true|false|null|none|nil|undefined|function|NaN|Infinity|Promise|Proxy)$)[a-z/][\w./:@#+-]*$/i;
 
 /** A value of this length is never abbreviated. */
 const ROOM_MIN = 18;
@@ -36,7 +37,14 @@ const RECORDED_ITEMS_MAX = 30;
  * @param weigh selects the parts that are kept. Default: short fields, and the end of a list
  */
 export function valueText(value: unknown, room: number = ROOM, weigh?: Weigh): string {
-  return new Formatter(false, weigh).text(value, room, 0);
+  const formatter = new Formatter(false, weigh);
+  const text = formatter.text(value, room, 0);
+  return formatter.hasPromise ? `${text} (a Promise needs await to give its value)` : text;
+}
+
+/** Formats the name of a field or a file. It gets quotes if it could be misread without them. */
+export function nameText(name: string): string {
+  return /^[^\s"{}[\]=\p{C}]+$/u.test(name) ? name : JSON.stringify(name);
 }
 
 /** Formats a value that is stored as JSON. Any other string is returned unchanged. */
@@ -47,7 +55,8 @@ export function jsonText(json: string, room: number = ROOM): string {
 
 /**
  * Formats the fields of an object as named values, such as `get key=k0 versions=[1 2]`, in about
- * `room` characters. The field `op` is shown without its name. Any other value is one value.
+ * `room` characters. The field `op` is shown without its name, and an unset field as `none`. Any
+ * other value is one value.
  */
 export function fieldsText(value: unknown, room: number = Infinity): string {
   if (!isComposite(value) || Array.isArray(value)) return valueText(value, room);
@@ -55,7 +64,9 @@ export function fieldsText(value: unknown, room: number = Infinity): string {
   for (const [name, item] of Object.entries(value)) {
     if (text.length > room) return `${text}…`;
     const isName = name === 'op' && typeof item === 'string';
-    text += isName ? `${item} ` : `${name}=${valueText(item, room - text.length)} `;
+    text += isName
+      ? `${item} `
+      : `${name}=${item === undefined ? 'none' : valueText(item, room - text.length)} `;
   }
   return text.trimEnd();
 }
@@ -134,6 +145,7 @@ interface Items {
 class Formatter {
   isWhole = true;
   hasMethod = false;
+  hasPromise = false;
   private readonly isRecording: boolean;
   private readonly weigh: Weigh | undefined;
 
@@ -176,7 +188,7 @@ class Formatter {
   private scalarText(value: unknown): string {
     if (typeof value === 'function') return this.partial('function');
     if (value === UNREADABLE) return this.partial('?');
-    if (value === undefined && !this.isRecording) return 'none';
+    if (Object.is(value, -0)) return '-0';
     return typeof value === 'bigint' ? `${value}n` : String(value);
   }
 
@@ -268,19 +280,25 @@ class Formatter {
     if (types.isMap(object) || types.isSet(object)) return this.entriesOf(object);
     const prototype = Object.getPrototypeOf(object) as object | null;
     if (prototype === Sized.prototype) return `<${(object as Sized).bytes} bytes>`;
-    if (this.isRecording && prototype !== Object.prototype && prototype !== null) {
+    if (types.isPromise(object) && !this.isRecording) {
+      this.hasPromise = true;
+      return this.partial('Promise');
+    }
+    // An object such as an error or a date keeps its content in no field that could be listed.
+    const isInstance = prototype !== Object.prototype && prototype !== null;
+    const isOpaque =
+      this.isRecording || types.isNativeError(object) || Object.keys(object).length === 0;
+    if (isInstance && isOpaque) {
       const message = types.isNativeError(object) ? this.read(object, 'message') : undefined;
       const content = typeof message === 'string' ? this.text(message, ROOM, 0) : '{…}';
       return this.partial(`${classOf(prototype)} ${content}`);
     }
-    const keys = this.isRecording
-      ? firstKeysOf(object)
-      : Object.keys(object).filter((key) => this.read(object, key) !== undefined);
+    const keys = this.isRecording ? firstKeysOf(object) : Object.keys(object);
     return {
       open: '{',
       length: keys.length,
       isComplete: !this.isRecording || keys.length <= RECORDED_ITEMS_MAX,
-      label: (i) => `${keys[i]}:`,
+      label: (i) => `${nameText(keys[i]!)}:`,
       item: (i) => this.read(object, keys[i]!),
     };
   }

@@ -1,5 +1,6 @@
 /** Compares the values that a timeline shows. */
 import { isComposite, Sized } from '../../harness/decoded.ts';
+import { nameText } from '../../harness/value-text.ts';
 
 /** A smallest part in which two values differ. A side that lacks the part is undefined. */
 export interface Difference {
@@ -38,7 +39,12 @@ export function differences(
   if (Array.isArray(a) && Array.isArray(b)) return listDifferences(a, b, path);
   if (Array.isArray(a) || Array.isArray(b)) return whole;
   const keys = new Set([...Object.keys(a), ...Object.keys(b)]);
-  return [...keys].flatMap((key) => differences(a[key], b[key], [...path, key], isNew));
+  return [...keys].flatMap((key) => differences(own(a, key), own(b, key), [...path, key], isNew));
+}
+
+/** A key such as `constructor` must not find what every object inherits. */
+function own(object: Readonly<Record<string, unknown>>, key: string): unknown {
+  return Object.hasOwn(object, key) ? object[key] : undefined;
 }
 
 function listDifferences(old: unknown[], value: unknown[], path: Difference['path']): Difference[] {
@@ -76,13 +82,13 @@ export function isEqual(a: unknown, b: unknown): boolean {
   // Two unknown contents of the same size may differ.
   if (a instanceof Sized && b instanceof Sized)
     return a.content !== undefined && a.content === b.content;
-  if (!isComposite(a) || !isComposite(b)) return false;
+  if (!isComposite(a) || !isComposite(b) || Array.isArray(a) !== Array.isArray(b)) return false;
   const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => isEqual(a[key], b[key]));
+  return keys.length === Object.keys(b).length && keys.every((key) => isEqual(a[key], own(b, key)));
 }
 
 /** Formats a path, such as `log[3].term`. */
 export function pathText(path: Difference['path']): string {
-  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`));
+  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${nameText(step)}`));
   return steps.join('').replace(/^\./, '');
 }

@@ -1,17 +1,26 @@
 import type { Trace } from '../../sim/index.ts';
-import { formatLogLine } from '../introspection.ts';
+import { nodeLogLine } from '../introspection.ts';
+import { valueText } from '../value-text.ts';
 
 /** Every platform has a console, although the language does not define one. */
 declare const console: object;
 
 const METHODS = ['log', 'info', 'debug', 'warn', 'error'] as const;
 
+/** A browser abbreviates a printed value that is longer than this. */
+const VALUE_ROOM = 2000;
+
+function argumentText(value: unknown): string {
+  return typeof value === 'string' ? value : valueText(value, VALUE_ROOM);
+}
+
 /** While `work` runs, writes what is printed to the console into the trace instead. */
 export async function withConsoleIn<T>(trace: Trace, work: () => Promise<T>): Promise<T> {
   const write = (...args: unknown[]): void => {
+    if (trace.level === 'off') return;
     const [running] = trace.length === 0 ? [] : trace.of(trace.at(trace.length - 1).event);
     const { event = 0, timeUs = 0, node, incarnation } = running ?? {};
-    const text = formatLogLine(args);
+    const text = nodeLogLine(args) ?? args.map(argumentText).join(' ');
     trace.record({
       event,
       cause: event,

@@ -42,6 +42,8 @@ export class PolledView implements RaftView {
   currentTerm = 0;
   votedFor: number | undefined = undefined;
   commitIndex = 0;
+  /** The server's own `commitIndex`, for reports. The checks raise it to the snapshot's index. */
+  actualCommitIndex = 0;
   lastApplied = 0;
   log: LogView = logView([{ term: 0, command: null }]);
   matchIndex: readonly number[] = [];
@@ -82,6 +84,7 @@ export class PolledView implements RaftView {
         : this.copy.update(log.array, log.snapshotIndex, this.commitIndex);
     // A snapshot is committed, even if a restarted server has not updated its commitIndex yet.
     this.commitIndex = Math.max(view.commitIndex, log.snapshotIndex);
+    this.actualCommitIndex = view.commitIndex;
     this.lastApplied = view.lastApplied;
     this.matchIndex = view.matchIndex ?? this.matchIndex;
   }

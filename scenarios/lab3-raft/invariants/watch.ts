@@ -224,6 +224,9 @@ export class Watch {
       }
     }
     if (look !== undefined) this.judge(look);
+    // Up to the snapshot's index, a change of `commitIndex` is no change for the checks.
+    else if (view instanceof PolledView && view.commitIndex === view.log.snapshotIndex)
+      this.showFields(server.id, view);
     if (this.restarting.size > 0) this.checkRestart(server);
     for (const message of spoken) this.wire.said(server.id, message, this.candidateOf(message));
     const decoded = view.inspection?.promises;
@@ -301,7 +304,9 @@ export class Watch {
 
   private showFields(id: string, view: RaftView): void {
     const { role, currentTerm: term, log } = view;
-    const { commitIndex, lastApplied } = view.inspection?.actual ?? view;
+    const actual = view.inspection?.actual ?? view;
+    const commitIndex = view instanceof PolledView ? view.actualCommitIndex : actual.commitIndex;
+    const { lastApplied } = actual;
     const lastIndex = view.inspection?.isLogUncertain === true ? 'unknown' : log.lastIndex;
     const fields = { role, term, lastIndex, commitIndex };
     this.t.world.show(id, lastApplied === undefined ? fields : { ...fields, lastApplied });

@@ -1,0 +1,41 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { decoded } from '../../harness/decoded.ts';
+import { differences, isEqual, type Difference } from './differences.ts';
+
+test('checksummed records, JSON in strings and saved maps are compared as data', () => {
+  const saved = (value: string): unknown =>
+    decoded(`0badc0de ${JSON.stringify({ state: JSON.stringify([['k', value]]) })}`);
+
+  expect(differences(saved('a'), saved('b'), [])).toEqual([
+    { path: ['state', 'k'], old: 'a', value: 'b' },
+  ]);
+});
+
+function partAt(whole: unknown, path: Difference['path']): unknown {
+  return path.reduce<unknown>(
+    (part, step) => (Object.hasOwn(Object(part), step) ? (part as never)[step] : undefined),
+    whole,
+  );
+}
+
+test('each difference quotes parts that the two values have', () => {
+  const key = fc.constantFrom('a', 'b', 'constructor', 'toString', '__proto__', 'a.b');
+  const record = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<Record<string, T>> =>
+    fc.array(fc.tuple(key, item), { minLength: 1, maxLength: 3 }).map(Object.fromEntries);
+  const leaf = fc.constantFrom<unknown>(0, 1, 'x', null, true);
+  const value = record(fc.oneof(leaf, record(leaf)));
+
+  fc.assert(
+    fc.property(value, value, (before, after) => {
+      const found = differences(before, after, []);
+
+      expect(found.length === 0).toBe(isEqual(before, after));
+      for (const { path, old, value: now } of found) {
+        expect(old).toBe(partAt(before, path));
+        expect(now).toBe(partAt(after, path));
+      }
+    }),
+    { numRuns: 500 },
+  );
+});
